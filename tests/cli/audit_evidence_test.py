@@ -105,7 +105,7 @@ def test_patch():
         for one in findings:
             if re.search("only one replica|unclean election", one["cause"]):
                 assert one["sources"], (case, one["title"])
-                assert one["patched"] or "real" in one["topics"], (case, one["title"])
+                assert one["patched"] or result["manual_steps"] or "real" in one["topics"], (case, one["title"])
         if result["patch_command"]:
             assert not re.search(f"^ |{SECRET}", place.read("cluster-audit/fix.patch"), re.M)
             subprocess.run(["sh", "-c", result["patch_command"]], cwd=place.name, check=True, capture_output=True)

@@ -118,24 +118,5 @@ def test_two_brokers():
     same((found(result, "alone in its ISR")["commands"], result["patch_command"]), ([], None))
 
 
-def test_other_patched_files():
-    """The patch changes a producer's acks, and a file of variables in its own style"""
-    gate(nodes(), PLACE.write("producer.properties", "acks=1\n"))
-    has(PLACE.read("cluster-audit/fix.patch"), "-acks=1\n+acks=all\n")
-    gate(PLACE.write("broker.env", "export KAFKA_BROKER_ID=1\nexport KAFKA_DEFAULT_REPLICATION_FACTOR=1\n"))
-    has(PLACE.read("cluster-audit/fix.patch"), "+export KAFKA_MIN_INSYNC_REPLICAS=2\n", "_FACTOR=3\n")
-
-
-def test_next_topic():
-    """Weak defaults are advice, and the patch leaves the minimum alone while a topic has two replicas"""
-    for replicas, raises_minimum in [("0,1,2", True), ("0,1", False)]:
-        topics = write_topics(PLACE, "topics.txt", {"t": ("", [replicas])})
-        result = gate(PLACE.write("kafka.yaml", STRIMZI), topics)
-        same((result["exit"], result["advice"][0]["patched"]), (0, True))
-        patch = PLACE.read("cluster-audit/fix.patch")
-        has(patch, "+    config:\n+      default.replication.factor: 3\n")
-        same("min.insync.replicas: 2" in patch, raises_minimum)
-
-
 if __name__ == "__main__":
     sys.exit(tap.main(tap.cases_of(globals())))

@@ -61,7 +61,8 @@ struct SettingSource {
   std::string topic;  // empty: the setting is a server's or a producer's
   std::string key, value;
   sim::SourceLine place;
-  std::optional<ValueEdit> edit{};  // nullopt: nobody edits this file, or its form is unusual
+  std::optional<ValueEdit> edit{};  // nullopt: nobody edits this file, or the line holds more than the setting
+  bool is_reported = false;         // by a tool or a log, so the value may be a dynamic setting
 };
 
 struct ClusterKnowledge {

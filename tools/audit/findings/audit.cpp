@@ -167,7 +167,9 @@ sim::Audit audit(const AuditInput& input, const sim::WorstOptions& options, cons
   result.all_fixes = all_fixes_together(findings, worst, input, surveyor);
   AuditCases of_next_topic;
   std::vector<FoundRisk> advice = audit_next_topic(input, worst.release, of_next_topic, surveyor);
-  result.patch = patch_sources(findings, advice, worst.release, input, surveyor);
+  SourceChanges changes = patch_sources(findings, advice, worst.release, input, surveyor);
+  result.patch = std::move(changes.hunks);
+  result.manual_changes = std::move(changes.manual);
   for (FoundRisk& found : advice) result.advice.push_back(std::move(found.finding));
   for (FoundRisk& found : findings)
     (found.is_accepted ? result.accepted : result.findings).push_back(std::move(found.finding));

@@ -88,7 +88,7 @@ std::vector<sim::SourceLine> SourceIndex::lines_of(const sim::AuditFinding& find
       const bool is_written = std::ranges::any_of(*list, is_guilty);
       for (const SettingSource* source : *list) {
         if (is_written ? is_guilty(source) : !source->place.is_set) found.insert(source->place);
-        if (!source->topic.empty() && !source->edit && is_guilty(source)) exported.insert(source->value);
+        if (!source->topic.empty() && source->is_reported && is_guilty(source)) exported.insert(source->value);
       }
     }
     // kafka-topics.sh also shows the values that a topic inherits.

@@ -12,13 +12,24 @@ namespace {
 
 constexpr const char* kPatchedMinimum = "min.insync.replicas";
 
-std::int32_t fewest_replicas_of(const model::TopicConfig& topic) {
-  return static_cast<std::int32_t>(std::ranges::min(topic.assignment, {}, &model::Replicas::size).size());
-}
-
 // Several topics can share a line, which then gets the highest number that any of them needs.
 void raise_value(std::string& known, const std::string& value) {
   if (std::pair(known.size(), known) < std::pair(value.size(), value)) known = value;
+}
+
+using SettingName = std::pair<std::string, std::string>;  // the topic and the key, as in SettingSource
+using Stage = sim::ManualChange::Stage;
+
+struct WantedValue {
+  std::string value;
+  Stage stage = Stage::at_once;
+  bool is_in_patch = false;
+};
+
+// Whether the topic takes writes with that minimum now, and while one broker restarts.
+bool can_bear(const model::TopicConfig& topic, std::int32_t minimum) {
+  const auto is_short = [&](const model::Replicas& isr) { return !isr.empty() && std::ssize(isr) <= minimum; };
+  return minimum < 2 || (!model::has_any(topic.assignment, is_short) && !model::has_any(topic.first_isr, is_short));
 }
 
 class SourcePatcher {
@@ -34,72 +45,149 @@ class SourcePatcher {
     if (!finding.fix && finding.risk.cause == sim::RiskCause::only_replica) candidates_.emplace_back(&found, is_advice);
     if (!finding.fix || finding.fix->needs_real_racks) return;
     bool has_value = finding.risk.cause == sim::RiskCause::acks;
-    if (has_value) wanted_[&index_.own("", "acks")] = "all";
+    if (has_value) want(index_.own("", "acks"), "all", false);
     for (const auto& [topic, values] : finding.fix->new_values) {
       if (!is_advice && !input_.placed_topics.contains(topic)) continue;
       has_value = true;
-      for (const auto& [key, value] : values) raise_value(wanted_[&index_.deciding(topic, key)], value);
+      const bool may_exist = !is_advice && (!input_.knowledge.has_made_up_topic || topic.starts_with("__"));
+      for (const auto& [key, value] : values)
+        want(index_.deciding(topic, key), value, may_exist && key == kReplicasKey);
     }
     if (has_value) candidates_.emplace_back(&found, is_advice);
   }
 
-  FileTexts finish() {
-    if (!edit_files()) return {};
-    if (stops_restarts()) {
-      wanted_.erase(&index_.own("", kPatchedMinimum));
-      if (!edit_files() || stops_restarts()) return {};
-    }
+  SourceChanges finish() {
+    // The default number of replicas sorts before the minimum, which depends on it.
+    for (auto& [name, wanted] : wanted_) wanted.is_in_patch = is_editable(name, wanted) && is_safe(name, wanted);
+    edit_files();
     bool helps = false;
     for (const auto& [found, is_advice] : candidates_) {
-      found->finding.is_patched = is_removed(*found, is_advice);
+      found->finding.is_patched = !hunks_.empty() && is_removed(*found, is_advice);
       helps = helps || found->finding.is_patched;
     }
-    return helps ? hunks_ : FileTexts();
+    return {helps ? hunks_ : FileTexts(), manual_changes(helps)};
   }
 
  private:
-  // Returns false if no file changes.
-  bool edit_files() {
+  const model::ClusterConfig& config() const { return input_.releases[worst_].plan.config; }
+
+  void want(const SourceIndex::Sources& sources, const std::string& value, bool moves_replicas) {
+    if (sources.empty()) return;
+    const std::string& key = sources.front()->key;
+    WantedValue& wanted = wanted_[{sources.front()->topic, key}];
+    raise_value(wanted.value, value);
+    if (moves_replicas) wanted.stage = Stage::after_reassignment;
+    if (key == kPatchedMinimum || key == "transaction.state.log.min.isr") wanted.stage = Stage::after_all_replicas;
+    if (key == "acks") wanted.stage = Stage::producers;
+  }
+
+  SourceIndex::Sources lines_to_change(const SettingName& name, const WantedValue& wanted) const {
+    SourceIndex::Sources sources = index_.own(name.first, name.second);
+    std::erase_if(sources, [&](const SettingSource* source) { return is_as_safe(*source, wanted.value); });
+    return sources;
+  }
+
+  // With eligible leader replicas, the controller keeps the default minimum as a dynamic setting (KIP-966).
+  bool may_be_dynamic(const SettingName& name) const {
+    const auto has_feature = [](const AuditedCluster& one) { return has_eligible_leader_replicas(one.plan); };
+    const bool is_minimum = name.second == kPatchedMinimum;
+    if (!name.first.empty() || (!is_minimum && name.second != "unclean.leader.election.enable")) return false;
+    return std::ranges::any_of(index_.own("", name.second), &SettingSource::is_reported) ||
+           (is_minimum && model::has_any(input_.releases, has_feature));
+  }
+
+  bool is_editable(const SettingName& name, const WantedValue& wanted) const {
+    return !may_be_dynamic(name) &&
+           std::ranges::all_of(lines_to_change(name, wanted), [&](const SettingSource* source) {
+             return source->edit && input_.editable.contains(source->place.file);
+           });
+  }
+
+  // An export of some topics, or with --exclude-internal, lacks the offsets topic.
+  bool has_full_export() const {
+    const auto is_exported = [&](const model::TopicConfig& topic) {
+      const TopicOrigins origins = input_.knowledge.origins.of(topic.name);
+      return origins.state == sim::Origin::read && origins.settings != sim::Origin::assumed;
+    };
+    return input_.placed_topics.empty() && config().other_partitions.count == 0 &&
+           std::ranges::all_of(config().topics, is_exported) &&
+           std::ranges::count(config().topics, sim::kConsumerOffsets, &model::TopicConfig::name) > 0;
+  }
+
+  bool can_raise_default(std::int32_t minimum) const {
+    const auto replicas = wanted_.find({"", "default.replication.factor"});
+    const bool is_patched = replicas != wanted_.end() && replicas->second.is_in_patch;
+    if ((is_patched ? std::stoi(replicas->second.value) : input_.knowledge.default_replicas) <= minimum) return false;
+    if (!has_full_export() || input_.knowledge.origins.default_min_insync_replicas == sim::Origin::assumed)
+      return false;
+    // An export shows an inherited value as if it were the topic's own.
+    return std::ranges::all_of(config().topics,
+                               [&](const model::TopicConfig& topic) { return can_bear(topic, minimum); });
+  }
+
+  // No file moves the replicas of an existing topic: Strimzi needs Cruise Control for that, and Kafka uses a factor
+  // only when it creates the topic. Such an edit would only hide the finding.
+  bool is_safe(const SettingName& name, const WantedValue& wanted) const {
+    if (!input_.knowledge.not_understood.empty() || wanted.stage == Stage::after_reassignment) return false;
+    if (wanted.stage == Stage::at_once)
+      return name.second != "default.replication.factor" || !input_.knowledge.has_made_up_brokers;
+    if (wanted.stage == Stage::producers)
+      return std::ranges::all_of(config().topics,
+                                 [](const auto& topic) { return can_bear(topic, topic.min_insync_replicas); });
+    if (name.first.empty()) return name.second == kPatchedMinimum && can_raise_default(std::stoi(wanted.value));
+    const auto topic = std::ranges::find(config().topics, name.first, &model::TopicConfig::name);
+    return !index_.own(name.first, kReplicasKey).empty() && can_bear(*topic, std::stoi(wanted.value));
+  }
+
+  void edit_files() {
     std::map<std::string, NewValues> by_file;
-    for (const auto& [sources, value] : wanted_) {
-      for (const SettingSource* source : *sources) {
-        if (!source->edit || is_as_safe(*source, value) || !input_.editable.contains(source->place.file)) continue;
-        raise_value(by_file[source->place.file][*source->edit], value);
+    for (const auto& [name, wanted] : wanted_) {
+      for (const SettingSource* source : lines_to_change(name, wanted)) {
+        if (wanted.is_in_patch && source->edit) raise_value(by_file[source->place.file][*source->edit], wanted.value);
       }
     }
-    texts_ = hunks_ = {};
-    patched_.clear();
     for (const auto& [name, values] : by_file) {
       PatchedText patched = patch_text(input_.editable.at(name), values);
-      if (patched.hunks.empty()) continue;
       texts_[name] = std::move(patched.text);
       hunks_[name] = std::move(patched.hunks);
     }
-    return !hunks_.empty();
+    if (!hunks_.empty() && !changes_only_wanted_values()) hunks_.clear();
+  }
+
+  // A YAML anchor can give one line several meanings.
+  bool changes_only_wanted_values() {
+    const std::optional<AuditInput>& result = patched(worst_);
+    if (!result) return false;
+    return std::ranges::all_of(result->knowledge.sources, [&](const SettingSource& source) {
+      const auto wanted = wanted_.find({source.topic, source.key});
+      if (wanted != wanted_.end() && wanted->second.is_in_patch) return is_as_safe(source, wanted->second.value);
+      return std::ranges::any_of(index_.own(source.topic, source.key),
+                                 [&](const SettingSource* old) { return old->value == source.value; });
+    });
+  }
+
+  std::vector<sim::ManualChange> manual_changes(bool has_patch) const {
+    std::map<std::tuple<Stage, std::string, std::string, bool>, std::set<sim::SourceLine>> groups;
+    for (const auto& [name, wanted] : wanted_) {
+      if (has_patch && wanted.is_in_patch) continue;
+      const bool is_doubtful = may_be_dynamic(name);
+      for (const SettingSource* source : lines_to_change(name, wanted)) {
+        if (!source->is_reported)
+          groups[{wanted.stage, source->place.key, wanted.value, is_doubtful}].insert(source->place);
+      }
+    }
+    std::vector<sim::ManualChange> changes;
+    changes.reserve(groups.size());
+    for (const auto& [group, lines] : groups) {
+      const auto& [stage, key, value, is_doubtful] = group;
+      changes.push_back({stage, value, {lines.begin(), lines.end()}, is_doubtful});
+    }
+    return changes;
   }
 
   const std::optional<AuditInput>& patched(std::size_t release) {
     if (!patched_.contains(release)) patched_[release] = input_.reread(texts_, input_.releases[release].plan);
     return patched_[release];
-  }
-
-  bool stops_restarts() {
-    const std::optional<AuditInput>& result = patched(worst_);
-    if (!result) return true;
-    const model::ClusterConfig &before = input_.releases[worst_].plan.config,
-                               &after = result->releases.front().plan.config;
-    const std::int32_t old_default = before.brokers.front().min_insync_replicas;
-    const std::int32_t new_default = after.brokers.front().min_insync_replicas;
-    if (new_default > old_default && new_default >= result->knowledge.default_replicas) return true;
-    std::map<std::string_view, std::int32_t> old_minimum;
-    for (const model::TopicConfig& topic : before.topics) old_minimum[topic.name] = topic.min_insync_replicas;
-    return model::has_any(after.topics, [&](const model::TopicConfig& topic) {
-      // An export shows an inherited value as if it were the topic's own.
-      const bool may_inherit = !input_.placed_topics.contains(topic.name) && topic.min_insync_replicas == old_default;
-      const std::int32_t minimum = may_inherit ? new_default : topic.min_insync_replicas;
-      const bool is_stricter = minimum > old_minimum[topic.name] || result->judges_acks1 != input_.judges_acks1;
-      return is_stricter && minimum > 1 && minimum >= fewest_replicas_of(topic);
-    });
   }
 
   bool is_removed(const FoundRisk& found, bool is_advice) {
@@ -125,7 +213,7 @@ class SourcePatcher {
   std::size_t worst_;
   Surveyor& surveyor_;
   SourceIndex index_;
-  std::map<const SourceIndex::Sources*, std::string> wanted_;
+  std::map<SettingName, WantedValue> wanted_;
   std::vector<std::pair<FoundRisk*, bool>> candidates_;
   FileTexts texts_, hunks_;
   std::map<std::size_t, std::optional<AuditInput>> patched_;  // by release
@@ -133,8 +221,8 @@ class SourcePatcher {
 
 }  // namespace
 
-FileTexts patch_sources(std::vector<FoundRisk>& findings, std::vector<FoundRisk>& advice, std::size_t worst,
-                        const AuditInput& input, Surveyor& surveyor) {
+SourceChanges patch_sources(std::vector<FoundRisk>& findings, std::vector<FoundRisk>& advice, std::size_t worst,
+                            const AuditInput& input, Surveyor& surveyor) {
   SourcePatcher patcher(input, worst, surveyor);
   for (FoundRisk& found : findings) patcher.take(found, false);
   for (FoundRisk& found : advice) patcher.take(found, true);

@@ -4,16 +4,8 @@
 
 #include <algorithm>
 
-#include "scenarios/json/text_file.h"
-#include "scenarios/secret_words.h"
-
 namespace scenarios {
 namespace {
-
-bool may_repeat(std::string_view line) {
-  const std::string_view rest = without_mark(line);
-  return !names_secret(line) && std::ranges::all_of(rest, [](char c) { return static_cast<unsigned char>(c) < 0x80U; });
-}
 
 // Returns the number of lines.
 std::int64_t append_marked(char mark, std::string_view lines, std::string& hunk) {
@@ -48,7 +40,7 @@ PatchedText patch_text(std::string_view text, const NewValues& values) {
       }
     }
     line += text.substr(done, end - done);
-    const bool is_replaced = line != old && may_repeat(old);
+    const bool is_replaced = line != old;
     if (is_replaced) added += line;
     result.text.append(added).append(is_replaced ? "" : old);
     if (added.empty()) continue;

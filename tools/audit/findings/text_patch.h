@@ -14,8 +14,6 @@ using NewValues = std::map<ValueEdit, std::string>;
 struct PatchedText {
   std::string text, hunks;
 };
-// Leaves out the edits of a line that a diff must not repeat: one that may hold a secret, or whose bytes in the file
-// depend on its encoding.
 PatchedText patch_text(std::string_view text, const NewValues& values);
 
 }  // namespace scenarios

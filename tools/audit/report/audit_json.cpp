@@ -10,6 +10,7 @@
 #include "tools/audit/report/audit_verdict.h"
 #include "tools/audit/report/finding_words.h"
 #include "tools/audit/report/fix_commands.h"
+#include "tools/audit/report/source_words.h"
 
 namespace reports {
 namespace {
@@ -168,6 +169,7 @@ std::string json_of_audit(const sim::Audit& audit, const AuditContext& context) 
   }
   json.key("patch_command");
   audit.patch.empty() ? json.null() : json.value(context.patch_command);
+  json.list("manual_steps", manual_steps(audit, SIZE_MAX));
   json.list("remarks", remarks_on(audit));
   json.member("markdown", markdown_of_audit(audit, context));
   json.member("runs", audit.runs);

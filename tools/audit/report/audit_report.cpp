@@ -21,7 +21,8 @@
 namespace reports {
 namespace {
 
-constexpr std::size_t kLabelColumns = 8, kCommandsShown = 5;
+constexpr std::size_t kLabelColumns = 8, kCommandsShown = 5, kPlacesShown = 3;
+constexpr const char* kByHand = "Change by hand, in this order:";
 constexpr const char* kWithoutUnread = "If those files do not affect the cluster, name only the others:";
 
 // A finding as people read it. An outage with the cause, the partitions and the fix of a loss is a part of its block.
@@ -114,7 +115,7 @@ class AuditText {
   }
 
   // The `whole` most urgent blocks are in full, and the others of the `shown` most urgent have only title and fix.
-  std::string with_blocks(std::size_t whole, std::size_t shown) const {
+  std::string with_blocks(std::size_t whole, std::size_t shown, bool has_remarks = true) const {
     std::string text = head();
     bool follows_short = false;
     for (std::size_t i = 0; i < blocks_.size(); ++i) {
@@ -130,6 +131,10 @@ class AuditText {
     text += "\n";
     if (!audit_.patch.empty())
       text += paragraph(patch_sentences(audit_)) + "  " + one_line(context_.patch_command) + "\n";
+    const std::vector<std::string> steps = manual_steps(audit_, is_whole_ ? SIZE_MAX : kPlacesShown);
+    if (!steps.empty()) text += paragraph(kByHand);
+    for (std::size_t i = 0; i < steps.size(); ++i) text += labelled(fmt::format("  {}. ", i + 1), one_line(steps[i]));
+    if (!has_remarks) return text;
     for (const std::string& limit : limits_of(audit_)) text += paragraph(limit);
     for (const std::string& remark : remarks_on(audit_)) text += paragraph(remark);
     for (const std::string& assumption : audit_.assumptions) text += labelled("Assumed: ", assumption);
@@ -235,7 +240,10 @@ std::string text_of_audit(const sim::Audit& audit, const AuditContext& context, 
   std::size_t shown = whole;
   while (true) {
     std::string text = layout.with_blocks(whole, shown) + last;
-    if (std::cmp_less_equal(std::count(text.begin(), text.end(), '\n'), kAuditLinesMax) || shown <= 1) return text;
+    if (std::cmp_less_equal(std::count(text.begin(), text.end(), '\n'), kAuditLinesMax)) return text;
+    if (shown <= 1)
+      return layout.with_blocks(whole, shown, false) +
+             layout.paragraph("The assumptions and all details: -v, or " + context.folder + kWholeAuditFile);
     --(whole > 1 ? whole : shown);
   }
 }
@@ -284,6 +292,8 @@ std::string markdown_of_audit(const sim::Audit& audit, const AuditContext& conte
   }
   if (!audit.patch.empty())
     text += "\n" + markdown_words(patch_sentences(audit)) + "\n" + fenced_commands({context.patch_command});
+  if (!audit.manual_changes.empty()) text += fmt::format("\n{}\n\n", kByHand);
+  for (const std::string& step : manual_steps(audit, SIZE_MAX)) text += "1. " + markdown_words(one_line(step)) + "\n";
   for (const std::string& limit : limits_of(audit)) text += "\n" + markdown_words(limit) + "\n";
   for (const std::string& remark : remarks_on(audit)) text += "\n" + markdown_words(remark) + "\n";
   return text + "\n" + markdown_words(runs_line(audit) + " Not tried: " + joined(audit.not_tried, "; ") + ".") + "\n";

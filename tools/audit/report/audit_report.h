@@ -30,8 +30,8 @@ inline constexpr std::size_t kAuditLinesMax = 40;
 inline constexpr const char* kWholeAuditFile = "findings.txt";  // in the folder; it has the whole text
 inline constexpr const char* kPatchFile = "fix.patch";
 
-// Fits kAuditLinesMax lines by shortening the findings that need the most failures. The assumptions and one finding
-// stay whole.
+// Fits kAuditLinesMax lines by shortening the findings that need the most failures. One finding stays whole, and the
+// remarks and assumptions go last.
 std::string text_of_audit(const sim::Audit& audit, const AuditContext& context, std::size_t columns);
 // Every finding in full, the table, and what was not tried.
 std::string whole_text_of_audit(const sim::Audit& audit, const AuditContext& context, std::size_t columns);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <set>
 
 #include "reports/text/words.h"
@@ -35,13 +36,33 @@ std::string files_text(const sim::Audit& audit, std::size_t most) {
 
 std::string patch_sentences(const sim::Audit& audit) {
   if (audit.patch.empty()) return "";
-  const bool raises_minimum = std::ranges::any_of(audit.patch, [](const auto& file) {
-    return file.second.find("insync") != std::string::npos || file.second.find("INSYNC") != std::string::npos;
-  });
-  return fmt::format(
-      "The patch changes {}. It does not move existing replicas{}:", counted(std::ssize(audit.patch), "file"),
-      raises_minimum ? ". On a running cluster, first give every topic three replicas, or the new minimum stops writes"
-                     : "");
+  return fmt::format("The patch changes {}:", counted(std::ssize(audit.patch), "file"));
+}
+
+std::vector<std::string> manual_steps(const sim::Audit& audit, std::size_t most) {
+  constexpr auto kConditions = std::to_array<std::string_view>(
+      {"", "Reassign the topics that exist already, because the next edit moves no replica.",
+       "Check with kafka-topics.sh --describe that every topic, also __consumer_offsets, has more replicas in sync "
+       "than the new minimum. Otherwise its writes can stop.",
+       "Check that the producer's topics have more replicas in sync than their minimum."});
+  std::vector<std::string> steps;
+  sim::ManualChange::Stage stage{};
+  for (const sim::ManualChange& change : audit.manual_changes) {
+    if (change.stage != stage) steps.emplace_back(kConditions.at(static_cast<std::size_t>(change.stage)));
+    stage = change.stage;
+    std::vector<std::string> places;
+    for (const sim::SourceLine& line : change.lines) {
+      if (places.size() < most) places.push_back(fmt::format("{}:{}", line.file, line.line));
+    }
+    if (change.lines.size() > most) places.push_back(fmt::format("{} more (-v)", change.lines.size() - most));
+    const std::string& key = change.lines.front().key;
+    steps.push_back(fmt::format("Set {}{} to {} at {}.{}", key == "KAFKA_CREATE_TOPICS" ? "the replicas in " : "", key,
+                                change.value, listed(places),
+                                change.may_be_dynamic ? " A dynamic default, as with eligible leader replicas, "
+                                                        "outranks the files; change it with kafka-configs.sh."
+                                                      : ""));
+  }
+  return steps;
 }
 
 std::string advice_title(const sim::AuditFinding& finding) {

@@ -9,7 +9,9 @@ namespace reports {
 
 // "b1.properties:4 min.insync.replicas (and 2 more lines)". Empty: no line causes the finding.
 std::string sources_text(const sim::AuditFinding& finding);
-// Says what the patch removes and what it cannot do. Empty: there is no patch.
+// The changes that the patch leaves out, each after its precondition and with at most `most` of its lines.
+std::vector<std::string> manual_steps(const sim::Audit& audit, std::size_t most);
+// Introduces the command of the patch. Empty: there is no patch.
 std::string patch_sentences(const sim::Audit& audit);
 // "The next topic with the brokers' defaults can lose records after one failure"
 std::string advice_title(const sim::AuditFinding& finding);

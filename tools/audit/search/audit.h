@@ -68,6 +68,7 @@ struct Audit {
   std::vector<AuditFinding> findings, accepted;  // the most harmful first
   std::vector<AuditFinding> advice;              // about the next topic with the brokers' defaults; it fails no gate
   std::map<std::string, std::string> patch;      // by file: the hunks of a unified diff without context
+  std::vector<ManualChange> manual_changes;      // to make after the patch, in this order
   std::optional<Fix> all_fixes;                  // the fixes of the topics, applied together; set if there are several
   std::vector<LossSize> acks1_losses;            // by one failure
   EverydayCost everyday;

@@ -74,6 +74,15 @@ struct SourceLine {
   auto operator<=>(const SourceLine&) const = default;
 };
 
+// A new value that the patch leaves out, because a running cluster needs other steps first or would ignore the edit.
+struct ManualChange {
+  // In the order that is safe.
+  enum class Stage : std::uint8_t { at_once, after_reassignment, after_all_replicas, producers } stage{};
+  std::string value;
+  std::vector<SourceLine> lines;
+  bool may_be_dynamic = false;  // a dynamic setting may outrank these lines
+};
+
 struct AuditFinding {
   Risk risk;
   std::vector<std::string> topics;

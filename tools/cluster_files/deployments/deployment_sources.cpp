@@ -47,6 +47,9 @@ SettingSource source_of_variable(const KafkaService& kafka, std::string_view key
     break;
   }
   // A new variable also outranks that of an env_file.
+  const auto open = environment.find(usual);
+  if (open != environment.end() && is_in_compose_file(usual, open->second, draft))
+    return source_at(open->second.name_at, key, usual, true, draft);
   if (const std::optional<YamlPlace> sibling = first_variable(*kafka.service, draft)) {
     const SettingSource added = source_before(draft.source(sibling->file), sibling->begin, key, source.place.key);
     if (!source.place.is_set) source.place = added.place;
@@ -92,11 +95,11 @@ void add_created_topic_sources(const DeployedTopic& topic, DeploymentDraft& draf
   const auto add = [&](const std::string& key, const std::string& value, const std::string& label) {
     const std::string spelling = is_listed ? "KAFKA_CREATE_TOPICS" : label;
     const std::size_t at = command.find(label);
-    const std::size_t first = at == std::string_view::npos ? at : command.find_first_not_of(" =\"'", at + label.size());
-    if (first == std::string_view::npos)
-      return draft.add_source(source_at({topic.file, topic.begin, topic.end}, key, spelling, true, draft), topic.name);
-    const Property property{key, value, begin + at, begin + first, begin + first, begin + first + value.size()};
-    draft.add_source(source_of_value(file, property, spelling), topic.name);
+    // There is no edit, because the command does not change a topic that exists.
+    SettingSource source =
+        source_at({topic.file, at == std::string_view::npos ? topic.begin : begin + at}, key, spelling, true, draft);
+    source.value = value;
+    draft.add_source(std::move(source), topic.name);
   };
   if (topic.replicas) {
     add(kReplicasKey, std::to_string(*topic.replicas),

@@ -54,9 +54,14 @@ bool assume_internal_topic(const std::string& name, const std::string& key, std:
   const std::int32_t replicas = factor.value_or(kInternalReplicas);
   const auto known = std::ranges::find(topics, name, &DescribedTopic::name);
   if (std::ranges::any_of(input.topic_lists, is_listing)) {
-    if (known == topics.end() && replicas < kInternalReplicas) {
-      input.assumptions.push_back("No file lists " + name + ", so it is not tried, although " + key + " is only " +
-                                  std::to_string(replicas) + ".");
+    if (known != topics.end() || replicas >= kInternalReplicas) return false;
+    const std::string sentence = "No file lists " + name + ", so it is not tried, although " + key + " is only " +
+                                 std::to_string(replicas) + ".";
+    // Every consumer group needs this topic, whereas many clusters never create the other one.
+    if (name == sim::kConsumerOffsets) {
+      input.doubt(sentence + " Export all topics, or raise that factor if the topic does not exist yet.");
+    } else {
+      input.assumptions.push_back(sentence);
     }
     return false;
   }

@@ -72,7 +72,7 @@ bool starts_as_output(std::string_view line) {
 
 std::optional<InputKind> kind_of_output_line(std::string_view line) {
   if (line.starts_with('#')) return std::nullopt;
-  if (has_text(line, "KafkaConfig values:")) return InputKind::server_log;
+  if (has_text(line, "KafkaConfig values:") && !has_text(line, "\"KafkaConfig values:\"")) return InputKind::server_log;
   if (is_description_line(line)) return InputKind::description;
   const bool is_heading = line.ends_with(" are:") && (has_text(line, " for broker") || has_text(line, " for topic"));
   if (is_heading || (has_text(line, " sensitive=") && has_text(line, " synonyms={"))) return InputKind::configs;

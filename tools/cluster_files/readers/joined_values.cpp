@@ -1,8 +1,8 @@
 #include "tools/cluster_files/readers/joined_values.h"
 
+#include "model/base/lower_case.h"
 #include "scenarios/json/lookalikes.h"
 #include "scenarios/plan/key_tables.h"
-#include "scenarios/secret_words.h"
 #include "tools/cluster_files/deployments/deployment_draft.h"
 #include "tools/cluster_files/readers/node_file.h"
 #include "tools/cluster_files/readers/producer_file.h"
@@ -10,6 +10,11 @@
 
 namespace scenarios {
 namespace {
+
+bool names_secret(std::string_view key) {
+  return contains_any(model::lower_case(key), {"pass", "pwd", "secret", "jaas", "token", "credential", ".key", "_key",
+                                               "auth", "ssl", "sasl", "license"});
+}
 
 void report_joined(const std::string& key, std::size_t begin, std::size_t end, Problems& problems) {
   problems.error("bad-value", problems.source().position(begin), end,

@@ -45,6 +45,7 @@ void note_settings(const std::vector<StatedSetting>& settings, std::string_view 
     if (!is_source_key(property.key) || setting.is_unset) continue;
     if (editable_text.empty()) {
       sources.emplace_back(source_of_value(setting.file->source, property, property.key)).edit.reset();
+      sources.back().is_reported = setting.origin != SettingOrigin::file;
     } else {
       const std::string spelling(editable_text.substr(property.key_begin, property.key_end - property.key_begin));
       sources.push_back(source_of_value(Source(setting.file->name, editable_text), property, spelling));
@@ -56,7 +57,7 @@ void note_listed_topic(const DescribedTopic& topic, std::vector<SettingSource>& 
   const Source& file = topic.problems->source();
   const auto add = [&](const std::string& key, const std::string& value, const std::string& spelling,
                        std::int32_t line) {
-    sources.push_back({topic.name, key, value, {std::string(file.name()), line, spelling}});
+    sources.push_back({topic.name, key, value, {std::string(file.name()), line, spelling}, {}, true});
   };
   for (const DescribedConfig& config : topic.configs) {
     if (is_source_key(config.key)) add(config.key, config.value, config.key, file.position(config.key_begin).line);
@@ -87,12 +88,19 @@ SettingSource source_of_value(const Source& file, const Property& property, cons
   const std::string value(trimmed(property.value, kLineBlanks));
   SettingSource source{
       "", property.key, value, {std::string(file.name()), file.position(property.key_begin).line, spelling}};
-  std::string_view written = file.text().substr(property.value_begin, property.value_end - property.value_begin);
-  written = written.substr(0, written.find_last_not_of("\"' \t\r}") + 1);
-  const std::size_t end = property.value_begin + written.size();
-  const bool is_plain = trimmed(written, "\"'") == value,
-             is_default = has_text(written, "${") && written.ends_with("-" + value);
-  if (!value.empty() && (is_plain || is_default)) source.edit = {end - value.size(), end};
+  const std::string_view text = file.text();
+  const std::size_t begin = start_of_line(text, property.key_begin),
+                    end = std::min(text.find('\n', begin), text.size());
+  if (value.empty() || property.value_begin < property.key_end || property.value_end > end) return source;
+  const auto between = [&](std::size_t from, std::size_t to, std::string_view around) {
+    return trimmed(without_mark(text.substr(from, to - from)), around);
+  };
+  const std::string_view before = between(begin, property.key_begin, " \t-\"'"),
+                         rest = between(property.key_end, end, " \t\r\"'=:,");
+  if ((before.empty() || before == "export") && rest == value) {
+    const auto at = static_cast<std::size_t>(rest.data() - text.data());
+    source.edit = {at, at + value.size()};
+  }
   return source;
 }
 
@@ -106,10 +114,7 @@ SettingSource source_before(const Source& file, std::size_t sibling, std::string
   const std::size_t begin = start_of_line(text, sibling),
                     previous = text.substr(0, sibling).find_last_not_of(" \t\r\n");
   const bool is_flow = previous != std::string_view::npos && has_text("{[,", text.substr(previous, 1));
-  if (is_flow) {
-    if (parent.empty()) source.edit = {sibling, sibling, "\"" + spelling + (is_list ? "=" : "\": \""), "\", "};
-    return source;
-  }
+  if (is_flow) return source;
   const std::string indent(text.substr(begin, sibling - begin)), line_break = line_break_of(text);
   if (trimmed(indent) != (is_list ? "-" : "")) return source;
   // Compose takes no booleans.

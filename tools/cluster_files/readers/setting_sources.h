@@ -19,7 +19,7 @@ bool is_source_key(std::string_view key);
 
 std::string variable_of_key(std::string_view prefix, std::string_view key);  // "KAFKA_MIN_INSYNC_REPLICAS"
 
-// The result has an edit if the range of the value ends in that value, apart from quotes.
+// The result has an edit only if the line holds nothing but the key and its value, because a patch repeats the line.
 SettingSource source_of_value(const Source& file, const Property& property, const std::string& spelling);
 // For a key that a YAML map, or a list of NAME=VALUE, lacks. `sibling` is the offset of another entry's key. The new
 // entry goes before that one, in a new map if `parent` is not empty.
