@@ -69,7 +69,12 @@ def test_not_understood():
 def test_zones():
     """A required zone is read, and an unknown placement gives no verdict"""
     terms = {"nodeSelectorTerms": [{"matchExpressions": [{"key": "zone", "operator": "In", "values": ["a"]}]}]}
-    apart = {"affinity": {"podAntiAffinity": {REQUIRED: [{"topologyKey": "zone"}]}}}
+    own = {"matchExpressions": [{"key": "strimzi.io/name", "operator": "In", "values": ["k-kafka"]}]}
+    apart, *others = (
+        {"affinity": {"podAntiAffinity": {REQUIRED: [{"topologyKey": "zone", "labelSelector": selector}]}}}
+        for selector in (own, None, {"matchLabels": {"app": "postgres"}})
+    )
+    same([gate(strimzi(pod))["exit"] for pod in others], [12, 12])
     same(gate(strimzi({"affinity": {"nodeAffinity": {REQUIRED: terms}}}))["exit"], 10)
     same(gate(strimzi(apart))["exit"], 0)
     same(gate(strimzi(apart, {"conditions": [{"type": "NotReady", "status": "True"}]}))["exit"], 12)
@@ -101,6 +106,13 @@ def test_lost_metadata():
     lost = found(result, "METADATA LOST")
     same((result["exit"], lost["fix"]), (10, "3 dedicated controllers."))
     has(PLACE.run("run", lost["scenario"], "--format", "json").out, '"metadata_lost"')
+
+
+def test_ephemeral_quorum():
+    """An ephemeral quorum survives one failure, but gets a finding"""
+    result = audit(PLACE, scenario(controllers=3, ephemeral=["c1", "c2", "c3"]), *GATE)
+    same(result["exit"], 0)
+    has(found(result, "METADATA LOST")["fix"].lower(), "persistent")
 
 
 def test_no_recovery():

@@ -190,6 +190,30 @@ def test_compose_commands():
     has(made.out, "a mounted properties file")
 
 
+def test_failed_log_folder():
+    """A failed disk leaves the state open, unless an export shows the ISRs"""
+    failed = output("log-dirs.out").replace('"error":null', '"error":"KafkaStorageException"', 1)
+    same(["has failed" in made_from(failed, *more)[1] for more in ([], [output("topics.out")])], [True, False])
+
+
+def test_strimzi_rules():
+    """Strimzi drops some keys, takes a rack from a variable, and can spread its controllers"""
+    def cluster(kafka, template):
+        specs = [("Kafka", "k", {"kafka": {"version": "4.1.0", "template": template, **kafka}})]
+        specs += [("KafkaNodePool", role, {"replicas": 3, "roles": [role]}) for role in ("broker", "controller")]
+        texts = [json.dumps({"apiVersion": "kafka.strimzi.io/v1", "kind": kind, "metadata": {"name": name}, "spec": spec})
+                 for kind, name, spec in specs]
+        return json.loads(made_from(*texts)[1])["cluster"]
+
+    config = {"controller.quorum.request.timeout.ms": 60000, "broker.session.timeout.ms": 7000}
+    rack = {"type": "environment-variable", "envVarName": "Z"}
+    made = cluster({"config": config, "rack": rack}, {"kafkaContainer": {"env": [{"name": "Z", "value": "hall"}]}})
+    same((list(made["racks"]), [key in made["config"] for key in config]), (["hall"], [False, True]))
+    rule = {"topologyKey": "z", "maxSkew": 1, "whenUnsatisfiable": "DoNotSchedule", "labelSelector": {}}
+    made = cluster({"rack": {"topologyKey": "z"}}, {"pod": {"topologySpreadConstraints": [rule]}})
+    same([len(nodes) for nodes in made["racks"].values()], [2, 2, 2])
+
+
 def test_patch_release():
     """The patch release of an image is used, and no assumption repeats its label"""
     has(made_from(COMPOSE)[1], '"version": "3.7.0"')

@@ -46,9 +46,10 @@ std::string worst_of_one_failure(const sim::Audit& audit) {
 
 // Follows the sentence about one failure.
 std::string remaining_weakness(const sim::Audit& audit) {
-  const auto needs_two = [](const sim::AuditFinding& finding) { return finding.risk.failures == 2; };
+  const auto needs_two = [](const sim::AuditFinding& finding) { return finding.risk.failures >= 2; };
   if (sim::tolerance_of(audit, 1) != sim::Tolerance::yes || !std::ranges::all_of(audit.findings, needs_two)) return "";
-  if (!std::ranges::all_of(audit.findings, &sim::AuditFinding::is_inherent)) return " Two failures do avoidable harm.";
+  const auto is_avoidable = [](const sim::AuditFinding& one) { return one.risk.failures == 2 && !one.is_inherent; };
+  if (std::ranges::any_of(audit.findings, is_avoidable)) return " Two failures do avoidable harm.";
   // A few pairs can miss the harm of a weak setting.
   for (const sim::TopicKind& kind : audit.kinds) {
     if (kind.is_unclean) return " Elections may be unclean in " + first_names(kind.topics, 1) + ".";

@@ -34,7 +34,10 @@ std::string rough_time(model::Duration time) {
   return seconds < 120 ? fmt::format("{} s", seconds) : fmt::format("{} min", (seconds + 59) / 60);
 }
 
-std::string failures_text(std::int32_t failures) { return failures < 2 ? "one failure" : "two failures"; }
+std::string failures_text(std::int32_t failures) {
+  if (failures > 2) return "a restart of all controllers";
+  return failures < 2 ? "one failure" : "two failures";
+}
 
 // The cause without numbers, for partitions whose numbers differ. It is empty if the usual sentence has no numbers.
 std::string general_cause_of(const sim::Risk& risk) {
@@ -94,6 +97,8 @@ std::string own_cause_of(const sim::AuditFinding& finding) {
       return fmt::format("The quorum needs {} of its {} controllers.", finding.voters / 2 + 1, finding.voters);
     case RiskCause::lost_metadata:
       if (finding.voters == 1) return "There is only one controller, so no other can restore its metadata log.";
+      if (finding.risk.failures > 2)
+        return "The quorum has ephemeral storage, so no controller keeps its metadata log.";
       return "A controller leads without committed metadata, because too many controllers have lost their logs.";
     case RiskCause::never_recovers:
       return "The cluster lacks a controller, a leader or enough in-sync replicas long after every machine is back.";

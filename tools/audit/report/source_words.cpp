@@ -52,7 +52,8 @@ std::vector<std::string> manual_steps(const sim::Audit& audit, std::size_t most)
     stage = change.stage;
     std::vector<std::string> places;
     for (const sim::SourceLine& line : change.lines) {
-      if (places.size() < most) places.push_back(fmt::format("{}:{}", line.file, line.line));
+      if (places.size() < most)
+        places.push_back(fmt::format("{}:{}{}", line.file, line.line, line.is_set ? "" : " (new line)"));
     }
     if (change.lines.size() > most) places.push_back(fmt::format("{} more (-v)", change.lines.size() - most));
     const std::string& key = change.lines.front().key;

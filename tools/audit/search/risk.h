@@ -32,7 +32,7 @@ constexpr bool is_of_quorum(RiskCause cause) {
 }
 
 struct Risk {
-  std::int32_t failures = 0;  // 0, 1 or 2
+  std::int32_t failures = 0;  // 0, 1 or 2; more only if all voters of an ephemeral quorum crash
   Effect effect{};
   RiskCause cause{};
   auto operator<=>(const Risk&) const = default;

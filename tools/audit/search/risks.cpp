@@ -77,6 +77,7 @@ std::vector<Risk> risks_shown_by(const Plan& probe, const Attempt& attempt, mode
   const auto failures = static_cast<std::int32_t>(attempt.failures.size());
   std::vector<Risk> risks;
   if (attempt.loses_metadata) risks.push_back({failures, Effect::loss, RiskCause::lost_metadata});
+  if (failures > 2) return risks;
   if (attempt.never_recovers) risks.push_back({failures, Effect::no_leader, RiskCause::never_recovers});
   for (const RiskCause cause : attempt.loss_causes) risks.push_back({failures, Effect::loss, cause});
   if (judges_acks1 && attempt.damage[Harm::acks1_records_lost].amount.value > 0)

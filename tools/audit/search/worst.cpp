@@ -376,6 +376,15 @@ std::optional<Attempt> quorum_check(const Plan& probe) {
   return attempt;
 }
 
+// One voter that stays restores the logs of the others, so no pair shows what an ephemeral quorum risks.
+Attempt crash_of_all_voters(const Plan& probe) {
+  Attempt attempt{{}, probe.seed, 4 * kRanksOfKind};
+  for (const model::NodeId& voter : probe.config.voters)
+    attempt.failures.push_back(crash_of(probe, {&voter, 1}, kFailureMoments.front()));
+  attempt.is_quorum_check = true;
+  return attempt;
+}
+
 }  // namespace
 
 bool is_worse(Harm harm, const Attempt& a, const Attempt& b) {
@@ -449,6 +458,9 @@ std::vector<Attempt> attempts_on(const Plan& probe, const WorstOptions& options)
     attempts.push_back(std::move(pair));
   }
   if (options.repeats_races && !options.is_brief) repeat_races(probe, attempts, options);
+  const auto is_ephemeral = [&](model::NodeId voter) { return model::is_among(probe.ephemeral, voter); };
+  if (!options.is_brief && probe.config.voters.size() > 2 && std::ranges::all_of(probe.config.voters, is_ephemeral))
+    try_out(probe, attempts.emplace_back(crash_of_all_voters(probe)), options);
   return attempts;
 }
 

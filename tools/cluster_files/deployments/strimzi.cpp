@@ -16,17 +16,20 @@ namespace {
 constexpr std::string_view kClusterLabel = "metadata labels strimzi.io/cluster";
 constexpr std::string_view kNextIds = "metadata annotations strimzi.io/next-node-ids";
 
-// The operator sets these keys itself and ignores them in spec.kafka.config.
-constexpr auto kOperatorKeys = std::to_array<std::string_view>({
-    "broker.id",
-    "broker.rack",
-    "controller.quorum.bootstrap.servers",
-    "controller.quorum.voters",
-    "node.id",
-    "process.roles",
-    "zookeeper.connect",
-    "zookeeper.metadata.migration.enable",
-});
+// The operator ignores these keys in spec.kafka.config (KafkaClusterSpec.FORBIDDEN_PREFIXES and its exceptions).
+// Strimzi 0.48 has allowed three more, and runs nothing older than Kafka 4.0.
+bool is_forbidden(std::string_view key, std::string_view version) {
+  constexpr auto kAllowed =
+      std::to_array<std::string_view>({"controller.quorum.election.backoff.max.ms",
+                                       "controller.quorum.election.timeout.ms", "controller.quorum.fetch.timeout.ms"});
+  constexpr auto kAllowedLater = std::to_array<std::string_view>(
+      {"broker.session.timeout.ms", "broker.heartbeat.interval.ms", "controller.socket.timeout.ms"});
+  if (model::is_among(kAllowedLater, key))
+    return whole_number<int>(version.substr(0, version.find('.'))).value_or(4) < 4;
+  return key.starts_with("broker.") || (key.starts_with("controller.") && !model::is_among(kAllowed, key)) ||
+         key == "node.id" || key == "process.roles" || key == "zookeeper.connect" ||
+         key == "zookeeper.metadata.migration.enable";
+}
 
 // A KafkaNodePool, or the brokers of a Kafka resource that uses no node pools.
 struct NodePool {
@@ -37,6 +40,16 @@ struct NodePool {
   bool is_broker = true, is_controller = false, is_ephemeral = false;
   std::vector<std::int32_t> ids{};
 };
+
+// A small pool reaches three zones only together with the other pools of its role.
+std::vector<const Value*> peers_of(const NodePool& pool, const std::vector<NodePool>& pools) {
+  std::vector<const Value*> peers;
+  for (const NodePool& other : pools) {
+    if (&other == &pool || (pool.replicas < 3 && other.is_broker == pool.is_broker))
+      peers.push_back(other.resource.root);
+  }
+  return peers;
+}
 
 std::vector<Property> properties_of_config(const Value* config) {
   std::vector<Property> properties;
@@ -260,8 +273,12 @@ class StrimziReader {
 
   void add_processes(const YamlDocument& kafka, const std::vector<NodePool>& pools, bool is_kraft) {
     std::vector<Property> config = properties_of_config(value_at(*kafka.root, "spec kafka config"));
-    std::erase_if(config, [](const Property& property) {
-      return model::is_among(kOperatorKeys, property.key) || !is_worth_keeping(property.key);
+    std::erase_if(config, [&](const Property& property) {
+      if (!is_worth_keeping(property.key)) return true;
+      if (!is_forbidden(property.key, text_at(*kafka.root, "spec kafka version"))) return false;
+      draft_.warn({kafka.file, property.key_begin, property.key_end}, "ignored-variable",
+                  "Strimzi ignores " + shown_name(property.key), "");
+      return true;
     });
     // A process has one file, and that is the file of its settings. Its pool may be in another file.
     const YamlPlace at = place_at(kafka, "metadata name");
@@ -274,9 +291,9 @@ class StrimziReader {
                    is_kraft ? voters : "zookeeper:2181", at);
     const bool has_racks = value_at(*kafka.root, "spec kafka rack") != nullptr;
     std::set<std::string> guessed, used;
-    std::size_t turn = 0;
+    std::size_t turn = 0, turn_of_controllers = 0;
     for (const NodePool& pool : pools) {
-      PoolZones zones = zones_of(*pool.resource.root, *kafka.root);
+      PoolZones zones = zones_of(*pool.resource.root, peers_of(pool, pools), *kafka.root);
       if (zones.allowed.empty() && has_racks) zones.allowed = {"zone-1", "zone-2", "zone-3"};
       const bool is_pinned = zones.allowed.size() == 1;
       const std::string roles = !pool.is_controller ? "broker" : pool.is_broker ? "broker,controller" : "controller";
@@ -292,6 +309,9 @@ class StrimziReader {
           if (pool.is_broker) used.insert(zone);
           if (!is_pinned) guessed.insert(zone);
           if (!is_pinned) draft_.guess_rack(id, zones.is_spread);
+        } else if (zones.is_spread && !zones.allowed.empty()) {
+          imply_property(process.properties, "broker.rack", zones.allowed[turn_of_controllers++ % zones.allowed.size()],
+                         at);
         }
         draft_.add_process(at, std::move(process));
       }

@@ -15,6 +15,8 @@ struct PoolZones {
 };
 
 // A pool without a pod template of its own has that of the Kafka resource.
-PoolZones zones_of(const Value& pool, const Value& kafka);
+// `peers` are the pools over which the pods must be spread together, including `pool`. Without node pools, the Kafka
+// resource stands for its pool.
+PoolZones zones_of(const Value& pool, const std::vector<const Value*>& peers, const Value& kafka);
 
 }  // namespace scenarios

@@ -135,6 +135,12 @@ void note_origins(const std::vector<NodeFile>& nodes, const ClusterSketch& sketc
     note_keys(node, knowledge);
   }
   note_fragment(input);
+  const auto shows_isrs = [](const TopicList& list) { return list.source <= TopicSource::kcat; };
+  if (!input.failed_disks.empty() && !model::has_any(input.topic_lists, shows_isrs)) {
+    input.doubt(
+        "A log folder of broker " + std::to_string(*input.failed_disks.begin()) +
+        " has failed, and no file shows its partitions or any ISR; add the output of kafka-topics.sh --describe.");
+  }
   ValueOrigins& origins = knowledge.origins;
   const bool has_all = !brokers.empty() && brokers.size() >= sketch.brokers.size();
   if (has_all && knows_placement(brokers, input))

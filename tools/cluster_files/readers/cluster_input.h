@@ -109,6 +109,7 @@ struct ClusterInput {
   std::vector<DescribedTopic> topic_settings;                         // from kafka-configs.sh, without partitions
   std::map<std::string, std::map<std::int32_t, std::int64_t>> sizes;  // the largest replica, by topic and partition
   std::vector<LiveBrokers> live;
+  std::set<std::int32_t> failed_disks;   // the brokers with an offline log folder
   std::optional<LiveBrokers> observers;  // of the quorum
   std::vector<std::int32_t> voters;      // as the quorum reports them, ascending
   std::vector<ReleaseClue> clues;

@@ -189,6 +189,8 @@ class ReplicaJsonReader {
       const std::int32_t broker = number(entry, "broker");
       live.ids.insert(broker);
       for (const Value& folder : items(entry, "logDirs")) {
+        const Value* error = folder.find("error");
+        if (error != nullptr && error->is_string()) input_.failed_disks.insert(broker);
         for (const Value& row : items(folder, "partitions")) read_log(row, broker);
       }
     }
