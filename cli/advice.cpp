@@ -33,7 +33,7 @@ std::optional<sim::Plan> plan_with_remedy(RunArguments run, const LoadedPlan& lo
   if (run.cluster && std::ranges::count(options, "--kafka-version", &remedies::Option::name) > 0) {
     const std::optional<std::string> story = run.cluster->story_with_version(run.version);
     if (!story) return std::nullopt;
-    run.cluster = RealCluster{*story, {}};
+    run.cluster->described.story = *story;
   }
   std::optional<sim::Plan> plan = load_plan(loaded.path, run).value;
   if (!plan) return std::nullopt;

@@ -11,6 +11,7 @@
 #include "model/time.h"
 #include "scenarios/plan/scenario_edits.h"
 #include "sim/run/exit_codes.h"
+#include "tools/cluster_files/what_if.h"
 
 namespace cli {
 
@@ -22,7 +23,7 @@ enum class Format : std::uint8_t { text, json, jsonl, junit, github, markdown, h
 enum class Colour : std::uint8_t { automatic, always, never };
 
 struct RealCluster {
-  std::string story;                     // the text of a scenario
+  scenarios::WhatIfCluster described;
   std::vector<std::string> assumptions;  // what the files leave open
   std::string origins{};                 // the same as JSON; only for `new`
   // Returns the story that the same files give with another --kafka-version, or nullopt. It prints nothing.
@@ -52,6 +53,7 @@ struct RunArguments {
   std::vector<std::string> from;
   std::string topics;
   std::vector<std::string> ignore;
+  std::string broker_racks;            // "a,b,c" or "1=a,2=b,3=c"
   std::optional<RealCluster> cluster;  // read from them once; nullopt if that has failed
   // Of diff's B: how many of its settings and defects are A's as well. The others come from --set-b and --defect-b.
   std::string suffix;

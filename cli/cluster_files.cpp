@@ -30,7 +30,9 @@ std::vector<std::string> assumptions_of(const scenarios::DescribedCluster& clust
                     " mode" + (leaves_out_elr ? ", without eligible leader replicas" : "") + " (" +
                     cluster.release_doubt + ")");
   }
-  for (const std::string& assumption : cluster.assumptions) lines.push_back("assumed: " + assumption);
+  for (const std::string& assumption : cluster.assumptions) {
+    if (!model::is_among(cluster.knowledge.not_understood, assumption)) lines.push_back("assumed: " + assumption);
+  }
   return lines;
 }
 
@@ -92,12 +94,20 @@ std::optional<RealCluster> real_cluster(const char* command, const RunArguments&
   exit = kBadScenario;
   if (!files) return std::nullopt;
   choose_release(run, *files);
+  files->broker_racks = run.broker_racks;
   for (const scenarios::ClusterStoryName& row : scenarios::cluster_stories()) {
     if (row.name == story) files->wanted = row.scenario;
   }
   const std::optional<scenarios::DescribedCluster> described = described_cluster(*files, exit);
   if (!described) return std::nullopt;
-  RealCluster cluster{described->scenario, assumptions_of(*described)};
+  const scenarios::ClusterKnowledge& known = described->knowledge;
+  RealCluster cluster{
+      {described->scenario, described->placed_topics, known.not_understood, !known.unknown_racks.empty()},
+      assumptions_of(*described)};
+  if (!files->understood_command.empty())
+    print_error(
+        "fencepost: some files were not understood. If they do not affect the cluster, name only the others:\n  " +
+        files->understood_command + "\n");
   if (std::string_view(command) == "new") cluster.origins = json_of(scenarios::origins_of(*described, *files));
   cluster.story_with_version = [given = *std::move(files)](const std::string& version) {
     scenarios::ClusterFiles upgraded = given;

@@ -195,7 +195,7 @@ scenarios::Result<std::string> base_text(const std::string& path, const RunArgum
     explain_missing(path, text.errors);
     return text;
   }
-  if (arguments.cluster) return {scenarios::what_if_scenario(arguments.cluster->story, arguments.edits), {}, {}};
+  if (arguments.cluster) return {scenarios::what_if_scenario(arguments.cluster->described, arguments.edits), {}, {}};
   if (arguments.has_cluster_files()) {
     scenarios::Problem problem;
     problem.file = "--from";
@@ -383,6 +383,7 @@ std::string repeat_command(const RunArguments& arguments, std::string_view comma
   std::string file = path.empty() ? "" : " " + shell_word(is_like_option ? "./" + path : call_of(path));
   for (const std::string& name : arguments.from) file += (file.empty() ? " --from " : " ") + shell_word(name);
   for (const std::string& pattern : arguments.ignore) file += " --ignore " + shell_word(pattern);
+  if (!arguments.broker_racks.empty()) file += " --broker-racks " + shell_word(arguments.broker_racks);
   if (!arguments.topics.empty()) file += " --topics " + shell_word(arguments.topics);
   std::string text = shell_word(arguments.program) + " " + std::string(command) + file + " --seed " +
                      std::to_string(seed) + changes_of(arguments);

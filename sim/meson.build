@@ -29,6 +29,7 @@ run_sources = files(
 # These judge a finished run, and explain its harms.
 impact_sources = files(
   'run/checks.cpp',
+  'run/impact/client_reach.cpp',
   'run/impact/client_waits.cpp',
   'run/impact/diagnosis.cpp',
   'run/impact/episode.cpp',

@@ -76,6 +76,8 @@ void add_scenario_options(Options& options, RunArguments& run) {
       {"--topics", &run.topics, "FILE", "the output of kafka-topics.sh --describe, or of kcat -L", FileKind::any});
   options.add(
       {"--ignore", &run.ignore, "PATTERN", "exclude files, folders or jobs of --from (a glob); can be repeated"});
+  options.add({"--broker-racks", &run.broker_racks, "A,B,C",
+               "the rack of each broker of --from, by ascending id or as ID=RACK"});
   options.add(
       {"--fault", &run.edits.faults, "WORDS", "add a fault, such as 'crash b1 [at 10s] for 20s'; can be repeated"});
   for (const scenarios::EditOption& row : scenarios::kEditOptions) {
@@ -120,6 +122,8 @@ Wrong choose_scenario(RunArguments& run) {
   // An empty argument, such as an unset variable, is a missing file and not the default cluster.
   if (!run.describes_scenario()) std::ranges::replace(run.files, std::string(), "''");
   if (run.has_cluster_files() && !run.files.empty()) return "give either a scenario or --from and --topics";
+  if (!run.broker_racks.empty() && (!run.has_cluster_files() || names_scenario_file(run)))
+    return "--broker-racks goes with --from; a scenario takes --racks";
   if (!run.files.empty()) return std::nullopt;
   if (!has_scenario_options(run))
     return "FILE is required, unless you give --fault, --from or another option that describes a scenario";
@@ -132,6 +136,7 @@ Wrong choose_scenario(RunArguments& run) {
   run.files.emplace_back();
   int exit = kGood;
   if (run.has_cluster_files()) run.cluster = real_cluster("--from", run, "", exit);
+  if (exit == kUsage && !run.broker_racks.empty()) return "the options do not fit these files";
   return std::nullopt;
 }
 

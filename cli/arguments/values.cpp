@@ -113,6 +113,8 @@ void share(const RunArguments& a, RunArguments& b) {
   b.edits = a.edits;
   b.from = a.from;
   b.topics = a.topics;
+  b.ignore = a.ignore;
+  b.broker_racks = a.broker_racks;
   b.cluster = a.cluster;
   if (b.mode.empty()) b.mode = a.mode;
   if (b.version.empty()) b.version = a.version;

@@ -21,6 +21,7 @@
 #include "scenarios/plan/release.h"
 #include "scenarios/plan/topics.h"
 #include "tools/audit/findings/cases.h"
+#include "tools/cluster_files/broker_racks.h"
 #include "tools/cluster_files/saved_origins.h"
 #include "tools/cluster_files/yaml/yaml_documents.h"
 
@@ -159,22 +160,13 @@ std::string place_brokers(const std::string& list, scenarios::AuditInput& input)
   if (input.ignores_racks && !input.placed_topics.empty())
     input.assumptions.emplace_back(
         "Kafka places replicas without regard to the racks, because no file sets broker.rack.");
-  std::map<std::int32_t, model::NodeId> open;
-  for (std::size_t id = 1; id <= config.brokers.size(); ++id)
-    open[config.kafka_id(model::node_id(id))] = model::node_id(id);
-  const std::vector<std::string> entries = scenarios::comma_separated(list);
-  if (entries.size() != open.size())
-    return fmt::format("give one rack for each of the {} brokers, not {}", open.size(), entries.size());
-  for (const std::string& entry : entries) {
-    const std::size_t equals = entry.find('=');
-    const std::string rack = entry.substr(equals + 1);
-    if (!scenarios::is_name(rack)) return "separate the racks by commas, as in zone-a,zone-b or 1=zone-a,2=zone-b";
-    const auto broker = equals == std::string::npos
-                            ? open.begin()
-                            : open.find(scenarios::whole_number<std::int32_t>(entry.substr(0, equals)).value_or(-1));
-    if (broker == open.end()) return reports::one_line(entry) + " does not name another broker of this cluster";
-    for (scenarios::AuditedCluster& cluster : input.releases) scenarios::move_broker(broker->second, rack, cluster);
-    open.erase(broker);
+  std::map<std::int32_t, std::string> racks;
+  for (std::size_t id = 1; id <= config.brokers.size(); ++id) racks[config.kafka_id(model::node_id(id))];
+  std::string wrong = scenarios::read_broker_racks(list, racks);
+  if (!wrong.empty()) return wrong;
+  for (scenarios::AuditedCluster& cluster : input.releases) {
+    for (std::size_t id = 1; id <= config.brokers.size(); ++id)
+      scenarios::move_broker(model::node_id(id), racks.at(config.kafka_id(model::node_id(id))), cluster);
   }
   for (scenarios::AuditedCluster& cluster : input.releases) scenarios::place_unknown_replicas(input, 0, cluster.plan);
   input.knowledge.unknown_racks.clear();
@@ -232,7 +224,7 @@ std::optional<scenarios::AuditInput> input_with_texts(scenarios::ClusterFiles fi
   if (!usual) return std::nullopt;
   scenarios::AuditInput input = input_of_cluster(
       *described, *usual, [](std::size_t) { return std::nullopt; }, arguments);
-  if (!arguments.broker_racks.empty()) place_brokers(arguments.broker_racks, input);
+  if (!arguments.search.run.broker_racks.empty()) place_brokers(arguments.search.run.broker_racks, input);
   if (!arguments.controller_racks.empty()) place_controllers(arguments.controller_racks, input);
   take_acks(arguments.search.run, input);
   return input;
@@ -285,7 +277,7 @@ std::optional<scenarios::AuditInput> load_audit_input(const AuditArguments& argu
     if (!wrong.empty()) print_error(fmt::format("fencepost audit: {}: {}\n", option, wrong));
     return wrong.empty();
   };
-  if (!accepts("--broker-racks", arguments.broker_racks, place_brokers) ||
+  if (!accepts("--broker-racks", arguments.search.run.broker_racks, place_brokers) ||
       !accepts("--controller-racks", arguments.controller_racks, place_controllers)) {
     exit = kUsage;
     return std::nullopt;

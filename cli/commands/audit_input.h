@@ -14,7 +14,6 @@ namespace cli {
 struct AuditArguments {
   SearchArguments search;  // has no file if the cluster comes from --from, --topics or `collect`
   CollectArguments collect;
-  std::string broker_racks;         // "a,b,c" or "1=a,2=b,3=c"
   std::string controller_racks;     // "a,b,c", in the order of the controllers' ids
   std::vector<std::string> accept;  // globs of topics
   model::Duration repair = model::seconds(600);

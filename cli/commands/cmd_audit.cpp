@@ -160,8 +160,6 @@ void add_audit_options(Options& options, AuditArguments& audit) {
   Texts& texts = options.texts;
   add_one_run(options, audit.search.run);
   add_collect_options(options, audit.collect);
-  options.add(
-      {"--broker-racks", &audit.broker_racks, "A,B,C", "the rack of each broker, by ascending id or as ID=RACK"});
   options.add({"--controller-racks", &audit.controller_racks, "A,B,C", "the rack of each dedicated controller"});
   options.add({"--repair", &texts.repair, "TIME", "a failed machine returns after TIME (default 10m)"});
   options.add({"--pairs", &texts.pairs, "N", "try N pairs of failures on each kind of partition (default 100)"});

@@ -100,6 +100,7 @@ std::optional<std::string> with_options(const std::string& name, const std::stri
   scenarios::Result<sim::Plan> loaded = scenarios::load_scenario(shown_name(name), text, load_options(run));
   print_problems(name.empty() && !loaded.ok() ? load_plan("", run).errors : loaded.errors);
   if (!loaded.value || !change_plan(run, *loaded.value)) return std::nullopt;
+  if (run.cluster) loaded.value->origins = {};  // write_cluster() prints them
   print_notes(*loaded.value);
   const std::string saved = saved_scenario(text, run, *loaded.value);
   const std::vector<scenarios::Problem> errors = scenarios::load_scenario("", saved).errors;
@@ -123,7 +124,7 @@ int write_cluster(const NewArguments& arguments, const std::string& stem) {
   const std::optional<RealCluster> cluster = run.cluster = real_cluster("new", run, arguments.story, exit);
   if (!cluster) return exit;
   const bool is_changed = changes_source(run, true), is_what_if = is_changed && arguments.story.empty();
-  std::optional<std::string> story = cluster->story;
+  std::optional<std::string> story = cluster->described.story;
   std::string loss;
   if (is_changed) {
     story = with_options(arguments.story, is_what_if ? base_text("", run).value.value() : *story, run);
@@ -132,6 +133,12 @@ int write_cluster(const NewArguments& arguments, const std::string& stem) {
     loss = scenarios::worst_loss(plan, scenarios::scenario_of(plan, scenarios::tree_of_json(*story)));
   }
   if (!story) return kUsage;
+  const std::vector<std::string>& unread = cluster->described.not_understood;
+  if (!loss.empty() && !unread.empty()) {
+    scenarios::Value origins = scenarios::tree_of_json("{}");
+    member_in(origins, "not_understood") = scenarios::strings_value(unread);
+    loss = with_origins(loss, origins);
+  }
   const std::string path = stem + ".json", attack = stem + "-attack.json";
   const std::string scenario = with_schema_from(path, with_origins(*story, scenarios::tree_of_json(cluster->origins)));
   if (!create_file("new", path, scenario)) return kUsage;
@@ -142,6 +149,8 @@ int write_cluster(const NewArguments& arguments, const std::string& stem) {
   std::string text = next_step(arguments, path, is_what_if ? "" : ": " + about_story(arguments.story));
   if (!loss.empty()) text += next_step(arguments, attack, ": whether acknowledged records can be lost");
   text += put_schema_beside("new", path, scenario);
+  for (const std::string& sentence : unread) text += "Not understood: " + sentence + "\n";
+  if (!unread.empty()) text += "Until that is settled, the expectations stay undecided.\n";
   for (const std::string& line : cluster->assumptions) text += line + "\n";
   return print(text) ? kGood : kUsage;
 }
@@ -232,6 +241,7 @@ Wrong read_new(const Texts& texts, NewArguments& arguments) {
   const bool has_files = arguments.run.from.empty()
                              ? !arguments.run.topics.empty()
                              : std::any_of(arguments.run.from.begin(), arguments.run.from.end(), is_cluster_file);
+  if (!has_files && !arguments.run.broker_racks.empty()) return "--broker-racks goes with --from server.properties";
   if (!has_files && !arguments.run.topics.empty()) return "--topics goes with --from server.properties";
   if (!arguments.story.empty()) {
     if (auto wrong = choose("--story", arguments.story, story_names())) return wrong;

@@ -134,6 +134,7 @@ void write_run(JsonWriter& json, const JsonRun& run) {
   write_expectations(json, plan, outcome);
   json.list("dropped_expectations", plan.notes.dropped_expectations);
   json.list("notes", plan.notes.sentences);
+  json.list("not_understood", plan.origins.not_understood);
   write_invariants(json, plan, outcome);
   write_gaps(json, plan, outcome);
   write_clients(json, plan, outcome);

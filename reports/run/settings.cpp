@@ -285,7 +285,10 @@ std::string consumer_text(const sim::Plan& plan, const model::ConsumerConfig& co
 }
 
 std::vector<std::string> note_lines(const sim::Plan& plan) {
-  std::vector<std::string> lines = plan.notes.sentences;
+  std::vector<std::string> lines;
+  lines.reserve(plan.origins.not_understood.size());
+  for (const std::string& sentence : plan.origins.not_understood) lines.push_back("Not understood: " + sentence);
+  lines.insert(lines.end(), plan.notes.sentences.begin(), plan.notes.sentences.end());
   if (const auto& dropped = plan.notes.dropped_expectations; !dropped.empty())
     lines.push_back(fmt::format("{} dropped in {} mode: {}", counted(std::ssize(dropped), "expectation"), plan.mode,
                                 joined(dropped, "; ")));

@@ -118,6 +118,9 @@ std::string header(const sim::Plan& plan, const sim::Outcome& outcome, const Tex
   std::vector<std::string> clients;
   for (const model::ProducerConfig& producer : config.producers) clients.push_back(producer_text(plan, producer));
   for (const model::ConsumerConfig& consumer : config.consumers) clients.push_back(consumer_text(plan, consumer));
+  constexpr std::size_t kSampledClientsShown = 12;
+  if (plan.origins.samples_clients && clients.size() > kSampledClientsShown && !options.is_verbose)
+    clients = {clients.front(), fmt::format("and {} more (-v)", clients.size() - 1)};
   for (std::size_t i = 0; i < clients.size(); ++i) row(i == 0 ? "clients" : "", clients[i]);
   for (const auto& [name, values] : {std::pair{"settings", changed_settings(plan)}, std::pair{"data", data_texts(plan)},
                                      std::pair{"planted", plan.defects}}) {

@@ -121,12 +121,24 @@ void read_finding(const Value& value, sim::Plan::Finding& finding, Problems& pro
   finding = {text("title"), text("cause"), text("fix")};
 }
 
+// The audit reads and checks the other members.
+void read_plan_origins(const Value& value, sim::Plan::Origins& origins, Problems& problems) {
+  if (!value.is_object())
+    return problems.error("wrong-type", value, "\"origins\" is an object, not " + describe(value));
+  if (const Value* samples = value.find("samples_clients"))
+    origins.samples_clients = read_boolean(*samples, "\"samples_clients\"", problems).value_or(false);
+  const Value* list = value.find("not_understood");
+  if (list == nullptr) return;
+  if (!list->is_array()) problems.error("wrong-type", *list, "\"not_understood\" is a list, not " + describe(*list));
+  for (const Value& item : list->items)
+    origins.not_understood.push_back(read_text(item, "an entry", problems).value_or(""));
+}
+
 void read_header(const Value& root, sim::Plan& plan, Problems& problems) {
   if (const Value* title = root.find("title")) plan.title = read_text(*title, "\"title\"", problems).value_or("");
   if (const Value* story = root.find("story")) plan.story = read_text(*story, "\"story\"", problems).value_or("");
   if (const Value* finding = root.find("finding")) read_finding(*finding, plan.finding, problems);
-  if (const Value* origins = root.find("origins"); origins != nullptr && !origins->is_object())
-    problems.error("wrong-type", *origins, "\"origins\" is an object, not " + describe(*origins));
+  if (const Value* origins = root.find("origins")) read_plan_origins(*origins, plan.origins, problems);
   if (const Value* schema = root.find("$schema")) read_text(*schema, "\"$schema\"", problems);
   if (const Value* until = root.find("until")) {
     const auto end = read_duration(*until, "\"until\"", {model::milliseconds(1), kUntilMax}, problems);

@@ -19,12 +19,6 @@
 namespace scenarios {
 namespace {
 
-Value strings_value(const std::vector<std::string>& texts) {
-  Value list = tree_of_json("[]");
-  for (const std::string& text : texts) list.items.push_back(string_value(text));
-  return list;
-}
-
 Value targets_value(const std::vector<sim::Target>& targets) {
   std::vector<std::string> names;
   for (const sim::Target& target : targets) names.push_back(target.text);
@@ -235,6 +229,12 @@ Value time_value(model::Duration time) {
 
 std::optional<sim::Plan> plan_of_tree(const Value& scenario) {
   return load_scenario("found.json", json_of(scenario), {.mode = "", .version = "", .takes_session = true}).value;
+}
+
+Value strings_value(const std::vector<std::string>& texts) {
+  Value list = tree_of_json("[]");
+  for (const std::string& text : texts) list.items.push_back(string_value(text));
+  return list;
 }
 
 Value scenario_of(const sim::Plan& plan, const Value& origin) {

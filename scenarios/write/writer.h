@@ -31,6 +31,7 @@ std::vector<std::string> fault_lines(const sim::Plan& plan);
 
 Value integer_value(std::int64_t number);
 Value string_value(const std::string& text);
+Value strings_value(const std::vector<std::string>& texts);
 Value time_value(model::Duration time);  // "1.5s", "20ms"
 
 }  // namespace scenarios

@@ -23,6 +23,11 @@ std::string_view explanation_of(Doubt doubt) {
       return "a producer went down or stayed paused before its records had an outcome; keep the producer running";
     case Doubt::other_seeds:
       return "some seeds did not measure it exactly; run those seeds alone";
+    case Doubt::unreached:
+      return "a fault hit a class of partitions that had no client; give fewer faults with --from, or add clients to "
+             "the file that `new` saves";
+    case Doubt::unreached_offsets:
+      return "a part of __consumer_offsets was out of service, but no consumer had a group; add --consumers 1";
     case Doubt::idle_faults:
       return R"(no record was due during any fault; move a fault, or keep the clients at work with a higher "count" or rate)";
     case Doubt::inside_client:

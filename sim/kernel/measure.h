@@ -19,6 +19,8 @@ enum class Doubt : std::uint8_t {
   uncommitted,      // acknowledged records can still be lost
   producer_down,    // a producer ended or stayed paused before its records had their outcomes
   other_seeds,      // a summary includes runs that did not measure it exactly
+  unreached,        // a fault hit partitions of a real cluster that no client stands for
+  unreached_offsets,
   // Likewise, but the value 0 says nothing at all.
   idle_faults,  // no record was due during any fault
   inside_client,

@@ -238,6 +238,11 @@ struct Plan {
     std::vector<std::string> dropped_expectations;  // they are about the scenario's own mode
     std::string carried_key;                        // the other mode's key has got the value of this setting
   } notes;
+  // Of a scenario that stands for a real cluster. The events do not depend on this, but the verdict does.
+  struct Origins {
+    std::vector<std::string> not_understood;  // sentences; with any, no expectation counts as met
+    bool samples_clients = false;             // the clients stand for the traffic of all partitions
+  } origins;
   std::string file;                  // name of the scenario, without folders
   std::string mode = "zookeeper";    // where the cluster keeps its metadata, as the scenario says
   std::string version = "3.9";       // of Kafka, with the patch number where the scenario has one

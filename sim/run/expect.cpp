@@ -66,7 +66,9 @@ Doubt doubt_of_guard(const Expectation& row, const Impact& impact) {
     return Doubt::none;
   const Doubt doubt = impact.harms[harm_index("records_lost")].doubt;
   const bool covers_all = row.pattern.fields.empty() && row.to.us == INT64_MAX;
-  return doubt == Doubt::no_writes || (doubt == Doubt::uncommitted && covers_all) ? doubt : Doubt::none;
+  return doubt == Doubt::no_writes || ((doubt == Doubt::uncommitted || doubt == Doubt::unreached) && covers_all)
+             ? doubt
+             : Doubt::none;
 }
 
 }  // namespace
@@ -332,6 +334,11 @@ std::vector<ExpectationResult> Expectations::conclude(const Impact& impact) {
                      (row.times != 0 && progress_[i].count == row.times);
     decide(i, met, std::min(row.to, plan_.until));
     if (!met && row.times != 0) results_[i].found = std::to_string(progress_[i].count) + " times";
+  }
+  for (ExpectationResult& result : results_) {
+    if (!result.met || plan_.origins.not_understood.empty()) continue;
+    result.met = result.decided = false;
+    result.found = "it held, but a part of the cluster's files was not understood; settle or exclude that part";
   }
   return std::move(results_);
 }

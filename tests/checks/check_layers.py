@@ -59,6 +59,7 @@ ROOMS = {
     "tools/audit/report": ["model", "reports/text", "tools/remedies", "tools/audit/search"],
     "tools/cluster_files/yaml": ["model", "scenarios/json"],
     "tools/cluster_files": ["model", "scenarios", "scenarios/json", "scenarios/plan", "tools/audit",
+                            "scenarios/write", "sim/run", "tools/audit/findings",
                             "tools/cluster_files/yaml"],
     "tools/rehearse/compare": ["model", "sim/kernel", "sim/run", "sim/replay"],
     "tools/rehearse/script": ["model", "sim/kernel", "sim/replay", "scenarios/json", "scenarios/plan", "scenarios/write",

@@ -74,7 +74,7 @@ def test_folder_of_outputs():
     has(read("all.json"), "main.tf sets brokers", "b9.properties.bak describes a cluster, but is hidden or a backup")
     for words in ['"brokers": 3,', '"version": "4.1"', '"acks": 1', '"orders"']:
         has(read("all.json"), words)
-    same(run("run", "all.json").returncode, 0)
+    same(run("run", "all.json").returncode, 12)
 
 
 def test_glob():
@@ -192,7 +192,7 @@ def test_compose_commands():
 
 def test_failed_log_folder():
     """A failed disk leaves the state open, unless an export shows the ISRs"""
-    failed = output("log-dirs.out").replace('"error":null', '"error":"KafkaStorageException"', 1)
+    failed = output("log-dirs.out").replace("null", '"KafkaStorageException"', 1)
     same(["has failed" in made_from(failed, *more)[1] for more in ([], [output("topics.out")])], [True, False])
 
 

@@ -9,6 +9,7 @@
 
 #include "scenarios/loader.h"
 #include "scenarios/plan/plan_builder.h"
+#include "tools/cluster_files/broker_racks.h"
 #include "tools/cluster_files/merging/assumptions.h"
 #include "tools/cluster_files/merging/cluster_nodes.h"
 #include "tools/cluster_files/merging/cluster_settings.h"
@@ -72,7 +73,11 @@ class Builder {
     add_assumptions(of_settings);
     note_origins(nodes_, sketch_, topics, input_);
     assume_topics(nodes_, topics, input_);
+    // Kafka places replicas by racks only if the brokers have broker.rack.
+    const bool knows_racks = !sketch_.racks.empty() || !input_.knowledge.unknown_racks.empty();
+    if (knows_racks) take_broker_racks();
     cluster_.placed_topics = place_topics(nodes_, sketch_, topics, input_);
+    if (!knows_racks) take_broker_racks();
     if (input_.has_errors()) return;
     use_topics(choose_topics(topics, topic_defaults(sketch_, decision->profile), sketch_.down, input_));
     if (input_.has_errors()) return;
@@ -82,6 +87,19 @@ class Builder {
     if (producer) use_producer(*producer, *story);
     cluster_.has_producer = producer.has_value();
     cluster_.scenario = text_of(sketch_, *story);
+  }
+
+  void take_broker_racks() {
+    if (files_.broker_racks.empty()) return;
+    Problem problem;
+    problem.file = "--broker-racks";
+    problem.code = "bad-value";
+    problem.message = move_brokers(files_.broker_racks, sketch_);
+    if (!problem.message.empty()) return input_.errors.push_back(problem);
+    input_.knowledge.unknown_racks.clear();
+    input_.knowledge.origins.placement = sim::Origin::read;
+    std::erase_if(input_.assumptions,
+                  [](const std::string& one) { return one.find("--broker-racks") != std::string::npos; });
   }
 
   void add_assumptions(const std::vector<std::string>& more) {

@@ -48,6 +48,7 @@ struct ClusterFiles {
   std::string mode{};  // "kraft" or "zookeeper"
   std::optional<bool> has_eligible_leader_replicas{};
   std::vector<std::string> unread{};  // sentences about the files that were not understood
+  std::string broker_racks{};         // the option
   std::vector<std::string> paths{};   // of all files that are read, including those that a Compose file refers to
   std::string understood_command{};   // the user's command without the unread files; empty: there is none
 };

@@ -28,6 +28,7 @@ struct OriginsFile {
   DescribedCluster cluster;
   std::vector<TopicRow> topics{};
   std::vector<ReleaseRow> releases{};
+  bool samples_clients = false;  // only a run needs it
 };
 
 // These lists serve the writer and the reader.
@@ -84,6 +85,7 @@ void saved_members(OriginsFile& file, const auto& visit) {
   visit("offline", known.offline);
   visit("offline_assumption", known.offline_assumption);
   visit("throttles", known.throttles);
+  visit("samples_clients", file.samples_clients);
   visit("own_producer", file.cluster.has_producer);
 }
 
@@ -250,12 +252,19 @@ Value origins_of(const DescribedCluster& cluster, const ClusterFiles& files) {
     if (row == file.topics.end()) row = file.topics.insert(row, {{}, origins});
     row->names.push_back(name);
   }
-  Value origins = tree_of_json(R"({"note": "What the cluster's files left open. Only fencepost audit reads this."})");
+  Value origins = tree_of_json(R"({"note": "What the cluster's files left open."})");
   for (Member& member : saved_value(file).members) origins.members.push_back(std::move(member));
   return origins;
 }
 
 std::string with_origins(std::string scenario, const Value& origins) {
+  Value root = tree_of_json(scenario);
+  if (root.find("origins") != nullptr) {
+    Value both = origins;
+    merge_patch(both, *root.find("origins"));
+    member_in(root, "origins") = std::move(both);
+    return json_text_of(root) + "\n";
+  }
   scenario.resize(scenario.find_last_not_of(" \n", scenario.rfind('}') - 1) + 1);
   return scenario + ",\n  \"origins\": " + json_text_of(origins, 2) + "\n}\n";
 }

@@ -4,15 +4,22 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <tuple>
 
 #include "scenarios/json/value_tree.h"
 #include "scenarios/loader.h"
+#include "scenarios/plan/placement.h"
+#include "scenarios/write/cuts.h"
+#include "scenarios/write/writer.h"
+#include "sim/run/impact/client_reach.h"
+#include "tools/audit/findings/probes.h"
 
 namespace scenarios {
 namespace {
 
-constexpr std::size_t kTopicsWithClients = 4;
+constexpr std::size_t kTopicsWithClients = 4, kSampledProducersMax = 100;
+constexpr std::size_t kPartitionsOfProducerMax = 100;  // so that each gets a record about every second
 
 std::vector<std::string> topics_for_clients(const model::ClusterConfig& config) {
   std::map<std::tuple<std::size_t, std::int32_t, bool>, int> seen;
@@ -31,30 +38,136 @@ std::vector<std::string> topics_for_clients(const model::ClusterConfig& config) 
   return names;
 }
 
+// Otherwise the invented placement would decide whether a fault hits the topic.
+void spread_placed_topics(const std::vector<std::string>& names, const model::ClusterConfig& config, Value& scenario) {
+  const std::set<std::string> placed(names.begin(), names.end());
+  std::set<std::tuple<std::size_t, std::int32_t, bool, bool>> kinds;
+  for (const model::TopicConfig& topic : config.topics) {
+    const std::size_t brokers = config.brokers.size(), replicas = topic.assignment.front().size();
+    if (!placed.contains(topic.name)) continue;
+    const bool is_first = kinds
+                              .emplace(replicas, topic.min_insync_replicas, topic.unclean_leader_election_enable,
+                                       sim::takes_producers(topic))
+                              .second;
+    // Kafka's placement gives each leader another follower in each round.
+    const std::size_t rounds = replicas == 1 || replicas == brokers
+                                   ? 1
+                                   : std::clamp<std::size_t>(kPartitionsOfProducerMax / brokers, 1, brokers - 1);
+    if (!is_first || topic.assignment.size() >= brokers * rounds) continue;
+    std::vector<model::Replicas> assignment = topic.assignment;
+    for (const model::Replicas& other : place_replicas({brokers * rounds, replicas, brokers, config.racks})) {
+      if (!model::is_among(assignment, other)) assignment.push_back(other);
+    }
+    Value& written = member_in(member_in(member_in(scenario, "cluster"), "topics"), topic.name);
+    (written.is_array() ? written : member_in(written, "partitions")) = partitions_value(assignment, config);
+  }
+}
+
+class SampledClients {
+ public:
+  SampledClients(const model::ClusterConfig& config, Value producer, bool has_group)
+      : config_(config), producer_(std::move(producer)), has_group_(has_group), written_(config.partitions.size()) {}
+
+  const std::vector<Value>& clients() const { return clients_; }
+  std::size_t topics() const { return topics_.size(); }
+
+  // Without a number, the producer writes to the whole topic.
+  void add(const model::TopicConfig& topic, std::optional<std::int32_t> number) {
+    const std::string name = json_string(topic.name);
+    const std::size_t id = ++producers_;
+    merge_patch(producer_, tree_of_json(fmt::format(R"({{"producer": "p{}", "topic": {}, "rate": "100/s", "keys": {},)"
+                                                    R"( "partition": {}, "count": null, "note": null}})",
+                                                    id, name, number ? "null" : "1000",
+                                                    number ? std::to_string(*number) : "null")));
+    clients_.push_back(producer_);
+    const auto first = written_.begin() + topic.first_partition;
+    if (number) first[*number] = true;
+    if (topic.assignment.size() <= kPartitionsOfProducerMax) std::fill_n(first, topic.assignment.size(), true);
+    if (topics_.contains(topic.name)) return;
+    topics_.insert(topic.name);
+    // --consumers turns app into app1, app2 and so on.
+    const std::string consumer = id == 1 ? "app" : fmt::format("{}{}", has_group_ ? "reader" : "app", id);
+    clients_.push_back(tree_of_json(fmt::format(R"({{"consumer": "{}", "topic": {}}})", consumer, name)));
+  }
+
+  bool lacks(model::PartitionId id) const {
+    return index(id) < written_.size() && !written_[index(id)] && sim::takes_producers(config_.topic_of(id));
+  }
+
+  void cover(const std::vector<model::PartitionId>& group) {
+    const auto open = std::ranges::find_if(group, [&](model::PartitionId id) { return lacks(id); });
+    const auto is_written = [&](model::PartitionId id) { return index(id) < written_.size() && written_[index(id)]; };
+    if (open == group.end() || producers_ == kSampledProducersMax || model::has_any(group, is_written)) return;
+    const model::TopicConfig& topic = config_.topic_of(*open);
+    const bool is_wide = topic.assignment.size() > kPartitionsOfProducerMax;
+    add(topic, is_wide ? std::optional(config_.partitions[index(*open)].number) : std::nullopt);
+  }
+
+ private:
+  const model::ClusterConfig& config_;
+  Value producer_;
+  bool has_group_;
+  std::vector<bool> written_;
+  std::vector<Value> clients_;
+  std::set<std::string> topics_;
+  std::size_t producers_ = 0;
+};
+
+// Only a run shows whom a role such as leader(orders-0) stands for. The caller reports the mistakes of the options.
+void cover_faults(const Value& scenario, const ScenarioEdits& edits, SampledClients& sampled) {
+  LoadOptions options;
+  options.edits = edits;
+  std::optional<sim::Plan> plan = load_scenario("", json_of(scenario), options).value;
+  if (!plan) return;
+  sim::Time last{};
+  for (const sim::Fault& fault : plan->faults)
+    last = std::max(last, fault.when || fault.when_state ? plan->until : fault.at + model::seconds(1));
+  plan->until = std::min(plan->until, last);
+  const sim::Outcome trial = sim::run(*plan, {.keep_figures = true, .totals_only = true});
+  plan->config.producers.clear();  // SampledClients knows which partitions get enough records
+  for (const std::vector<model::PartitionId>& group : sim::unreached_groups(*plan, trial.faults)) sampled.cover(group);
+}
+
 }  // namespace
 
-std::string what_if_scenario(const std::string& story, const ScenarioEdits& edits) {
-  const model::ClusterConfig config = load_scenario("", story).value.value().config;
-  Value scenario = tree_of_json(story);
-  std::vector<Value>& clients = member_in(scenario, "clients").items;
-  Value producer = clients.front();
-  clients.clear();
-  const std::vector<std::string> topics = topics_for_clients(config);
-  for (std::size_t i = 0; i < topics.size(); ++i) {
-    const std::string topic = json_string(topics[i]);
-    merge_patch(producer, tree_of_json(fmt::format(R"({{"producer": "p{}", "topic": {}, "rate": "100/s", "keys": 1000,)"
-                                                   R"( "partition": null, "count": null, "note": null}})",
-                                                   i + 1, topic)));
-    clients.push_back(producer);
-    clients.push_back(tree_of_json(
-        fmt::format(R"({{"consumer": "app{}", "topic": {}}})", i == 0 ? "" : std::to_string(i + 1), topic)));
+std::string what_if_scenario(const WhatIfCluster& cluster, const ScenarioEdits& edits) {
+  sim::Plan plan = load_scenario("", cluster.story).value.value();
+  Value scenario = tree_of_json(cluster.story);
+  merge_patch(scenario, tree_of_json(fmt::format(R"({{"story": null, "faults": [], "expect": null, "until": "{}s",)"
+                                                 R"( "origins": {{"samples_clients": true}}}})",
+                                                 default_seconds(edits, std::ssize(plan.config.brokers)))));
+  Value spread = scenario;
+  spread_placed_topics(cluster.placed_topics, plan.config, spread);
+  // A cluster at the limits of a scenario has no room for more partitions, and needs none.
+  std::optional<sim::Plan> wider =
+      cluster.placed_topics.empty() ? std::nullopt : load_scenario("", json_of(spread)).value;
+  const std::size_t added = wider ? wider->config.partitions.size() - plan.config.partitions.size() : 0;
+  if (wider) {
+    plan = std::move(*wider);
+    scenario = std::move(spread);
   }
-  merge_patch(scenario, tree_of_json(fmt::format(R"({{"title": "Your cluster, with clients on {} of its {} topics",)"
-                                                 R"( "story": null, "faults": [], "expect": null, "until": "{}s"}})",
-                                                 topics.size(), config.topics.size(),
-                                                 default_seconds(edits, std::ssize(config.brokers)))));
-  if (topics.size() == config.topics.size())
-    member_in(scenario, "title").text = "Your cluster, with clients on every topic";
+  const model::ClusterConfig& config = plan.config;
+  SampledClients sampled(config, member_in(scenario, "clients").items.front(), !edits.consumers.empty());
+  for (const std::string& name : topics_for_clients(config))
+    sampled.add(*std::ranges::find(config.topics, name, &model::TopicConfig::name), std::nullopt);
+  for (const PartitionClass& one : classes_of(plan)) sampled.cover(one.partitions);
+  member_in(scenario, "clients").items = sampled.clients();
+  bool lacks_clients = false;
+  for (std::size_t p = 0; p < config.partitions.size(); ++p)
+    lacks_clients = lacks_clients || sampled.lacks(model::partition_id(p));
+  if (lacks_clients && !edits.faults.empty()) cover_faults(scenario, edits, sampled);
+  member_in(scenario, "clients").items = sampled.clients();
+
+  std::vector<std::string> open = cluster.not_understood;
+  if (cluster.has_unknown_racks &&
+      model::has_any(edits.faults, [](const std::string& words) { return words.find("rack(") != std::string::npos; }))
+    open.emplace_back("The files do not show the rack of every broker; give --broker-racks.");
+  if (!open.empty()) member_in(member_in(scenario, "origins"), "not_understood") = strings_value(open);
+  std::string& title = member_in(scenario, "title").text = "Your cluster, with clients on ";
+  title += sampled.topics() == config.topics.size()
+               ? "every topic"
+               : fmt::format("{} of its {} topics", sampled.topics(), config.topics.size());
+  if (added > 0) title += "; extra partitions stand for the other placements that Kafka could choose";
   return json_text_of(scenario) + "\n";
 }
 

@@ -7,8 +7,15 @@
 
 namespace scenarios {
 
-// `story` is DescribedCluster::scenario. Up to four topics get a producer like the story's, and a consumer. Topics that
-// differ in their replication or their settings are preferred. The end of the run fits the faults of `edits`.
-std::string what_if_scenario(const std::string& story, const ScenarioEdits& edits);
+struct WhatIfCluster {
+  std::string story;  // DescribedCluster::scenario
+  std::vector<std::string> placed_topics{}, not_understood{};
+  bool has_unknown_racks = false;
+};
+
+// Up to 100 producers like the story's, each with a consumer, cover the audit's classes of partitions and the groups
+// that the faults of `edits` hit (sim/run/impact/client_reach.h). One topic of each kind whose placement is unknown
+// gets partitions on all brokers. The end of the run fits the faults.
+std::string what_if_scenario(const WhatIfCluster& cluster, const ScenarioEdits& edits);
 
 }  // namespace scenarios

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "sim/kernel/session.h"
+#include "sim/run/impact/client_reach.h"
 #include "sim/run/impact/episodes.h"
 #include "sim/run/impact/periods.h"
 
@@ -68,6 +69,7 @@ class HarmMeter {
     measure_waits();
     measure_cluster();
     if (config.has_application()) limit_to_wire();
+    if (plan_.origins.samples_clients) limit_to_sample();
     return harms_;
   }
 
@@ -195,6 +197,29 @@ class HarmMeter {
     if (!outcome_.faults.empty() && outcome_.faults.back().applied.at >= Time{0})
       measure.value = std::max<std::int64_t>((healthy.value_or(plan_.until) - outcome_.faults.back().applied.at).us, 0);
     return measure;
+  }
+
+  void limit_to_sample() {
+    const model::ClusterConfig& config = plan_.config;
+    const bool has_group =
+        model::has_any(config.consumers, [](const auto& one) { return one.group_offsets.has_value(); });
+    const auto is_out = [](const PartitionStatus& one) {
+      return one.at >= Time{0} && (one.leader == model::kNoNode || one.is_below_min_isr);
+    };
+    Doubt of_all = Doubt::none, of_reads = Doubt::none;
+    for (const std::vector<model::PartitionId>& group : unreached_groups(plan_, outcome_.faults)) {
+      for (const model::PartitionId partition : group) {
+        const model::TopicConfig& topic = config.topic_of(partition);
+        if (takes_producers(topic)) of_all = Doubt::unreached;
+        if (topic.name == model::kOffsetsTopic && !has_group &&
+            model::has_any(evidence_.statuses[index(partition)], is_out))
+          of_reads = Doubt::unreached_offsets;
+      }
+    }
+    for (std::size_t i = 0; i < harms_.size(); ++i) {
+      if (kHarmMeasures[i].sufferer != Sufferer::cluster) harms_[i].doubt = first_doubt(harms_[i].doubt, of_all);
+      if (kHarmMeasures[i].sufferer == Sufferer::consumer) harms_[i].doubt = first_doubt(harms_[i].doubt, of_reads);
+    }
   }
 
   void limit_to_wire() {

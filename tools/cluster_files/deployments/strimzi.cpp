@@ -318,7 +318,7 @@ class StrimziReader {
     }
     if (!guessed.empty() && used.size() > 1) {
       draft_.assume_placement("Kubernetes spreads the brokers evenly over " + std::to_string(used.size()) +
-                              " zones; give audit --broker-racks, or the output of kafka-configs.sh --describe --all.");
+                              " zones; give --broker-racks, or the output of kafka-configs.sh --describe --all.");
     }
     if (!has_racks && used.size() > 1) {
       draft_.doubt(Doubt::topics,

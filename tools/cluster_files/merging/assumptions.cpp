@@ -180,7 +180,7 @@ void tell_missing_settings(const std::vector<NodeFile>& nodes, const ClusterSket
   if (first == nullptr) {
     input.assumptions.emplace_back(
         "Brokers have Kafka's default settings; add the output of kafka-configs.sh --describe --all.");
-    input.assumptions.emplace_back("Brokers have no racks; audit takes --broker-racks.");
+    input.assumptions.emplace_back("Brokers have no racks; give --broker-racks.");
   } else if (!without_file.empty()) {
     input.assumptions.push_back("Brokers without a file of their own are set up as " +
                                 file_name_of(first->place.file->name) + " says: " + text_of(without_file) + ".");
@@ -188,7 +188,7 @@ void tell_missing_settings(const std::vector<NodeFile>& nodes, const ClusterSket
   if (!without_rack.empty() && without_rack.size() < sketch.brokers.size()) {
     input.assumptions.push_back("No file gives the broker.rack of " + brokers_named(without_rack) +
                                 ", so no rack outage includes " + (without_rack.size() == 1 ? "it" : "them") +
-                                "; audit takes --broker-racks.");
+                                "; give --broker-racks.");
   }
   std::vector<std::string> unknown;
   for (const DescribedTopic& topic : topics) {
