@@ -7,6 +7,7 @@
 #include "cli/scenario_file.h"
 #include "cli/targets.h"
 #include "reports/text/words.h"
+#include "scenarios/json/file_kind.h"
 #include "scenarios/json/source.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/text_parts.h"
@@ -126,7 +127,7 @@ bool is_lesson_file(const std::string& path) {
   const std::string text = text_of_file(path);
   const scenarios::Source source(path, text);
   Problems problems(source);
-  const auto root = scenarios::parse_json(problems);
+  const auto root = scenarios::parse_json_file(problems, {"lesson", "sheets"});
   // A damaged lesson counts too, so that loading it reports the damage.
   if (!root) return text.find("\"questions\"") != std::string::npos;
   return root->find("lesson") != nullptr && root->find("lesson")->is_object();
@@ -202,7 +203,7 @@ std::vector<LoadedSheet> load_sheets(const std::string& path, const std::vector<
   std::vector<LoadedSheet> sheets;
   const scenarios::Source source(path, text.ok() ? *text.value : std::string_view());
   Problems problems(source);
-  const auto root = text.ok() ? scenarios::parse_json(problems) : std::nullopt;
+  const auto root = text.ok() ? scenarios::parse_json_file(problems, {"lesson", "sheets"}) : std::nullopt;
   const Value* list = root ? root->find("sheets") : nullptr;
   if (list != nullptr && (list->items.empty() || list->items.size() > kSheetsMax))
     problems.error("bad-value", *list, "\"sheets\" is a list of 1 to " + std::to_string(kSheetsMax) + " sheets");

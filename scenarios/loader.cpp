@@ -20,6 +20,13 @@ bool is_other_mode(const Value& cluster, const std::string& asked) {
   return !asked.empty() && asked != (mode == nullptr ? sim::Plan{}.mode : mode->text);
 }
 
+// Other programs have a "cluster" too. Such a member resembles none of a scenario or its cluster.
+bool is_foreign_member(const Problem& error) {
+  return error.code == "unknown-key" && error.hint.starts_with("known") &&
+         (error.message.ends_with("scenario") || error.message.ends_with("cluster") ||
+          error.message.ends_with("cluster\""));
+}
+
 // Typed faults may name the servers of either mode, and --racks places those of the new mode.
 sim::Plan::Notes apply_options(const LoadOptions& options, Value& root, Problems& problems) {
   sim::Plan::Notes notes;
@@ -59,7 +66,7 @@ Result<sim::Plan> load_scenario(std::string_view file_name, std::string_view tex
   const Source source(file_name, text);
   Problems problems(source);
   sim::Plan plan;
-  auto root = parse_json(problems);
+  auto root = parse_json_file(problems, {"cluster{", "faults", "expect", "until"});
   if (root && !refuse_other_kind(*root, FileKind::scenario, problems)) {
     sim::Plan::Notes notes = apply_options(options, *root, problems);
     plan = read_plan(*root, file_name, problems, options);
@@ -67,7 +74,11 @@ Result<sim::Plan> load_scenario(std::string_view file_name, std::string_view tex
     if (!problems.has_errors()) mark_vacuous_expectations(plan);
     if (root->find("lesson") != nullptr && !problems.has_errors()) check_lesson(*root, plan.file, problems);
   }
-  return problems.finish(std::move(plan));
+  Result<sim::Plan> result = problems.finish(std::move(plan));
+  if (std::ranges::any_of(result.errors, is_foreign_member)) {
+    for (auto* list : {&result.errors, &result.warnings}) std::ranges::for_each(*list, remove_quotations);
+  }
+  return result;
 }
 
 Value edited_scenario(std::string_view text, const LoadOptions& options) {

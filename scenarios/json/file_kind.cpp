@@ -1,4 +1,6 @@
 #include "scenarios/json/file_kind.h"
+#include <algorithm>
+#include "scenarios/json/suggest.h"
 
 namespace scenarios {
 namespace {
@@ -17,7 +19,33 @@ std::string command_for(FileKind kind) {
   return "";
 }
 
+// The text need not be valid JSON: a key may have other quotes, or none.
+bool has_own_key(std::string_view text, std::initializer_list<std::string_view> own_keys) {
+  constexpr std::size_t kKeyWithQuotesMax = 40;
+  constexpr std::string_view kLetters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_.-";
+  std::int64_t depth = 0;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    depth += text[i] == '{' ? 1 : text[i] == '}' ? -1 : 0;
+    if (text[i] != ':' || depth != 1) continue;
+    std::string_view key = text.substr(0, i).substr(i - std::min(i, kKeyWithQuotesMax));
+    key = key.substr(0, key.find_last_of(kLetters) + 1);
+    key.remove_prefix(key.find_last_not_of(kLetters) + 1);
+    const bool has_object =
+        text.substr(std::min(text.find_first_not_of(" \t\r\n", i + 1), text.size())).starts_with('{');
+    for (const std::string_view own : own_keys) {
+      if (own.ends_with('{') ? has_object && edit_distance(key, own.substr(0, own.size() - 1)) < 2 : key == own)
+        return true;
+    }
+  }
+  return false;
+}
+
 }  // namespace
+
+std::optional<Value> parse_json_file(Problems& problems, std::initializer_list<std::string_view> own_keys) {
+  if (!has_own_key(problems.source().text(), own_keys)) problems.mark_as_foreign();
+  return parse_json(problems);
+}
 
 FileKind kind_of(const Value& root) {
   if (root.find("cluster") != nullptr) return FileKind::scenario;

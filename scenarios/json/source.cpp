@@ -227,6 +227,23 @@ void Problems::drop_warnings_at(const Position& at) {
                 [&](const Problem& problem) { return problem.line == at.line && problem.column == at.column; });
 }
 
+void remove_quotations(Problem& problem) {
+  problem.source_line.clear();
+  for (const char* opening : {", not \"", ", found \""}) problem.message.resize(std::min(problem.message.find(opening), problem.message.size()));
+}
+
+void Problems::keep_one_plain_error() {
+  if (errors_.empty()) return;
+  warnings_.clear();
+  errors_.resize(1);
+  Problem& error = errors_.front();
+  remove_quotations(error);
+  const bool repeats_text = (error.message + error.hint).find('"') != std::string::npos;
+  if (!repeats_text || error.code.ends_with("-key") || error.code.starts_with("wrong-")) return;
+  error.message = error.code == "syntax" ? "this is not valid JSON" : "this value does not belong here";
+  error.hint = "check that this is the right file";
+}
+
 void Problems::sort() {
   // The error that there are more errors stays last.
   std::stable_sort(errors_.begin(), is_full_ ? errors_.end() - 1 : errors_.end(), is_before);

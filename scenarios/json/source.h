@@ -43,6 +43,9 @@ class Source {
 struct Value;
 struct Member;
 
+// Removes the line, and the value that the message repeats at its end. Either could hold a secret.
+void remove_quotations(Problem& problem);
+
 // Collects problems while a file is decoded. At most kProblemsMax errors are kept, so that a hostile file
 // cannot make megabytes of messages; one more says that there are others.
 class Problems {
@@ -59,6 +62,8 @@ class Problems {
   void warning(std::string_view code, const Value& at, std::string message, std::string hint = {});
   void warning_at_key(std::string_view code, const Member& at, std::string message, std::string hint = {});
   void add(Problem problem);  // as it is
+  // The file belongs to another program. finish() then keeps one error, which repeats no value of the file.
+  void mark_as_foreign() { is_foreign_ = true; }
   bool has_errors() const { return !errors_.empty(); }
   bool has_error(std::string_view code, const Value& within) const;
   // Errors that only follow from another one.
@@ -70,6 +75,7 @@ class Problems {
   template <typename T>
   Result<T> finish(T value) {
     sort();
+    if (is_foreign_) keep_one_plain_error();
     Result<T> result{{}, std::move(errors_), std::move(warnings_)};
     if (result.errors.empty()) result.value = std::move(value);
     return result;
@@ -79,11 +85,12 @@ class Problems {
   Problem make(Problem::Severity severity, std::string_view code, Position at, std::size_t end, std::string message,
                std::string hint) const;
   void sort();
+  void keep_one_plain_error();
 
   const Source& source_;
   std::vector<Problem> errors_;
   std::vector<Problem> warnings_;
-  bool is_full_ = false;
+  bool is_full_ = false, is_foreign_ = false;
 };
 
 }  // namespace scenarios

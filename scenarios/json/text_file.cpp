@@ -28,15 +28,16 @@ bool is_utf32(std::string_view bytes) {
 
 constexpr std::string_view kSaveAsUtf8 = "save it as UTF-8";
 
-// What is wrong at `offset` of the text as far as it could be read. A file of settings may hold passwords: its lines
-// are not shown.
+// What is wrong at `offset` of the text as far as it could be read. A file that is no scenario may hold passwords: its
+// lines are not shown.
 Result<std::string> refused(std::string_view name, std::string_view text, std::size_t offset, std::string message,
                             std::string hint, Unmarked unmarked) {
   const Source source(name, text);
   Problems problems(source);
   problems.error("encoding", source.position(offset), offset + 1, std::move(message), std::move(hint));
   Result<std::string> result = problems.finish(std::string());
-  if (unmarked == Unmarked::latin1) result.errors.front().source_line.clear();
+  if (unmarked == Unmarked::latin1 || text.find("\"cluster\": {") == std::string_view::npos)
+    result.errors.front().source_line.clear();
   return result;
 }
 

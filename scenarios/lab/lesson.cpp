@@ -6,6 +6,7 @@
 #include "model/base/ensure.h"
 #include "model/rules/defect.h"
 #include "scenarios/json/decode.h"
+#include "scenarios/json/file_kind.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/lab/answer.h"
@@ -319,7 +320,7 @@ Result<Lesson> load_lesson(std::string_view file_name, std::string_view text) {
   const Source source(file_name, text);
   Problems problems(source);
   Lesson lesson;
-  if (const auto root = parse_json(problems)) {
+  if (const auto root = parse_json_file(problems, {"lesson", "cluster{"})) {
     read_plan(*root, file_name, problems);
     if (!problems.has_errors() && root->find("lesson") == nullptr) {
       problems.error("missing-key", root->at, root->at.offset + 1, "the scenario has no \"lesson\"");

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "scenarios/json/decode.h"
+#include "scenarios/json/file_kind.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/lab/lesson_members.h"
 
@@ -98,7 +99,7 @@ void read_language_and_terms(const Value& object, Lesson& lesson, Problems& prob
 
 void translate(Lesson& lesson, Problems& problems) {
   constexpr auto kKeys = std::to_array<std::string_view>({"language", "notice", "terms", "texts"});
-  const std::optional<Value> root = parse_json(problems);
+  const std::optional<Value> root = parse_json_file(problems, {"texts", "terms"});
   if (!root || !is_object_or_error(*root, "a translation", problems)) return;
   check_keys(*root, kKeys, "a translation", problems);
   find_needed(*root, "language", "the translation", problems);

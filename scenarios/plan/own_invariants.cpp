@@ -5,6 +5,7 @@
 
 #include "model/invariants/invariant.h"
 #include "scenarios/json/decode.h"
+#include "scenarios/json/file_kind.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/plan/expectations.h"
@@ -184,7 +185,8 @@ std::optional<sim::Expectation> read_own_invariant(const Value& entry, const Nam
 Result<sim::Plan> with_invariants(sim::Plan plan, std::string_view file_name, std::string_view text, Unfit unfit) {
   const Source source(file_name, text);
   Problems problems(source);
-  const std::optional<Value> root = parse_json(problems);
+  const std::optional<Value> root = parse_json_file(
+      problems, {"invariants", "expect", "never", "always", "same", "never_decreases", "fact", "per", "followed_by"});
   if (!root) return problems.finish(std::move(plan));
   const Value* list = list_of_invariants(*root);
   if (list == nullptr || list->items.empty() || list->items.size() + plan.expectations.size() > kExpectationsMax) {

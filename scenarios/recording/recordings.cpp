@@ -328,7 +328,8 @@ Result<sim::Recording> load_recording(std::string_view name, std::string_view te
   const Source source(name, text);
   Problems problems(source);
   sim::Recording recording;
-  const std::optional<Value> json = parse_json(problems);
+  const std::optional<Value> json =
+      parse_json_file(problems, {"metadata_facts", "faults", "broker_config", "scenario"});
   if (!json || refuse_other_kind(*json, FileKind::recording, problems)) return problems.finish(std::move(recording));
   RecordingReader reader(recording.setup.config, problems);
   const Value* title = reader.need(*json, "name", Value::Kind::string);

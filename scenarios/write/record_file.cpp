@@ -1,6 +1,7 @@
 #include "scenarios/write/record_file.h"
 
 #include "scenarios/json/decode.h"
+#include "scenarios/json/file_kind.h"
 #include "scenarios/write/writer.h"
 
 namespace scenarios {
@@ -92,7 +93,7 @@ Result<sim::SearchRecord> read_search_record(std::string_view file_name, std::st
   const Source source(file_name, text);
   Problems problems(source);
   sim::SearchRecord record;
-  if (const std::optional<Value> root = parse_json(problems)) {
+  if (const std::optional<Value> root = parse_json_file(problems, {"campaign"})) {
     const RecordFields fields{*root, problems};
     record.campaign = fields.text("campaign");
     fields.number("version", 1, 1);

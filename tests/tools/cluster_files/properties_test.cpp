@@ -100,14 +100,4 @@ TEST_CASE("a file beyond the limits is refused by the limit's name") {
   CHECK(complaints(many).front().find("error[too-many]: a file has at most 10000 keys") != std::string::npos);
 }
 
-TEST_CASE("what problems are shown in has no value but those that are meant to be seen, and nothing moves") {
-  const std::string text =
-      "\xEF\xBB\xBF# password=old\nbroker.id = 7\nssl.key.password = a b\\\n  swordfish\nhunter2\nlisteners=x\n";
-  const std::string shown =
-      without_values(text, split_properties(text), [](std::string_view key) { return key == "broker.id"; });
-  CHECK(shown.size() == text.size());
-  CHECK(shown.find("broker.id = 7\nssl.key.password = ****\n  *********\n*******\nlisteners=*\n") != std::string::npos);
-  for (const char* secret : {"old", "swordfish", "hunter2", "a b"}) CHECK(shown.find(secret) == std::string::npos);
-}
-
 }  // namespace properties_test

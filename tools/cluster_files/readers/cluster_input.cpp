@@ -8,15 +8,6 @@
 namespace scenarios {
 namespace {
 
-void hide_secrets(ShownLines shown, Problem& problem) {
-  std::string& line = problem.source_line;
-  const bool is_partition = has_text(line, "Replicas:") && !has_text(line, "=");
-  if (shown == ShownLines::none || (shown == ShownLines::partitions && !is_partition)) line.clear();
-  // The length of a hidden value would reveal something about it, too.
-  const std::size_t stars = line.find("****");
-  if (stars != std::string::npos) line.resize(stars + 3);
-}
-
 // A reader fixes the first few problems of a kind and tries again, so more of them would only hide the other kinds.
 std::vector<Problem> few_of(std::vector<Problem> problems) {
   constexpr std::size_t kOfOneCodeMax = 6, kInAllMax = 12;
@@ -35,7 +26,6 @@ std::vector<Problem> few_of(std::vector<Problem> problems) {
       problem.code = is_error ? "too-many-errors" : "too-many-warnings";
       problem.message = std::string("more ") + (is_error ? "errors" : "warnings") + " of these kinds are not shown";
       problem.hint.clear();
-      problem.source_line.clear();
       rest = std::move(problem);
     }
   }
@@ -45,12 +35,8 @@ std::vector<Problem> few_of(std::vector<Problem> problems) {
 
 }  // namespace
 
-Reading::Reading(std::string file_name, std::string file_text, ShownLines shown_lines)
-    : name(std::move(file_name)),
-      text(std::move(file_text)),
-      shown(shown_lines),
-      source(name, text),
-      problems(source) {}
+Reading::Reading(std::string file_name, std::string file_text)
+    : name(std::move(file_name)), text(std::move(file_text)), source(name, text), problems(source) {}
 
 void InputPlace::error(std::string_view code, std::string message, std::string hint) const {
   file->problems.error(code, file->source.position(begin), end, std::move(message), std::move(hint));
@@ -89,7 +75,9 @@ void take_problems(ClusterInput& input, std::vector<Problem>& errors, std::vecto
     Result<int> found = file.problems.finish(0);
     for (auto [from, to] : {std::pair(&found.errors, &errors), std::pair(&found.warnings, &warnings)}) {
       for (Problem& problem : *from) {
-        hide_secrets(file.shown, problem);
+        if (problem.code == "bad-value" && problem.hint.empty() && has_text(problem.source_line, " #"))
+          problem.hint = "a comment needs a line of its own";
+        remove_quotations(problem);
         to->push_back(std::move(problem));
       }
     }

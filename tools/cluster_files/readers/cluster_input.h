@@ -18,17 +18,13 @@
 
 namespace scenarios {
 
-// Which lines of a file a message may repeat. Any other line could hold a secret.
-enum class ShownLines : std::uint8_t { none, partitions, all };
-
 // One file and its problems. A Reading keeps views into itself, so it cannot move.
 struct Reading {
-  Reading(std::string file_name, std::string file_text, ShownLines shown_lines);
+  Reading(std::string file_name, std::string file_text);
   Reading(const Reading&) = delete;
   Reading& operator=(const Reading&) = delete;
 
   std::string name, text;
-  ShownLines shown;
   Source source;
   Problems problems;
 };
@@ -140,7 +136,7 @@ struct ClusterInput {
 void read_cluster_input(const ClusterFiles& files, ClusterInput& input);
 
 // Moves the problems of all files into `errors` and `warnings`. Equal messages are reported once, their number is
-// limited, and lines that could hold a secret are removed.
+// limited, and none quotes a line or a value that could not be parsed.
 void take_problems(ClusterInput& input, std::vector<Problem>& errors, std::vector<Problem>& warnings);
 
 }  // namespace scenarios

@@ -57,17 +57,12 @@ ProcessPart part_of_properties(std::vector<Property> properties, Reading& file, 
 
 ProcessPart read_settings_file(const ClusterFile& file, bool (*is_used)(std::string_view), ClusterInput& input) {
   const PropertiesText text = split_settings(file.text);
-  const bool has_joined = std::ranges::any_of(text.entries, [&](const Property& property) {
-    return is_used(property.key) && holds_other_setting(property.value);
-  });
-  Reading& reading = input.readings.emplace_back(file.name, without_values(file.text, text, is_used),
-                                                 has_joined ? ShownLines::none : ShownLines::all);
+  Reading& reading = input.readings.emplace_back(file.name, file.text);
   return part_of_properties(read_properties(text, reading.problems), reading, is_used, input);
 }
 
 void read_description_file(const ClusterFile& file, bool is_alone, ClusterInput& input) {
-  Reading& reading = input.readings.emplace_back(file.name, is_alone ? file.text : description_lines_of(file.text),
-                                                 ShownLines::partitions);
+  Reading& reading = input.readings.emplace_back(file.name, is_alone ? file.text : description_lines_of(file.text));
   TopicList list{TopicSource::description, &reading, read_topic_description(reading.problems)};
   add_column_clues(list, input.clues);
   input.topic_lists.push_back(std::move(list));
@@ -94,7 +89,7 @@ void read_deployment_files(const std::vector<ClusterFile>& files, ClusterInput& 
   std::vector<Reading*> readings;
   readings.reserve(files.size());
   for (const ClusterFile& file : files) {
-    readings.push_back(&input.readings.emplace_back(file.name, file.text, ShownLines::none));
+    readings.push_back(&input.readings.emplace_back(file.name, file.text));
   }
   for (DeployedProcess& process : deployment.processes) {
     ProcessPart part = part_of_properties(std::move(process.properties), *readings[process.file], shows_value, input);
@@ -138,15 +133,15 @@ bool are_usable(const std::vector<GivenFile>& given, ClusterInput& input) {
   if (wrong == nullptr) return true;
   const RecognisedFile& recognised = wrong->recognised;
   const char* code = wrong->is_topics_option ? "no-topic" : "no-broker";
-  InputPlace{&input.readings.emplace_back(wrong->file->name, "", ShownLines::none)}.error(
-      recognised.is_foreign ? "wrong-file" : code, "this is " + recognised.name, recognised.hint);
+  InputPlace{&input.readings.emplace_back(wrong->file->name, "")}.error(recognised.is_foreign ? "wrong-file" : code,
+                                                                        "this is " + recognised.name, recognised.hint);
   return false;
 }
 
 void read_given_file(const GivenFile& given, InputKind kind, std::vector<ClusterFile>& deployments,
                      ClusterInput& input) {
   const ClusterFile& file = *given.file;
-  const auto output = [&]() -> Reading& { return input.readings.emplace_back(file.name, file.text, ShownLines::none); };
+  const auto output = [&]() -> Reading& { return input.readings.emplace_back(file.name, file.text); };
   const bool is_alone = given.recognised.kinds.size() == 1;
   const auto settings = [&] { return is_alone ? file : ClusterFile{file.name, setting_lines_of(file.text)}; };
   switch (kind) {
@@ -205,9 +200,8 @@ void read_cluster_input(const ClusterFiles& files, ClusterInput& input) {
                            !input.topic_settings.empty() || !input.cluster_defaults.empty();
   if (has_cluster || input.has_errors()) return;
   const bool is_producer = !input.producers.empty();
-  if (input.readings.empty()) input.readings.emplace_back("--from", "", ShownLines::none);
+  if (input.readings.empty()) input.readings.emplace_back("--from", "");
   Reading& file = is_producer ? *input.producers.front().place.file : input.readings.front();
-  file.shown = ShownLines::none;
   InputPlace{&file}.error("no-broker",
                           is_producer ? "this is a producer's configuration, which does not describe a cluster"
                                       : "this file names no broker and no topic",

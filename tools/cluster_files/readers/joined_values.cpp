@@ -25,7 +25,6 @@ void refuse_joined(std::vector<StatedSetting>& settings, bool (*is_used)(std::st
   std::erase_if(settings, [&](const StatedSetting& setting) {
     const Property& property = setting.property;
     if (!is_used(property.key) || !holds_other_setting(property.value)) return false;
-    setting.file->shown = ShownLines::none;
     report_joined(property.key, property.key_begin, property.key_end, setting.file->problems);
     return true;
   });

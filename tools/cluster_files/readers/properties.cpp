@@ -211,25 +211,6 @@ PropertiesText split_properties(std::string_view text) {
   return properties;
 }
 
-std::string without_values(std::string_view text, const PropertiesText& properties,
-                           bool (*is_shown)(std::string_view)) {
-  std::string shown(text);
-  bool is_at_start = true;
-  for (char& c : shown) {
-    is_at_start = is_line_end(c) || (is_at_start && is_properties_blank(c));
-    if (!is_at_start) c = '*';
-  }
-  for (const Property& property : properties.entries) {
-    // A key that cannot be repeated may be the rest of a value.
-    if (!has_plain_key(property)) continue;
-    const std::size_t end = is_shown(property.key) ? property.value_end : property.value_begin;
-    std::copy(text.begin() + static_cast<std::ptrdiff_t>(property.key_begin),
-              text.begin() + static_cast<std::ptrdiff_t>(end),
-              shown.begin() + static_cast<std::ptrdiff_t>(property.key_begin));
-  }
-  return shown;
-}
-
 bool is_plain_key(std::string_view key) {
   constexpr std::size_t kKeyMax = 100;
   if (key == "listeners") return true;

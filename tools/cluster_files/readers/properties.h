@@ -29,10 +29,6 @@ struct PropertiesText {
 // `text`: UTF-8; read_file() converts ISO-8859-1. The result is empty for a text above kTextBytesMax.
 PropertiesText split_properties(std::string_view text);
 
-// `text` with asterisks in the place of comments and of the values of all keys but those that are shown: passwords
-// stand among them, and a problem repeats the line that it is about. No byte moves.
-std::string without_values(std::string_view text, const PropertiesText& properties, bool (*is_shown)(std::string_view));
-
 // May a message repeat this key? It has the form of Kafka's; what stands in its place may as well be a piece of a
 // password whose line was broken.
 bool is_plain_key(std::string_view key);
