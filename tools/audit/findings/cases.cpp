@@ -30,6 +30,20 @@ bool is_tried_thoroughly(const AuditInput& input, std::size_t release) {
   return is_oldest || is_newest || release == input.usual;
 }
 
+// Whether two releases have the same rules and settings, so that their runs are equal.
+bool run_alike(const AuditedCluster& a, AuditedCluster b) {
+  // The number of the metadata version is only recorded; the other rules say what it turns on.
+  model::Rules& rules = b.plan.rules;
+  rules.name = a.plan.rules->name;
+  rules.kraft.metadata_version = a.plan.rules->kraft.metadata_version;
+  const model::ClusterConfig &one = a.plan.config, &other = b.plan.config;
+  member_in(member_in(b.scenario, "cluster"), "version").text = a.plan.version;
+  return rules == static_cast<const model::Rules&>(a.plan.rules) &&
+         model::hash_of(one.quorum) == model::hash_of(other.quorum) &&
+         model::hash_of(one.producers) == model::hash_of(other.producers) && shape_of(a) == shape_of(b) &&
+         std::ranges::equal(classes_of(a.plan), classes_of(b.plan), {}, &PartitionClass::shape, &PartitionClass::shape);
+}
+
 // Counts the partitions that lose records by one failure, that are out of service, that lose records by two failures,
 // and that stop after one failure.
 std::array<std::size_t, 4> badness_of(const Survey& survey) {
@@ -162,7 +176,20 @@ AuditCases try_cases(const AuditInput& input, Surveyor& surveyor) {
   cases.worst = input.usual;
   for (std::size_t release = 0; release < input.releases.size(); ++release) {
     const Depth depth = is_tried_thoroughly(input, release) ? Depth::thorough : Depth::screening;
-    survey(cases.all.emplace_back(AuditCase{release, {}, 0, release == input.usual ? Depth::table : depth}));
+    AuditCase& one = cases.all.emplace_back(AuditCase{release, {}, 0, release == input.usual ? Depth::table : depth});
+    if (depth != Depth::screening) survey(one);
+  }
+  // A finding's scenario comes from the deepest and newest case, so it never comes from a borrowed survey.
+  for (auto one = cases.all.rbegin(); one != cases.all.rend(); ++one) {
+    if (one->depth != Depth::screening) continue;
+    const auto twin = std::find_if(cases.all.rbegin(), one, [&](const AuditCase& newer) {
+      return run_alike(input.releases[newer.release], input.releases[one->release]);
+    });
+    if (twin == one) {
+      survey(*one);
+    } else {
+      one->survey = twin->survey;
+    }
   }
   for (std::size_t release = input.releases.size(); release-- > 0;) {
     if (badness_of(cases.all[release].survey) > badness_of(cases.all[cases.worst].survey)) cases.worst = release;

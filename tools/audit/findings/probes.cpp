@@ -188,7 +188,7 @@ std::map<model::PartitionId, model::Replicas> targets_of(const std::vector<sim::
 std::string shape_of(const AuditedCluster& cluster) {
   std::string shape;
   for (const Member& part : cluster.scenario.find("cluster")->members) {
-    if (part.key != "topics" && part.key != "racks") shape += part.key + json_of(part.value);
+    if (part.key != "topics" && part.key != "racks" && part.key != "note") shape += part.key + json_of(part.value);
   }
   std::map<std::string_view, int> voters;
   for (const model::NodeId voter : cluster.plan.config.voters) ++voters[cluster.plan.place_of(voter)];
