@@ -63,6 +63,7 @@ PROJECTS = [
     (4, {MAIN: broker(None, ", env_file: [a, env/b]"), "a": f"{KEY}=3\n", "env/b": f"{KEY}=$N\n", ".env": "N=4\n"}),
     (2, {MAIN: broker(2, ", env_file: [{path: none.env, required: false}]")}),
     (2, {MAIN: service("extends: {file: base.yaml, service: k1}"), "base.yaml": broker(2)}),
+    (None, {"staging.yml": service("extends: {file: prod.yml, service: k1}"), "prod.yml": broker(2)}),
     (2, {MAIN: broker(2, ", tmpfs: /var/lib/kafka/data")}),
     (2, {MAIN: "include: [more.yaml]\n" + broker(2), "more.yaml": broker(2).replace("1", "2")}),
 ]

@@ -55,7 +55,7 @@ std::vector<std::vector<ClusterFile>> take_compose_stacks(std::vector<ClusterFil
     return true;
   });
   std::map<std::string, std::vector<std::string>> needs;
-  std::set<std::string> needed, taken;
+  std::set<std::string> taken;  // by a default file
   for (const auto& [path, file] : by_path) {
     std::vector<std::string>& own = needs[path];
     for (const std::string& other : override_paths(path)) {
@@ -64,14 +64,12 @@ std::vector<std::vector<ClusterFile>> take_compose_stacks(std::vector<ClusterFil
     for (const std::string& other : files_named_by(file)) {
       if (other != path && by_path.contains(other)) own.push_back(other);
     }
-    needed.insert(own.begin(), own.end());
   }
   std::vector<std::vector<ClusterFile>> stacks;
-  // Files that name each other in a circle are left for the second round.
-  for (const std::set<std::string>* skipped : {&needed, &taken}) {
+  // If staging.yml extends prod.yml, the latter is still a cluster.
+  for (const bool takes_defaults : {true, false}) {
     for (const auto& [path, file] : by_path) {
-      const bool is_default = skipped == &needed && !override_paths(path).empty() && !taken.contains(path);
-      if (skipped->contains(path) && !is_default) continue;
+      if (taken.contains(path) || override_paths(path).empty() == takes_defaults) continue;
       std::vector<std::string> paths{path};
       std::vector<ClusterFile>& stack = stacks.emplace_back();
       for (std::size_t i = 0; i < paths.size(); ++i) {
@@ -80,7 +78,7 @@ std::vector<std::vector<ClusterFile>> take_compose_stacks(std::vector<ClusterFil
           if (!model::is_among(paths, other)) paths.push_back(other);
         }
       }
-      taken.insert(paths.begin(), paths.end());
+      if (takes_defaults) taken.insert(paths.begin(), paths.end());
     }
   }
   return stacks;

@@ -9,6 +9,7 @@
 #include "tools/cluster_files/deployments/strimzi.h"
 #include "tools/cluster_files/readers/cluster_input.h"
 #include "tools/cluster_files/readers/producer_file.h"
+#include "tools/cluster_files/readers/setting_sources.h"
 #include "tools/cluster_files/readers/suspect_text.h"
 #include "tools/cluster_files/readers/text_lines.h"
 #include "tools/cluster_files/yaml/yaml_documents.h"
@@ -179,7 +180,8 @@ bool has_only_settings(std::string_view text) {
   return !entries.empty() && std::ranges::all_of(entries, [&](const Property& entry) {
     const bool is_assignment = has_text(text.substr(entry.key_end, entry.value_begin - entry.key_end), "=");
     return has_plain_key(entry) || entry.key == "export" ||
-           (is_assignment && !entry.key.empty() && is_plain_key(entry.key + "."));
+           (is_assignment && !entry.key.empty() &&
+            std::ranges::all_of(entry.key, [](char c) { return c > ' ' && c <= '~'; }));
   });
 }
 
@@ -187,8 +189,11 @@ bool configures_other_program(std::string_view text) {
   if (!has_only_settings(text)) return false;
   const RecognisedFile recognised = recognise_file(text);
   const auto is_of_spring = [](const Property& entry) { return entry.key.starts_with("spring."); };
-  const bool is_known = !recognised.is_unknown || model::has_any(split_properties(text).entries, is_of_spring);
-  return recognised.kinds.empty() && is_known && suspicion_of(text, Suspected::settings).empty();
+  const auto is_of_broker = [](const Property& entry) { return model::is_among(kPatchedKeys, entry.key); };
+  const std::vector<Property> entries = split_properties(text).entries;
+  if (!recognised.kinds.empty() || model::has_any(entries, is_of_broker)) return false;
+  if (!recognised.is_unknown) return suspicion_of(text, Suspected::acks).empty();
+  return model::has_any(entries, is_of_spring) && suspicion_of(text, Suspected::settings).empty();
 }
 
 std::vector<UnreadPart> unread_parts(std::string_view text, const std::vector<InputKind>& kinds) {
