@@ -6,7 +6,6 @@
 #include <set>
 
 #include <fnmatch.h>
-#include <fstream>
 #include "cli/standard_input.h"
 #include "model/base/lower_case.h"
 #include "scenarios/json/text_parts.h"
@@ -37,13 +36,6 @@ bool holds_no_input(const fs::path& folder) {
          (has("HEAD") && has("objects")) || has("CACHEDIR.TAG") || folder.filename() == "node_modules";
 }
 
-// UTF-16 has zero bytes too, but begins with its mark.
-bool is_binary(const fs::path& path) {
-  std::string start(4'096, ' ');
-  std::ifstream(path, std::ios::binary).read(start.data(), std::ssize(start));
-  return start.find('\0') != std::string::npos && !start.starts_with("\xFF\xFE") && !start.starts_with("\xFE\xFF");
-}
-
 // A folder may hold a whole source tree, so the search has a budget.
 struct TreeSearch {
   const std::vector<std::string>& ignored;
@@ -60,10 +52,10 @@ struct TreeSearch {
   void take_file(const std::string& path) {
     std::error_code error;
     if (!fs::is_regular_file(path, error)) {
-      tree.unread[path] = "is no regular file";
+      tree.unread[path] = "is a broken link or no regular file";
       return;
     }
-    if (scenarios::has_harmless_type(path) && is_binary(path)) return;
+    if (scenarios::has_harmless_type(path) && scenarios::is_binary_file(path)) return;
     bytes_left -= static_cast<std::int64_t>(
         std::min<std::uintmax_t>(fs::file_size(path, error), scenarios::kDescriptionBytesMax));
     auto text = scenarios::read_file(path, scenarios::kDescriptionBytesMax, scenarios::Unmarked::latin1);

@@ -113,7 +113,11 @@ class FileGatherer {
     if (!run_.topics.empty()) files_.topics = read(run_.topics);
     std::vector<ClusterFile> others;
     for (const std::string& path : named_) {
-      std::optional<ClusterFile> file = matches_any(run_.ignore, path) ? std::nullopt : read(path);
+      if (matches_any(run_.ignore, path)) {
+        print_error("fencepost: --ignore excludes " + reports::one_line(path) + ", which was named\n");
+        continue;
+      }
+      std::optional<ClusterFile> file = read(path);
       if (!file) continue;
       (scenarios::configures_other_program(file->text) ? others : files_.properties).push_back(std::move(*file));
       check_override(path);
@@ -134,7 +138,7 @@ class FileGatherer {
       scenarios::FileRole role = scenarios::role_of_file(file.name, file.text);
       if (role.kinds.empty() && (role.unread.empty() || is_scenario(file.text))) continue;
       if (!role.kinds.empty() && is_hidden_or_backup(file.name))
-        role = {{}, {{"describes a cluster, but is hidden or a backup"}}};
+        role = {{}, {{"holds settings or topics, but is hidden or a backup"}}};
       if (has_topics && role.kinds == std::vector{InputKind::description})
         role = {{}, {{"was not read, because --topics replaces it"}}};
       note_unread(file.name, role.unread);

@@ -195,7 +195,11 @@ scenarios::Result<std::string> base_text(const std::string& path, const RunArgum
     explain_missing(path, text.errors);
     return text;
   }
-  if (arguments.cluster) return {scenarios::what_if_scenario(arguments.cluster->described, arguments.edits), {}, {}};
+  if (arguments.cluster) {
+    scenarios::WhatIfCluster cluster = arguments.cluster->described;
+    if (arguments.served) cluster.placed_topics.clear();  // a real application must see the real partition counts
+    return {scenarios::what_if_scenario(cluster, arguments.edits), {}, {}};
+  }
   if (arguments.has_cluster_files()) {
     scenarios::Problem problem;
     problem.file = "--from";

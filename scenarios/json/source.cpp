@@ -229,7 +229,8 @@ void Problems::drop_warnings_at(const Position& at) {
 
 void remove_quotations(Problem& problem) {
   problem.source_line.clear();
-  for (const char* opening : {", not \"", ", found \""}) problem.message.resize(std::min(problem.message.find(opening), problem.message.size()));
+  for (const char* opening : {", not \"", ", found \""})
+    problem.message.resize(std::min(problem.message.find(opening), problem.message.size()));
 }
 
 void Problems::keep_one_plain_error() {

@@ -209,4 +209,14 @@ std::string LineStream::end_of_line(char c) const {
   return mark_ == kBigEndian ? std::string{'\0', c} : std::string{c, '\0'};
 }
 
+// UTF-16 has zero bytes too, but begins with its mark.
+bool is_binary_file(const std::string& path) {
+  std::FILE* file = std::fopen(path.c_str(), "rb");
+  if (file == nullptr) return false;
+  std::string start(4'096, ' ');
+  start.resize(std::fread(start.data(), 1, start.size(), file));
+  std::fclose(file);
+  return start.find('\0') != std::string::npos && !start.starts_with("\xFF\xFE") && !start.starts_with("\xFE\xFF");
+}
+
 }  // namespace scenarios

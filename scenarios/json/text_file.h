@@ -34,6 +34,9 @@ Result<std::string> read_file(const std::string& path, std::size_t most, Unmarke
 Result<std::string> read_file(std::FILE* file, const std::string& name, std::size_t most,
                               Unmarked unmarked = Unmarked::refused);
 
+// Judges by the first bytes. A file that cannot be read is not binary.
+bool is_binary_file(const std::string& path);
+
 // Gives each line as soon as it is there: the writer of a pipe may wait for an answer to each.
 class LineStream {
  public:

@@ -252,6 +252,7 @@ void apply_served_edits(const ServedEdits& served, const ScenarioEdits& edits, V
   for (const std::string_view key : {"clients", "until", "title"}) {
     if (served.origin != ServedEdits::Origin::file) erase_member(root, key);
   }
+  if (served.origin == ServedEdits::Origin::real_cluster) erase_member(member_in(root, "origins"), "samples_clients");
   apply_edits(edits, root, problems);
   // A modelled producer plans its records up to the end.
   const auto writes = [](const Value& client) { return client.find("producer") != nullptr; };

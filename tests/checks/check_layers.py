@@ -54,7 +54,7 @@ ROOMS = {
     "tools/remedies": ["model", "sim/kernel", "sim/run", "scenarios/plan", "reports/text", "reports/run"],
     "tools/audit/search": ["model", "sim/kernel", "sim/run", "sim/search"],
     "tools/audit": ["tools/audit/search"],
-    "tools/audit/findings": ["model", "sim/kernel", "sim/run", "sim/search", "scenarios/json", "scenarios/plan", "scenarios",
+    "tools/audit/findings": ["model", "sim/kernel", "sim/run", "sim/search", "scenarios/json", "scenarios/plan",
                              "scenarios/write", "tools/audit/search", "tools/audit"],
     "tools/audit/report": ["model", "reports/text", "tools/remedies", "tools/audit/search"],
     "tools/cluster_files/yaml": ["model", "scenarios/json"],

@@ -71,7 +71,7 @@ def test_folder_of_outputs():
     write("saved/main.tf", TERRAFORM)
     made = run("new", "all", "--from", "saved")
     same(made.returncode, 0)
-    has(read("all.json"), "main.tf sets brokers", "b9.properties.bak describes a cluster, but is hidden or a backup")
+    has(read("all.json"), "main.tf sets brokers", "b9.properties.bak holds settings or topics, but is hidden")
     for words in ['"brokers": 3,', '"version": "4.1"', '"acks": 1', '"orders"']:
         has(read("all.json"), words)
     same(run("run", "all.json").returncode, 12)

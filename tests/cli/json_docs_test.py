@@ -258,6 +258,7 @@ def documents_of(section):
         "audit": lambda: each(*(["audit", *more, "--pairs", "2", "--repair", "40s"] for more in [
             ["single.json"], ["single.json", "--accept", "*"], ["one-rack.json"], ["one-broker.json"],
             ["--brokers", "2", "--racks", "1"],
+            ["--from", os.path.join(ROOT, "tests", "released", "5d0ec69", "collected"), "--kafka-version", "3.9"],
             ["--from", *with_weak_defaults(), "--kafka-version", "3.9"]])),
         "find": lambda: each(["find", "s/good.json", "--defect", "controller-epoch-reused", "--shard", "1/1"],
                              ["merge", "good-found"], ["find", "--defect", "controller-epoch-skips"],

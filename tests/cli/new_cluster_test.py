@@ -194,7 +194,7 @@ def test_wrong_files():
     made = new("bad", [bad], topics)
     same((made.returncode, made.out, PLACE.exists("bad.json")), (65, "", False))
     for words in ["bad.properties:2:25: error[bad-value]", "bad.properties:3:27: error[bad-escape]",
-                  "topics.txt:2:3: error[bad-line]", "   3 | ssl.key.password=***\n"]:
+                  "topics.txt:2:3: error[bad-line]"]:
         has(made.err, words)
     same("swordfish" in made.err, False)
     os.makedirs(PLACE.path("empty"))

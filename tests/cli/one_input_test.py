@@ -50,6 +50,7 @@ CASES["--topics"] = ["--topics", PLACE.path("topics.txt"), *SHORT]
 PLACE.write("tree/one.properties", "broker.id=1\nzookeeper.connect=zk:2181\n")
 PLACE.write("tree/client.properties", "acks=1\n")
 CASES["--ignore"] = ["--from", "tree", "--ignore", "client.*", *SHORT]
+CASES["--broker-racks"] = [*CASES["--topics"], "--broker-racks", "a,b,c"]
 CASES["no file"] = SHORT
 JSON = ["--format", "json"]
 COMMANDS = {
@@ -70,7 +71,7 @@ COMMANDS = {
 }
 WITHOUT_SCENARIO_OPTIONS = {"list", "validate", "merge", "conform", "lab", "describe", "schema", "completion"}
 REFUSED = {("audit", case) for case in ("--fault", "--rate", "--until", "--from", "--topics", "--ignore", "no file")}
-REFUSED.add(("audit", "--consumers"))
+REFUSED |= {("audit", "--consumers"), ("audit", "--broker-racks")}
 REFUSED.add(("rehearse", "--without"))
 # The defect of a rehearsal is in the model that judges, and the audit takes --acks as a question of its own.
 OWN_MEANING = {("rehearse", "--defect"), ("audit", "--acks")}

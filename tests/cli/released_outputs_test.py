@@ -88,7 +88,9 @@ def test_json_members():
         for call in stored(f"{folder}/calls.json"):
             name, result = f"{folder}/json/{call['output']}", called(*call["arguments"])
             same((name, result.returncode), (name, 12 if call["output"] in CORRECTED else call["exit_code"]))
-            same((name, sorted(members(stored(name)) - members(parsed(name, result.out)))), (name, []))
+            # This patch was not safe on a running cluster. The member has always been null without a patch.
+            gone = [(".patch_command", "string")] if call["output"] == "audit-folder.json" else []
+            same((name, sorted(members(stored(name)) - members(parsed(name, result.out)))), (name, gone))
 
 
 def test_options():

@@ -179,19 +179,19 @@ TEST_CASE("every prefix of a good scenario is refused without harm") {
 }
 
 TEST_CASE("a byte order mark takes no column") {
-  const auto result = scenarios::load_scenario("bom.json", "\xEF\xBB\xBF{\"cluster\": {}, \"x\": 1}\n");
+  const auto result = scenarios::load_scenario("bom.json", "\xEF\xBB\xBF{\"cluster\": {}, \"untill\": 1}\n");
   REQUIRE(result.errors.size() == 1);
   CHECK(scenarios::text_of(result.errors[0]).find("bom.json:1:17: error[unknown-key]") == 0);
-  CHECK(result.errors[0].source_line == "{\"cluster\": {}, \"x\": 1}");
+  CHECK(result.errors[0].source_line == "{\"cluster\": {}, \"untill\": 1}");
 }
 
 TEST_CASE("what a message repeats of a file cannot steer a terminal") {
   const auto result = scenarios::load_scenario("x.json", "{\"cluster\": {}, \"a\\u001b[2J\\n\": 1}");
   REQUIRE(result.errors.size() == 1);
   CHECK(result.errors[0].message == "\"a\\x1b[2J\\x0a\" is not a member of a scenario");
-  const auto raw = scenarios::load_scenario("x.json", "{\"cluster\": \x1b[2J \xff\x80}");
+  const auto raw = scenarios::load_scenario("x.json", "{\"cluster\": {}, \"until\": \x1b[2J \xff\x80}");
   REQUIRE(raw.errors.size() == 1);
-  CHECK(raw.errors[0].source_line == "{\"cluster\": ?[2J ?}");
+  CHECK(raw.errors[0].source_line == "{\"cluster\": {}, \"until\": ?[2J ?}");
 }
 
 TEST_CASE("what is too large is refused by the limit's name") {

@@ -45,7 +45,7 @@ TEST_CASE("values in force outrank a file of the same node in either order, and 
     CHECK(cluster.plan.config.topics[0].min_insync_replicas == 2);
     CHECK(cluster.plan.config.brokers[0].num_replica_fetchers == 4);
     CHECK(cluster.warnings.starts_with("b1:4:1: warning[conflict]: \"min.insync.replicas\" has another value in"));
-    CHECK(std::count(cluster.warnings.begin(), cluster.warnings.end(), '\n') == 3);
+    CHECK(std::count(cluster.warnings.begin(), cluster.warnings.end(), '\n') == 1);
   }
   const ClusterFile no_rack = edited(tool_output("broker-configs.out"), "broker.rack=north", "broker.rack=null");
   const auto cluster = load_cluster(given({no_rack, broker(1, "broker.rack=old\n")}));

@@ -219,9 +219,9 @@ TEST_CASE("what is wrong in all of the files is told at once, with places") {
   CHECK(
       headlines(scenario_from_cluster(from).errors) ==
       std::vector<std::string>{
-          "a.properties:2:25: error[bad-value]: replica.lag.time.max.ms is a whole number, not \"soon\"",
+          "a.properties:2:25: error[bad-value]: replica.lag.time.max.ms is a whole number",
           "a.properties:3:21: error[out-of-range]: min.insync.replicas is 1 to 2147483647, not 0",
-          "b.properties:2:32: error[bad-value]: unclean.leader.election.enable is true or false, not \"maybe\"",
+          "b.properties:2:32: error[bad-value]: unclean.leader.election.enable is true or false",
           "topics:1:8: error[missing-partition]: \"t\" has 1 partitions, but 0 are described; give the whole output of "
           "kafka-topics.sh --describe"});
 }

@@ -17,7 +17,8 @@ std::string failure_words(const sim::Attempt& attempt) {
   if (controls && sim::rack_of(first).empty()) words.insert(words.find(' '), " (the controller)");
   for (std::size_t i = 1; i < attempt.failures.size(); ++i) {
     const model::Duration later = attempt.failures[i].fault.at - attempt.failures[i - 1].fault.at;
-    words += fmt::format(", and {} later {}", scenarios::text_of(later), attempt.failures[i].words);
+    words += fmt::format(", and {} {}", later.us == 0 ? "at the same time" : scenarios::text_of(later) + " later",
+                         attempt.failures[i].words);
   }
   return words;
 }

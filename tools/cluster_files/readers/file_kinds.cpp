@@ -168,7 +168,7 @@ RecognisedFile recognise_settings(std::string_view text) {
   // These files share some keys with a broker's.
   if (model::has_any(entries,
                      [](const Property& one) { return one.key == "listeners" && one.value.starts_with("http"); }))
-    return unusable_file("the configuration of a REST proxy or a schema registry");
+    return unusable_file("the configuration of Kafka Connect, a REST proxy or a schema registry");
   if (keys.contains("version") && keys.contains("cluster.id") && own <= 1)
     return unusable_file("the identity of a log folder");
   // Plug-ins can add more keys to a broker's file than Kafka has in it.
