@@ -331,6 +331,7 @@ struct ClusterConfig {
   std::int32_t fetch_session_partitions = 4;
   // offsets.topic.replication.factor, if it exceeds the number of brokers so that the topic is never created; else 0.
   std::int32_t unmet_offsets_replicas = 0;
+  std::int32_t late_topics = 0;  // so many of the last topics exist only once a real application has created them
   // In a session (sim/kernel/session.h), the last consumer is the machine of a real application, and the last
   // producers are that application's writers. The writers' ids follow those of all machines, so a new writer changes
   // neither another id nor a random number. The ids of real groups follow the consumers' indexes.
@@ -339,7 +340,8 @@ struct ClusterConfig {
   std::vector<RealGroup> real_groups{};
   FIELDS(brokers, topics, partitions, producers, zookeeper_tick, startup, record_bytes, racks, topic_configs_change,
          voters, quorum_bootstrap_servers, controllers, quorum, other_partitions, consumers, broker_ids, controller_ids,
-         data_takes_time, fetch_session_partitions, unmet_offsets_replicas, application, real_producers, real_groups);
+         data_takes_time, fetch_session_partitions, unmet_offsets_replicas, late_topics, application, real_producers,
+         real_groups);
   bool operator==(const ClusterConfig&) const = default;
 
   // How many partitions each cost a ZooKeeper controller time when it takes over. The first controller finds no topics.
@@ -407,8 +409,9 @@ struct ClusterConfig {
     }
     return members;
   }
-  bool can_create(TopicId topic) const {
-    return unmet_offsets_replicas == 0 || topics[index(topic)].name != kOffsetsTopic;
+  bool is_late(TopicId topic) const { return index(topic) + static_cast<std::size_t>(late_topics) >= topics.size(); }
+  bool can_create(TopicId topic) const {  // at the boot or by a fault
+    return !is_late(topic) && (unmet_offsets_replicas == 0 || topics[index(topic)].name != kOffsetsTopic);
   }
   std::string name_of(GroupId group) const {
     const auto at = static_cast<std::size_t>(group);

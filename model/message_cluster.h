@@ -29,17 +29,11 @@ struct DescribedTopic {
   std::vector<DescribedPartition> partitions{};  // by number; empty: the broker does not know the topic
   FIELDS(topic, settings, partitions);
 };
-struct DescribedGroup {
-  GroupId group{};
-  GroupState state{};
-  FIELDS(group, state);
-};
 struct DescribeResponse {
   NodeId controller = kNoNode;  // where administrative requests should go
   Brokers brokers{};
   std::vector<DescribedTopic> topics{};
-  std::vector<DescribedGroup> groups{};  // that this broker coordinates
-  FIELDS(controller, brokers, topics, groups);
+  FIELDS(controller, brokers, topics);
 };
 
 }  // namespace model

@@ -35,7 +35,8 @@ struct JoinGroupRequest {
   Duration rebalance_timeout{};
   std::string subscription{};
   std::vector<std::string> protocols{};
-  FIELDS(from, session_timeout, rebalance_timeout, subscription, protocols);
+  std::string client_id{};
+  FIELDS(from, session_timeout, rebalance_timeout, subscription, protocols, client_id);
 };
 struct JoinGroupResponse {
   ErrorCode error = ErrorCode::none;
@@ -44,7 +45,9 @@ struct JoinGroupResponse {
   MemberId leader{};
   std::vector<MemberMetadata> members{};  // only the leader gets them
   std::string protocol{};
-  FIELDS(error, member, generation, leader, members, protocol);
+  std::string leader_name{};   // the instance id or client id with which Kafka begins the leader's id
+  MemberId replaced_leader{};  // the member is the new process of this static leader, and must not assign (KIP-814)
+  FIELDS(error, member, generation, leader, members, protocol, leader_name, replaced_leader);
 };
 struct MemberAssignment {
   MemberId member{};
@@ -54,12 +57,14 @@ struct MemberAssignment {
 struct SyncGroupRequest {
   GroupSender from{};
   std::vector<MemberAssignment> assignments{};  // only the leader has any
-  FIELDS(from, assignments);
+  std::string protocol{};                       // empty: the coordinator does not check it
+  FIELDS(from, assignments, protocol);
 };
 struct SyncGroupResponse {
   ErrorCode error = ErrorCode::none;
   std::string assignment{};
-  FIELDS(error, assignment);
+  std::string protocol{};
+  FIELDS(error, assignment, protocol);
 };
 struct HeartbeatRequest {
   GroupSender from{};
@@ -93,7 +98,8 @@ struct OffsetCommitRequest {
 };
 struct OffsetCommitResponse {
   ErrorCode error = ErrorCode::none;
-  FIELDS(error);
+  bool lacks_group = false;  // Kafka's error then depends on the request's version
+  FIELDS(error, lacks_group);
 };
 
 }  // namespace model

@@ -58,7 +58,7 @@ Offset known_end(const Partition& partition) { return std::max(partition.high_wa
 void store_generation(const Context& context, Broker& broker, CoordinatedGroup& group) {
   const Partition& partition = broker.partition(group.partition);
   if (!partition.frozen && std::exchange(group.must_store, false)) {
-    GroupRecord record{.generation = group.generation};
+    GroupRecord record{.generation = group.generation, .protocol = group.protocol};
     for (const CoordinatedMember& member : group.members) record.members.push_back(member.metadata);
     const ParkedProduce::Wait wait = append_record(context, broker, group, std::move(record));
     if (wait.error != ErrorCode::none)
@@ -137,7 +137,7 @@ bool serve_commit(const Context& context, Broker& broker, const ConnectionId& vi
       group == nullptr ? ErrorCode::not_coordinator : check_committer(context, *group, via.client, request.from);
   // Pins may choose the coordinator by a partition of an ordinary topic, which must not get these records.
   if (error != ErrorCode::none || !keeps_groups(context.config, p)) {
-    answer(context, broker, via, OffsetCommitResponse{error});
+    answer(context, broker, via, OffsetCommitResponse{error, error == ErrorCode::unknown_member_id && !exists(*group)});
     return true;
   }
   const ParkedProduce::Wait wait = append_record(context, broker, *group, {.offsets = request.offsets});

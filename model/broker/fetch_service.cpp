@@ -16,7 +16,8 @@ namespace {
 struct Read {
   FetchResponse response;
   std::int64_t bytes = 0;
-  bool at_once = false;  // an error or a divergence is answered without waiting for records
+  std::int64_t cut_off = 0;  // Kafka fills a partition's limit with the beginning of a batch, which clients discard
+  bool at_once = false;      // an error or a divergence is answered without waiting for records
 };
 
 [[gnu::noinline]] void add_content(const Log& log, const Batch& batch, FetchData& data) {
@@ -144,7 +145,15 @@ using EpochCheck = ErrorCode (*)(LeaderEpoch requested, LeaderEpoch local);
                                      ? request.partition_max_bytes
                                      : context.config.broker(broker.id).replica_fetch_max_bytes;
   const Offset bound = is_consumer ? context.rules.consumer_bound(partition, log) : log_end;
-  read.bytes += read_records(context.config, log, asked.fetch_offset, bound, bytes_max, data);
+  const std::int64_t bytes = read_records(context.config, log, asked.fetch_offset, bound, bytes_max, data);
+  // Only the first batch of an answer may exceed the limit (KIP-74). A real client therefore rotates its partitions.
+  if (bytes > bytes_max && read.bytes > 0 && is_consumer && request.client == context.config.application) {
+    read.cut_off += bytes_max;
+    return drop_records(data);
+  }
+  read.bytes += bytes;
+  if (request.min_bytes > 1 && 0 < bytes && bytes < bytes_max && data.records.back().end() < bound)
+    read.cut_off += bytes_max - bytes;
 }
 
 // The answer is too large. Partitions fill it in turn, and only its first batch may exceed the limit
@@ -246,7 +255,7 @@ bool is_from_older_incarnation(const Broker& broker, const FetchRequest& request
 }
 
 bool is_enough(const Read& read, const FetchRequest& request) {
-  return read.at_once || read.bytes >= request.min_bytes;
+  return read.at_once || read.bytes + read.cut_off >= request.min_bytes;
 }
 
 // KafkaApis.sizeOfThrottledPartitions

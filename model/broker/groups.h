@@ -22,7 +22,9 @@ struct CoordinatedMember {
   Instant last_heard{};
   // Its request that waits for the group. The member counts as waiting even after the connection has closed.
   std::optional<ConnectionId> join{}, sync{};
-  FIELDS(metadata, slot, last_heard, join, sync);
+  bool owes_sync = false;  // in this generation (KAFKA-12890)
+  MemberId replaced{};     // the previous id of a static member
+  FIELDS(metadata, slot, last_heard, join, sync, owes_sync, replaced);
 };
 
 struct CoordinatedGroup {
@@ -39,9 +41,15 @@ struct CoordinatedGroup {
   bool must_store = false;                 // the generation is written as soon as the partition is not frozen
   std::optional<Offset> stored_end{};      // the high watermark that completes that write
   std::vector<CommittedOffset> offsets{};  // at the end of the log, by partition
+  std::string protocol{};                  // of the latest generation with members, or the first member's choice
   FIELDS(id, partition, state, generation, members, pending, issued_ids, delay_left, has_new_member, awaited,
-         must_store, stored_end, offsets);
+         must_store, stored_end, offsets, protocol);
 };
+
+// Only a new member or a commit creates a group in Kafka. Other requests leave an empty entry here.
+inline bool exists(const CoordinatedGroup& group) {
+  return group.issued_ids > 0 || group.generation > 0 || !group.offsets.empty();
+}
 
 // --- coordinator.cpp -----------------------------------------------------------------------------
 // Returns the sender's group, which is created if necessary. Null: this broker is not its coordinator.

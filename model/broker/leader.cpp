@@ -38,6 +38,7 @@ Admission admit(const Rules& rules, const Log& log, const Batch& batch) {
     const Batch& known = log.batches[i];
     if (known.producer != batch.producer || known.first_sequence < 0) continue;
     if (latest == nullptr) latest = &known;
+    if (known.producer_epoch != latest->producer_epoch) break;  // ProducerStateEntry.maybeUpdateProducerEpoch
     if (known.producer_epoch == batch.producer_epoch && known.first_sequence == batch.first_sequence &&
         known.count == batch.count) {
       if (!rules.recognises_duplicates) return {};

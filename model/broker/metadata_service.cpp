@@ -55,7 +55,6 @@ void serve_describe(const Context& context, Broker& broker, const ConnectionId& 
     for (std::int32_t number = 0; number < std::ssize(config.topics[index(topic)].assignment); ++number)
       described.partitions.push_back(described_partition(broker, config.partition_of(topic, number)));
   }
-  for (const CoordinatedGroup& group : broker.memory.groups) response.groups.push_back({group.id, group.state});
   answer(context, broker, via, std::move(response));
 }
 

@@ -24,16 +24,15 @@ CoordinatedMember* find_static_member(CoordinatedGroup& group, const std::string
 // GroupCoordinator.validateCurrentMember
 ErrorCode check_member(CoordinatedGroup& group, const GroupSender& from) {
   const CoordinatedMember* holder = find_static_member(group, from.group_instance_id);
+  if (holder == nullptr && !from.group_instance_id.empty()) return ErrorCode::unknown_member_id;
   if (holder != nullptr && holder->metadata.id != from.member) return ErrorCode::fenced_instance_id;
   return find_member(group.members, from.member) == nullptr ? ErrorCode::unknown_member_id : ErrorCode::none;
 }
 
-// The first of a member's protocols that all other members support. Null: there is none.
+// The first of a member's protocols that all members support, including its own earlier request. Null: there is none.
 const std::string* common_protocol(const CoordinatedGroup& group, const MemberMetadata& member) {
   for (const std::string& protocol : member.protocols) {
-    const auto lacks_it = [&](const CoordinatedMember& other) {
-      return other.metadata.id != member.id && !is_among(other.metadata.protocols, protocol);
-    };
+    const auto lacks_it = [&](const CoordinatedMember& other) { return !is_among(other.metadata.protocols, protocol); };
     if (!has_any(group.members, lacks_it)) return &protocol;
   }
   return nullptr;
@@ -97,10 +96,15 @@ struct Coordination {
   void answer_join(CoordinatedMember& member) const {
     JoinGroupResponse response{ErrorCode::none, member.metadata.id, group.generation,
                                group.members.front().metadata.id};
-    if (!member.metadata.protocols.empty()) response.protocol = selected_protocol(group);
-    if (response.leader == response.member && group.state == GroupState::stable) response.leader = {};
+    const MemberMetadata& leader = group.members.front().metadata;
+    response.protocol = group.protocol;
+    response.leader_name = leader.group_instance_id.empty() ? leader.client_id : leader.group_instance_id;
     if (response.leader == response.member) {
       for (const CoordinatedMember& each : group.members) response.members.push_back(each.metadata);
+    }
+    if (response.leader == response.member && group.state == GroupState::stable) {
+      response.leader = {};
+      response.replaced_leader = member.replaced;
     }
     reply(member, member.join, std::move(response));
   }
@@ -156,20 +160,22 @@ struct Coordination {
     ++group.generation;
     enter(group.members.empty() ? GroupState::empty : GroupState::completing_rebalance);
     group.must_store = group.members.empty();
-    for (CoordinatedMember& member : group.members) answer_join(member);
+    if (!group.members.empty()) group.protocol = selected_protocol(group);
+    for (CoordinatedMember& member : group.members) {
+      member.owes_sync = true;
+      answer_join(member);
+    }
   }
 
   void on_wait_over() const {
-    if (group.state == GroupState::completing_rebalance)
-      return remove(RemovalReason::rebalance_timeout, [&](const CoordinatedMember& member) {
-        return !member.sync && group.state == GroupState::completing_rebalance;
-      });
-    if (group.state != GroupState::preparing_rebalance) return;
+    if (group.state != GroupState::preparing_rebalance)
+      return remove(RemovalReason::rebalance_timeout, [](const CoordinatedMember& member) { return member.owes_sync; });
     const Duration left = std::exchange(group.delay_left, std::nullopt).value_or(Duration{});
     group.has_new_member&& left > Duration{} ? delay_join(left) : complete_join();
   }
 
   void admit_member(const ConnectionId& via, MemberMetadata metadata) const {
+    if (group.members.empty() && !metadata.protocols.empty()) group.protocol = metadata.protocols.front();
     CoordinatedMember& member = add(group.members, std::move(metadata));
     hold(member, member.join, via);
     group.has_new_member = group.generation == 0 || context.rules.recovery.initial_delay_always_extends;
@@ -187,9 +193,10 @@ struct Coordination {
     // The new process of a static member takes over its assignment (KIP-345).
     refuse_waiting(*member, ErrorCode::fenced_instance_id);
     metadata.assignment = member->metadata.assignment;
-    member->metadata = std::move(metadata);
+    member->replaced = std::exchange(member->metadata, std::move(metadata)).id;
+    member->owes_sync = false;
     hold(*member, member->join, via);
-    if (group.state != GroupState::stable) return prepare_rebalance();
+    if (group.state != GroupState::stable || selected_protocol(group) != group.protocol) return prepare_rebalance();
     group.must_store = true;
   }
 
@@ -197,6 +204,7 @@ struct Coordination {
     CoordinatedMember& member = *find_member(group.members, metadata.id);
     const bool is_unchanged = member.metadata.subscription == metadata.subscription;
     metadata.assignment = member.metadata.assignment;
+    metadata.client_id = member.metadata.client_id;
     member.metadata = std::move(metadata);
     hold(member, member.join, via);
     // Only the leader of a stable group may ask for a rebalance without a new subscription.
@@ -219,7 +227,7 @@ void serve_join(const Context& context, Broker& broker, const ConnectionId& via,
   const Coordination step{context, broker, *group};
   const MemberMetadata metadata{
       from.member, from.group_instance_id, request.session_timeout, request.rebalance_timeout, request.subscription,
-      "",          request.protocols};
+      "",          request.protocols,      request.client_id};
   if (!request.protocols.empty() && common_protocol(*group, metadata) == nullptr)
     return answer(context, broker, via, JoinGroupResponse{ErrorCode::inconsistent_group_protocol});
   if (from.member == MemberId{}) return step.join_without_id(via, metadata);
@@ -234,13 +242,16 @@ void serve_sync(const Context& context, Broker& broker, const ConnectionId& via,
   CoordinatedGroup* group = coordinated_group(broker, request.from);
   if (group == nullptr) return answer(context, broker, via, SyncGroupResponse{ErrorCode::not_coordinator});
   ErrorCode error = hear_member(context, *group, request.from);
+  if (error == ErrorCode::none && !request.protocol.empty() && request.protocol != group->protocol)
+    error = ErrorCode::inconsistent_group_protocol;
   if (error == ErrorCode::none && group->state == GroupState::preparing_rebalance)
     error = ErrorCode::rebalance_in_progress;
   if (error != ErrorCode::none) return answer(context, broker, via, SyncGroupResponse{error});
   CoordinatedMember& member = *find_member(group->members, request.from.member);
+  member.owes_sync = false;
   const bool keeps_old = !context.rules.recovery.sync_waits_for_assignment && !member.metadata.assignment.empty();
   if (group->state == GroupState::stable || keeps_old) {
-    answer(context, broker, via, SyncGroupResponse{ErrorCode::none, member.metadata.assignment});
+    answer(context, broker, via, SyncGroupResponse{ErrorCode::none, member.metadata.assignment, group->protocol});
   } else {
     Coordination{context, broker, *group}.hold(member, member.sync, via);
   }
@@ -255,10 +266,15 @@ void serve_sync(const Context& context, Broker& broker, const ConnectionId& via,
 void serve_leave(const Context& context, Broker& broker, const ConnectionId& via, const LeaveGroupRequest& request) {
   CoordinatedGroup* group = coordinated_group(broker, request.from);
   if (group == nullptr) return answer(context, broker, via, LeaveGroupResponse{ErrorCode::not_coordinator});
-  const auto is_sender = [&](const CoordinatedMember& member) { return member.metadata.id == request.from.member; };
+  // An administrator names a static member only by its instance id.
+  GroupSender from = request.from;
+  const CoordinatedMember* holder = find_static_member(*group, from.group_instance_id);
+  if (holder != nullptr && from.member == MemberId{}) from.member = holder->metadata.id;
+  const auto is_sender = [&](const CoordinatedMember& member) { return member.metadata.id == from.member; };
   const bool was_pending = std::erase_if(group->pending, is_sender) > 0;
-  answer(context, broker, via, LeaveGroupResponse{was_pending ? ErrorCode::none : check_member(*group, request.from)});
-  Coordination{context, broker, *group}.remove(RemovalReason::left, is_sender);
+  const ErrorCode error = was_pending ? ErrorCode::none : check_member(*group, from);
+  answer(context, broker, via, LeaveGroupResponse{error});
+  if (error == ErrorCode::none) Coordination{context, broker, *group}.remove(RemovalReason::left, is_sender);
 }
 
 ErrorCode hear_member(const Context& context, CoordinatedGroup& group, const GroupSender& from) {
@@ -271,6 +287,7 @@ ErrorCode hear_member(const Context& context, CoordinatedGroup& group, const Gro
 void restore_generation(const Context& context, Broker& broker, CoordinatedGroup& group, const GroupRecord& record) {
   const Coordination step{context, broker, group};
   group.generation = record.generation;
+  group.protocol = record.protocol;
   for (const MemberMetadata& member : record.members) {
     if (context.rules.recovery.loaded_members_expire) {
       step.add(group.members, member);
@@ -303,7 +320,7 @@ void on_generation_stored(const Context& context, Broker& broker, CoordinatedGro
   for (CoordinatedMember& member : group.members) {
     if (error != ErrorCode::none) step.refuse_waiting(member, error);
     if (member.join) step.answer_join(member);
-    step.reply(member, member.sync, SyncGroupResponse{ErrorCode::none, member.metadata.assignment});
+    step.reply(member, member.sync, SyncGroupResponse{ErrorCode::none, member.metadata.assignment, group.protocol});
   }
   if (group.state == GroupState::completing_rebalance)
     error == ErrorCode::none ? step.enter(GroupState::stable) : step.prepare_rebalance();

@@ -45,7 +45,8 @@ void take_join(Reader& reader, const JoinGroupResponse& answer) {
   member.id = answer.member;
   if (answer.error != ErrorCode::none) return;
   member.generation = answer.generation;
-  member.assignments = assign_ranges(reader.context.config, answer.members);
+  member.assignments.clear();
+  if (answer.leader == answer.member) member.assignments = assign_ranges(reader.context.config, answer.members);
   member.stage = MemberStage::syncing;
 }
 

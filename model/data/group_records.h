@@ -31,7 +31,8 @@ struct MemberMetadata {
   Duration session_timeout{}, rebalance_timeout{};
   std::string subscription{}, assignment{};
   std::vector<std::string> protocols{};  // its assignors, the preferred one first; modelled members name none
-  FIELDS(id, group_instance_id, session_timeout, rebalance_timeout, subscription, assignment, protocols);
+  std::string client_id{};               // of a real member
+  FIELDS(id, group_instance_id, session_timeout, rebalance_timeout, subscription, assignment, protocols, client_id);
   bool operator==(const MemberMetadata&) const = default;
 };
 
@@ -39,7 +40,8 @@ struct CommittedOffset {
   PartitionId partition{};
   LeaderEpoch leader_epoch = kNoEpoch;  // of the record before the offset
   Offset offset = kUnknownOffset;
-  FIELDS(partition, leader_epoch, offset);
+  std::int32_t metadata = 0;  // stands for the text of a real client; 0: none
+  FIELDS(partition, leader_epoch, offset, metadata);
   bool operator==(const CommittedOffset&) const = default;
 };
 
@@ -52,7 +54,8 @@ struct GroupRecord {
   std::vector<CommittedOffset> offsets{};
   Generation generation = kNoGeneration;  // kNoGeneration: a commit
   std::vector<MemberMetadata> members{};  // the leader comes first
-  FIELDS(offset, group, offsets, generation, members);
+  std::string protocol{};
+  FIELDS(offset, group, offsets, generation, members, protocol);
   bool operator==(const GroupRecord&) const = default;
 };
 

@@ -82,7 +82,7 @@ std::vector<std::string> session_caveats(const sim::Plan& plan) {
   if (!ambiguous.empty())
     lines.push_back(
         fmt::format("Duplicates and order are unknown for {}, which sent equal records or shared a client.id "
-                    "without idempotence.",
+                    "without idempotence, or sent sequences out of order.",
                     first_few(ambiguous, "writers")));
   return lines;
 }

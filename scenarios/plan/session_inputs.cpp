@@ -127,6 +127,7 @@ struct InputFields {
       member(given.member);
       token(given.assignment);
     }
+    if (!reads || next < numbers.size()) token(request.protocol);  // since format 3
   }
   void of(model::OffsetCommitRequest& request) {
     sender(request.from);

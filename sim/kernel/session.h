@@ -38,7 +38,8 @@ struct SessionWriter {
   model::Acks acks{};
   bool is_idempotent = false;
   // Without sequences, only its content identifies a record. That fails if the writer sends equal records, and the
-  // order is unknown if several producers share the client.id.
+  // order is unknown if several producers share the client.id. With sequences, it is unknown if they arrive out of
+  // order.
   bool is_ambiguous = false;
   std::int32_t record_bytes = 0;  // on average
 };
@@ -84,7 +85,8 @@ inline Doubt doubt_of_wire(std::string_view name, const Session& session) {
     return Doubt::inside_application;
   if (name.ends_with("_reordered") && !std::ranges::all_of(session.writers, &SessionWriter::is_idempotent))
     return Doubt::plain_writer;
-  if (name.ends_with("_duplicated") && std::ranges::any_of(session.writers, &SessionWriter::is_ambiguous))
+  if ((name.ends_with("_duplicated") || name.ends_with("_reordered")) &&
+      std::ranges::any_of(session.writers, &SessionWriter::is_ambiguous))
     return Doubt::ambiguous_writer;
   return Doubt::none;
 }

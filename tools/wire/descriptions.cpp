@@ -11,7 +11,7 @@
 namespace wire {
 namespace {
 
-constexpr ErrorCode kTopicAlreadyExists{36}, kPolicyViolation{44}, kUnknownTopicId{100};
+constexpr ErrorCode kTopicAlreadyExists{36}, kPolicyViolation{44};
 constexpr std::int8_t kTopicResource = 2, kBrokerResource = 4;
 constexpr std::int8_t kSetForTopic = 1, kSetForBroker = 4, kDefault = 5;
 
@@ -184,14 +184,15 @@ Exchange translate(Edge& edge, const Caller& caller, const CreateTopicsRequest& 
 }
 
 Exchange translate(Edge& edge, const Caller& caller, const ListGroupsRequest& request) {
-  return describe(caller, {}, [&edge, request](const model::DescribeResponse& view) {
+  return describe(caller, {}, [&edge, broker = caller.broker, request](const model::DescribeResponse&) {
     constexpr std::array kStates{"Empty", "PreparingRebalance", "CompletingRebalance", "Stable"};
     ListGroupsResponse response;
-    for (const auto& [group, state] : view.groups) {
-      const bool is_modelled = static_cast<std::size_t>(group) < edge.config.consumers.size();
-      const ListGroupsResponse::Group row{edge.config.name_of(group),
-                                          is_modelled ? "consumer" : edge.strings.protocol_types[group],
-                                          kStates.at(static_cast<std::size_t>(state)), "classic"};
+    for (const model::CoordinatedGroup& group : edge.node<model::Broker>(broker).memory.groups) {
+      if (!exists(group)) continue;
+      const bool is_modelled = static_cast<std::size_t>(group.id) < edge.config.consumers.size();
+      const ListGroupsResponse::Group row{edge.config.name_of(group.id),
+                                          is_modelled ? "consumer" : protocol_of_token(edge, group.protocol).type,
+                                          kStates.at(static_cast<std::size_t>(group.state)), "classic"};
       if (passes_filter(request.states_filter, row.group_state) && passes_filter(request.types_filter, row.group_type))
         response.groups.push_back(row);
     }

@@ -70,6 +70,10 @@ LeaderIdAndEpoch Edge::hint(model::NodeId leader, model::LeaderEpoch epoch,
   return {node_id(leader), epoch};
 }
 
+ErrorCode error_of_unknown(Edge& edge, const std::string& name, const Uuid& id) {
+  return name.empty() && !edge.find_topic(name, id) ? kUnknownTopicId : ErrorCode::unknown_topic_or_partition;
+}
+
 Uuid uuid_of(model::TopicId topic) {
   Uuid id{'f', 'e', 'n', 'c', 'e', 'p', 'o', 's', 't'};
   id[14] = static_cast<std::uint8_t>(index(topic) / 256);

@@ -8,7 +8,9 @@
 #include <string>
 #include <vector>
 
+#include "model/node.h"
 #include "tools/wire/batch_store.h"
+#include "tools/wire/group_strings.h"
 #include "tools/wire/live_cluster.h"
 #include "tools/wire/protocol/codec.h"
 #include "tools/wire/writers.h"
@@ -43,16 +45,6 @@ struct Exchange {
   bool closes = false;  // the connection, after the frame
 };
 
-// Numbers stand for the strings of consumer groups in the model, so that a saved session has none of their bytes.
-struct GroupStrings {
-  std::map<std::string, model::GroupId> groups;
-  std::map<model::GroupId, std::string> protocol_types;
-  std::map<Bytes, std::string> tokens;
-  std::map<std::string, const Bytes*> texts;                              // by token
-  std::map<std::pair<std::string, std::string>, std::string> subscribed;  // by subscription and protocol: the metadata
-  std::map<std::tuple<model::GroupId, model::PartitionId, model::Offset>, std::string> commit_metadata;
-};
-
 struct Edge {
   Edge(LiveCluster& live, EdgeSettings chosen);  // the cluster outlives it
 
@@ -77,9 +69,18 @@ struct Edge {
   std::optional<model::PartitionId> find_partition(const std::string& name, const Uuid& id, std::int32_t number);
   std::int32_t node_id(model::NodeId broker) const { return broker == model::kNoNode ? -1 : config.kafka_id(broker); }
   NodeEndpoint endpoint(model::NodeId broker) const;
+  // For what the model's answers lack. Read it only when that node has just answered.
+  template <typename Node>
+  const Node& node(model::NodeId id) const {
+    return std::get<Node>(cluster.world().nodes()[static_cast<std::size_t>(id)]);
+  }
   // KIP-951. The codec leaves the hint out of older versions.
   LeaderIdAndEpoch hint(model::NodeId leader, model::LeaderEpoch epoch, std::vector<NodeEndpoint>& endpoints) const;
 };
+
+inline constexpr ErrorCode kInvalidTopic{17}, kInvalidGroupId{24}, kGroupIdNotFound{69}, kUnknownTopicId{100};
+// The error for a partition that find_partition() does not know.
+ErrorCode error_of_unknown(Edge& edge, const std::string& name, const Uuid& id);
 
 Uuid uuid_of(model::TopicId topic);
 std::string undeclared_topic(const std::string& name);  // the sentence of its refusal

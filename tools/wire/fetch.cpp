@@ -16,11 +16,6 @@ constexpr std::int32_t kFetchBytesMax = 57'671'680;                     // the b
 constexpr std::int16_t kFetchFromFollowers = 11, kFetchWithHints = 16;  // versions
 constexpr std::int64_t kLatest = -1, kEarliest = -2, kLargestTimestamp = -3;
 
-template <typename Node>
-const Node& node_at(const Edge& edge, model::NodeId id) {
-  return std::get<Node>(edge.cluster.world().nodes()[static_cast<std::size_t>(id)]);
-}
-
 // The value of a modelled record is its number, padded with blanks to the size that the scenario gives it.
 void append_records(const Edge& edge, model::PartitionId partition, const model::Batch& batch, Bytes& answer) {
   if (batch.payload.bytes > 0) return edge.batches.append_to(answer, batch);
@@ -29,7 +24,7 @@ void append_records(const Edge& edge, model::PartitionId partition, const model:
   for (std::int32_t i = 0; i < batch.count; ++i) {
     const std::int64_t number =
         batch.has_producer()
-            ? node_at<model::Producer>(edge, batch.producer)
+            ? edge.node<model::Producer>(batch.producer)
                   .numbers.value_at(edge.config.partitions[index(partition)].number, first_index(batch) + i)
             : batch.base_offset + i;
     records.push_back({std::nullopt, fmt::format("{:<{}}", number, std::clamp<std::int64_t>(size, 1, kFetchBytesMax))});
@@ -98,9 +93,9 @@ void find_timestamp(const Edge& edge, const model::Log& log, const model::ListOf
 void fill_offset(const Edge& edge, model::NodeId broker, const model::ListOffsetsResponse& answer,
                  ListOffsetsResponse::Partition& row) {
   const std::int64_t wanted = std::exchange(row.timestamp, -1);
-  row.error_code = answer.error;
-  if (answer.error != ErrorCode::none) return;
-  const model::Log& log = node_at<model::Broker>(edge, broker).log(answer.partition);
+  if (row.error_code == ErrorCode::none) row.error_code = answer.error;
+  if (row.error_code != ErrorCode::none) return;
+  const model::Log& log = edge.node<model::Broker>(broker).log(answer.partition);
   if (wanted != kLatest && wanted != kEarliest) return find_timestamp(edge, log, answer, wanted, row);
   row.offset = wanted == kLatest ? answer.log_end : answer.log_start;
   for (const model::EpochStart& epoch : log.epochs) {
@@ -127,13 +122,15 @@ Exchange translate(Edge& edge, const Caller& caller, const FetchRequest& request
     for (const FetchRequest::Partition& asked : topic.partitions) {
       const auto partition = edge.find_partition(topic.topic, topic.topic_id, asked.partition);
       if (!partition) {
-        rows.push_back({asked.partition, ErrorCode::unknown_topic_or_partition, model::kUnknownOffset});
+        rows.push_back({asked.partition, error_of_unknown(edge, topic.topic, topic.topic_id), model::kUnknownOffset});
+        rows.back().aborted_transactions.emplace();
       } else if (edge.config.topic_of(*partition).name == model::kOffsetsTopic) {
         edge.refuse("the records of __consumer_offsets cannot be fetched");
         rows.push_back({asked.partition, kTopicAuthorizationFailed, model::kUnknownOffset});
       } else if (places.try_emplace(*partition, response.responses.size() - 1, rows.size()).second) {
         // A large answer of the model leaves out the partitions whose high watermark is the asked offset.
         rows.push_back({asked.partition, ErrorCode::none, asked.fetch_offset, asked.fetch_offset, 0});
+        if (request.isolation_level != 0) rows.back().aborted_transactions.emplace();
         fetch.partitions.push_back(
             {*partition, asked.current_leader_epoch, asked.last_fetched_epoch, asked.fetch_offset});
         fetch.partition_max_bytes = std::clamp(asked.partition_max_bytes, fetch.partition_max_bytes, kFetchBytesMax);
@@ -155,12 +152,17 @@ Exchange translate(Edge& edge, const Caller& caller, const ListOffsetsRequest& r
     auto& rows = response.topics.emplace_back(ListOffsetsResponse::Topic{topic.name}).partitions;
     for (const ListOffsetsRequest::Partition& asked : topic.partitions) {
       const auto partition = edge.find_partition(topic.name, {}, asked.partition_index);
-      if (!partition || asked.timestamp < kLargestTimestamp ||
-          !places.try_emplace(*partition, response.topics.size() - 1, rows.size()).second) {
-        rows.push_back(
-            {asked.partition_index, partition ? ErrorCode::invalid_request : ErrorCode::unknown_topic_or_partition});
+      if (partition && places.contains(*partition)) {
+        const auto place = places[*partition];
+        response.topics[place.first].partitions[place.second].error_code = ErrorCode::invalid_request;
         continue;
       }
+      if (!partition || asked.timestamp < kLargestTimestamp) {
+        rows.push_back({asked.partition_index,
+                        partition ? ErrorCode::unsupported_version : ErrorCode::unknown_topic_or_partition});
+        continue;
+      }
+      places[*partition] = {response.topics.size() - 1, rows.size()};
       rows.push_back({asked.partition_index, ErrorCode::none, asked.timestamp});
       exchange.requests.emplace_back(
           model::ListOffsetsRequest{*partition, asked.current_leader_epoch, asked.timestamp == kEarliest});

@@ -1,5 +1,4 @@
-// Translates the requests of consumer groups. The coordinator only compares and forwards their strings, so it gets
-// numbers instead (GroupStrings).
+// Translates the requests of consumer groups.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -11,35 +10,19 @@
 namespace wire {
 namespace {
 
-constexpr ErrorCode kOffsetMetadataTooLarge{12}, kInvalidGroupId{24};
+constexpr ErrorCode kOffsetMetadataTooLarge{12};
 constexpr std::size_t kCommitMetadataMax = 4'096;  // offset.metadata.max.bytes
 constexpr std::int16_t kJoinWithMemberId = 4;      // the first version that knows member_id_required (KIP-394)
-constexpr std::string_view kMemberPrefix = "member-";
+constexpr std::int16_t kJoinWithSkip = 9, kCommitWithGroupNotFound = 9;  // versions
 
-std::string token_of(Edge& edge, const Bytes& text) {
-  if (text.empty()) return "";
-  const auto [known, is_new] = edge.strings.tokens.try_emplace(text, std::to_string(edge.strings.tokens.size() + 1));
-  if (is_new) {
-    edge.strings.texts[known->second] = &known->first;
-    edge.count_stored(text.size());
+// As Java counts the characters of UTF-8 text.
+std::size_t utf16_length(std::string_view text) {
+  std::size_t length = 0;
+  for (const char c : text) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (byte < 0x80 || byte >= 0xC0) length += byte >= 0xF0 ? 2 : 1;
   }
-  return known->second;
-}
-
-Bytes text_of_token(const Edge& edge, const std::string& token) {
-  return token.empty() ? "" : *edge.strings.texts.at(token);
-}
-
-std::string member_text(const model::MemberId& id) {
-  return id == model::MemberId{} ? "" : fmt::format("{}{}-{}", kMemberPrefix, id.leader_epoch, id.number);
-}
-
-// A foreign text gives an id that no coordinator has issued.
-model::MemberId member_named(const Edge& edge, std::string_view text) {
-  if (text.empty()) return {};
-  text.remove_prefix(text.starts_with(kMemberPrefix) ? kMemberPrefix.size() : text.size());
-  return {edge.config.application, scenarios::whole_number<std::int32_t>(text.substr(0, text.find('-'))).value_or(-1),
-          scenarios::whole_number<std::int32_t>(text.substr(text.find('-') + 1)).value_or(-1)};
+  return length;
 }
 
 // Returns nullopt if the group is refused.
@@ -64,39 +47,42 @@ std::optional<model::GroupSender> sender_of(Edge& edge, const std::string& name,
                             token_of(edge, instance.value_or(""))};
 }
 
-// The text of a protocol is the token of its type, a blank and its name.
-Exchange join_group(Edge& edge, const Caller& caller, model::JoinGroupRequest join, const std::string& type) {
-  return {{join}, [&edge, caller, join, type](const Exchange::Answers& answers) mutable {
+// `asked_id` is the member id of the client's request.
+Exchange join_group(Edge& edge, const Caller& caller, model::JoinGroupRequest join, const std::string& asked_id) {
+  return {{join}, [&edge, caller, join, asked_id](const Exchange::Answers& answers) mutable {
             const auto& answer = std::get<model::JoinGroupResponse>(answers.front());
             if (answer.member != model::MemberId{}) join.from.member = answer.member;
             if (answer.error == ErrorCode::member_id_required && caller.header.api_version < kJoinWithMemberId)
-              return join_group(edge, caller, join, type);
-            JoinGroupResponse response{.error_code = answer.error,
-                                       .generation_id = answer.generation,
-                                       .leader = member_text(answer.leader),
-                                       .member_id = member_text(join.from.member)};
-            if (!answer.protocol.empty()) {
-              const Bytes protocol = text_of_token(edge, answer.protocol);
-              response.protocol_type = edge.strings.protocol_types[join.from.group] = type;
-              response.protocol_name = protocol.substr(protocol.find(' ') + 1);
-            }
+              return join_group(edge, caller, join, asked_id);
+            JoinGroupResponse response{
+                .error_code = answer.error, .generation_id = answer.generation, .member_id = asked_id};
+            const std::string& name =
+                join.from.group_instance_id.empty() ? join.client_id : join.from.group_instance_id;
+            if (asked_id.empty()) response.member_id = member_text(text_of_token(edge, name), join.from.member);
+            if (answer.error != ErrorCode::none) return reply(caller, std::move(response));
+            const GroupProtocol protocol = protocol_of_token(edge, answer.protocol);
+            response.protocol_type = protocol.type;
+            response.protocol_name = protocol.name;
+            const bool replaces_leader = answer.leader == model::MemberId{};
+            response.skip_assignment = replaces_leader && caller.header.api_version >= kJoinWithSkip;
+            response.leader = member_text(text_of_token(edge, answer.leader_name),
+                                          replaces_leader ? answer.replaced_leader : answer.leader);
+            if (answer.leader != answer.member && !response.skip_assignment) return reply(caller, std::move(response));
+            response.leader = response.member_id;
             for (const model::MemberMetadata& member : answer.members) {
-              const std::string& metadata = edge.strings.subscribed[{member.subscription, answer.protocol}];
-              response.members.push_back({member_text(member.id), std::nullopt, text_of_token(edge, metadata)});
-              if (!member.group_instance_id.empty())
-                response.members.back().group_instance_id = text_of_token(edge, member.group_instance_id);
+              const MemberTexts texts = texts_of_member(edge, member, answer.protocol);
+              response.members.push_back({texts.member_id, texts.group_instance_id, texts.metadata});
             }
             return reply(caller, std::move(response));
           }};
 }
 
-OffsetFetchResponse::Partition committed_row(Edge& edge, model::GroupId group, const model::CommittedOffset& stored) {
-  const auto metadata = edge.strings.commit_metadata.find({group, stored.partition, stored.offset});
+OffsetFetchResponse::Partition committed_row(const Edge& edge, const model::CommittedOffset& stored) {
   return {edge.config.partitions[index(stored.partition)].number, stored.offset, stored.leader_epoch,
-          metadata == edge.strings.commit_metadata.end() ? "" : text_of_token(edge, metadata->second)};
+          stored.metadata == 0 ? "" : text_of_token(edge, std::to_string(stored.metadata))};
 }
 
-OffsetFetchResponse::Group committed_offsets(Edge& edge, const OffsetFetchRequest::Group& asked, model::GroupId group,
+OffsetFetchResponse::Group committed_offsets(Edge& edge, const OffsetFetchRequest::Group& asked,
                                              const model::OffsetFetchResponse& answer) {
   OffsetFetchResponse::Group found{asked.group_id, {}, answer.error};
   if (!asked.topics) {
@@ -104,7 +90,7 @@ OffsetFetchResponse::Group committed_offsets(Edge& edge, const OffsetFetchReques
       const Uuid topic = uuid_of(edge.config.partitions[index(stored.partition)].topic);
       if (found.topics.empty() || found.topics.back().topic_id != topic)
         found.topics.push_back({edge.config.topic_of(stored.partition).name, topic});
-      found.topics.back().partitions.push_back(committed_row(edge, group, stored));
+      found.topics.back().partitions.push_back(committed_row(edge, stored));
     }
     return found;
   }
@@ -113,10 +99,11 @@ OffsetFetchResponse::Group committed_offsets(Edge& edge, const OffsetFetchReques
     for (const std::int32_t number : topic.partition_indexes) {
       rows.push_back({number, model::kUnknownOffset, model::kNoEpoch, "", answer.error});
       const auto partition = edge.find_partition(topic.name, topic.topic_id, number);
+      if (error_of_unknown(edge, topic.name, topic.topic_id) == kUnknownTopicId)
+        rows.back().error_code = kUnknownTopicId;
       if (!partition) continue;
       const auto stored = std::ranges::lower_bound(answer.offsets, *partition, {}, &model::CommittedOffset::partition);
-      if (stored != answer.offsets.end() && stored->partition == partition)
-        rows.back() = committed_row(edge, group, *stored);
+      if (stored != answer.offsets.end() && stored->partition == partition) rows.back() = committed_row(edge, *stored);
     }
   }
   return found;
@@ -163,27 +150,34 @@ Exchange translate(Edge& edge, const Caller& caller, const JoinGroupRequest& req
   model::JoinGroupRequest join{*from, timeout_of(request.session_timeout_ms), timeout_of(request.rebalance_timeout_ms)};
   std::string all;
   for (const JoinGroupRequest::Protocol& protocol : request.protocols) {
-    join.protocols.push_back(token_of(edge, token_of(edge, request.protocol_type) + " " + protocol.name));
+    join.protocols.push_back(token_of_protocol(edge, {request.protocol_type, protocol.name}));
     all += fmt::format("{}={} ", join.protocols.back(), token_of(edge, protocol.metadata));
   }
   join.subscription = token_of(edge, all);
   for (std::size_t i = 0; i < join.protocols.size(); ++i)
     edge.strings.subscribed[{join.subscription, join.protocols[i]}] = token_of(edge, request.protocols[i].metadata);
-  return join_group(edge, caller, std::move(join), request.protocol_type);
+  join.client_id = token_of(edge, caller.header.client_id);
+  return join_group(edge, caller, std::move(join), request.member_id);
 }
 
 Exchange translate(Edge& edge, const Caller& caller, const SyncGroupRequest& request) {
-  SyncGroupResponse response{0, kInvalidGroupId, request.protocol_type, request.protocol_name};
+  SyncGroupResponse response{0, kInvalidGroupId};
   const auto from =
       sender_of(edge, request.group_id, request.generation_id, request.member_id, request.group_instance_id);
-  if (!from) return after_round_trip(reply(caller, response));
+  if (!from || request.group_id.empty()) return after_round_trip(reply(caller, response));
   model::SyncGroupRequest sync{*from};
+  if (request.protocol_type && request.protocol_name)
+    sync.protocol = token_of_protocol(edge, {*request.protocol_type, *request.protocol_name});
   for (const SyncGroupRequest::Assignment& given : request.assignments)
     sync.assignments.push_back({member_named(edge, given.member_id), token_of(edge, given.assignment)});
   return {{std::move(sync)}, [&edge, caller, response](const Exchange::Answers& answers) mutable {
             const auto& answer = std::get<model::SyncGroupResponse>(answers.front());
             response.error_code = answer.error;
             response.assignment = text_of_token(edge, answer.assignment);
+            if (answer.error == ErrorCode::none) {
+              response.protocol_type = protocol_of_token(edge, answer.protocol).type;
+              response.protocol_name = protocol_of_token(edge, answer.protocol).name;
+            }
             return reply(caller, std::move(response));
           }};
 }
@@ -191,7 +185,7 @@ Exchange translate(Edge& edge, const Caller& caller, const SyncGroupRequest& req
 Exchange translate(Edge& edge, const Caller& caller, const HeartbeatRequest& request) {
   const auto from =
       sender_of(edge, request.group_id, request.generation_id, request.member_id, request.group_instance_id);
-  if (!from) return after_round_trip(reply(caller, HeartbeatResponse{0, kInvalidGroupId}));
+  if (!from || request.group_id.empty()) return after_round_trip(reply(caller, HeartbeatResponse{0, kInvalidGroupId}));
   return {{model::HeartbeatRequest{*from}}, [caller](const Exchange::Answers& answers) {
             return reply(caller, HeartbeatResponse{0, std::get<model::HeartbeatResponse>(answers.front()).error});
           }};
@@ -203,7 +197,8 @@ Exchange translate(Edge& edge, const Caller& caller, const LeaveGroupRequest& re
   for (const LeaveGroupRequest::Member& member : request.members) {
     const auto from =
         sender_of(edge, request.group_id, model::kNoGeneration, member.member_id, member.group_instance_id);
-    if (!from) return after_round_trip(reply(caller, LeaveGroupResponse{0, kInvalidGroupId}));
+    if (!from || request.group_id.empty())
+      return after_round_trip(reply(caller, LeaveGroupResponse{0, kInvalidGroupId}));
     exchange.requests.emplace_back(model::LeaveGroupRequest{*from});
     response.members.push_back({member.member_id, member.group_instance_id});
   }
@@ -227,22 +222,23 @@ Exchange translate(Edge& edge, const Caller& caller, const OffsetCommitRequest& 
     for (const OffsetCommitRequest::Partition& asked : topic.partitions) {
       const auto partition = edge.find_partition(topic.name, topic.topic_id, asked.partition_index);
       const std::string metadata = asked.committed_metadata.value_or("");
-      rows.push_back({asked.partition_index, from ? ErrorCode::unknown_topic_or_partition : kInvalidGroupId});
+      rows.push_back(
+          {asked.partition_index, from ? error_of_unknown(edge, topic.name, topic.topic_id) : kInvalidGroupId});
       if (!from || !partition) continue;
-      rows.back().error_code = metadata.size() > kCommitMetadataMax ? kOffsetMetadataTooLarge : ErrorCode::none;
+      rows.back().error_code = utf16_length(metadata) > kCommitMetadataMax ? kOffsetMetadataTooLarge : ErrorCode::none;
       if (rows.back().error_code != ErrorCode::none) continue;
-      commit.offsets.push_back({*partition, asked.committed_leader_epoch, asked.committed_offset});
-      const std::tuple key{from->group, *partition, asked.committed_offset};
-      edge.strings.commit_metadata.erase(key);
-      if (!metadata.empty()) edge.strings.commit_metadata[key] = token_of(edge, metadata);
+      commit.offsets.push_back({*partition, asked.committed_leader_epoch, asked.committed_offset,
+                                scenarios::whole_number<std::int32_t>(token_of(edge, metadata)).value_or(0)});
     }
   }
   if (commit.offsets.empty()) return after_round_trip(reply(caller, std::move(response)));
   return {{std::move(commit)}, [caller, response](const Exchange::Answers& answers) mutable {
+            const auto& answer = std::get<model::OffsetCommitResponse>(answers.front());
+            const ErrorCode no_group =
+                caller.header.api_version < kCommitWithGroupNotFound ? ErrorCode::illegal_generation : kGroupIdNotFound;
             for (OffsetCommitResponse::Topic& topic : response.topics) {
               for (OffsetCommitResponse::Partition& row : topic.partitions) {
-                if (row.error_code == ErrorCode::none)
-                  row.error_code = std::get<model::OffsetCommitResponse>(answers.front()).error;
+                if (row.error_code == ErrorCode::none) row.error_code = answer.lacks_group ? no_group : answer.error;
               }
             }
             return reply(caller, std::move(response));
@@ -260,10 +256,9 @@ Exchange translate(Edge& edge, const Caller& caller, const OffsetFetchRequest& r
     auto answer = answers.begin();
     for (const OffsetFetchRequest::Group& asked : request.groups) {
       const auto group = edge.strings.groups.find(asked.group_id);
-      response.groups.push_back(
-          group == edge.strings.groups.end()
-              ? committed_offsets(edge, asked, {}, {kInvalidGroupId})
-              : committed_offsets(edge, asked, group->second, std::get<model::OffsetFetchResponse>(*answer++)));
+      response.groups.push_back(group == edge.strings.groups.end()
+                                    ? committed_offsets(edge, asked, {kInvalidGroupId})
+                                    : committed_offsets(edge, asked, std::get<model::OffsetFetchResponse>(*answer++)));
     }
     return reply(caller, std::move(response));
   };

@@ -8,6 +8,7 @@ wire_lib = static_library(
     'edge.cpp',
     'fetch.cpp',
     'gateway.cpp',
+    'group_strings.cpp',
     'groups.cpp',
     'handshake.cpp',
     'live_cluster.cpp',

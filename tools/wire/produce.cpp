@@ -6,7 +6,7 @@
 namespace wire {
 namespace {
 
-constexpr ErrorCode kInvalidTopic{17};
+constexpr std::int16_t kProduceWithZstd = 7;  // a version
 
 // An application may stamp its records with the times of older events, which say nothing about a wait.
 model::Duration age_of(Edge& edge, const model::ProduceData& data, std::int64_t timestamp) {
@@ -30,6 +30,9 @@ std::optional<BatchFailure> add_batch(Edge& edge, const Caller& caller, model::P
     return BatchFailure{failure->error_code, edge.refuse("an invalid batch of records: " + failure->reason)};
   const auto& batch = std::get<ValidBatch>(checked);
   if (batch.is_transactional || batch.is_control) return BatchFailure{kInvalidRecord, edge.refuse(kNoTransactions)};
+  if (batch.compression == Compression::zstd && caller.header.api_version < kProduceWithZstd)
+    return BatchFailure{kUnsupportedCompressionType, edge.refuse("zstd needs version 7 of Produce")};
+  correct_max_timestamp(bytes, batch);
   std::vector<model::Batch> parts = edge.writers.identify(
       caller.header.client_id, writing.request.acks,
       {caller.connection, caller.request, caller.broker, partition, edge.cluster.elapsed()}, batch, bytes.size());
@@ -63,7 +66,7 @@ void fill_results(Edge& edge, const Caller& caller, const model::ProduceResponse
         if (part > first && result.error == ErrorCode::none) continue;
         row.error_code = result.error;
         row.base_offset = result.base_offset;
-        row.log_start_offset = 0;  // the model has no retention
+        if (result.error != ErrorCode::message_too_large) row.log_start_offset = 0;  // the model has no retention
         row.current_leader = edge.hint(result.leader, result.leader_epoch, response.node_endpoints);
       }
     }
@@ -86,7 +89,7 @@ Exchange translate(Edge& edge, const Caller& caller, ProduceRequest& request) {
       if (request.acks < -1 || request.acks > 1) {
         row.error_code = ErrorCode::invalid_required_acks;
       } else if (!partition) {
-        row.error_code = ErrorCode::unknown_topic_or_partition;
+        row.error_code = error_of_unknown(edge, topic.name, topic.topic_id);
       } else if (const auto failure = add_batch(edge, caller, *partition, std::move(data.records), writing)) {
         row.error_code = failure->error_code;
         row.error_message = failure->reason;

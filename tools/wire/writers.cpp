@@ -59,7 +59,8 @@ std::vector<model::Batch> Writers::identify(const std::string& client_id, model:
   const model::TopicId topic = config_.partitions[index(attempt.partition)].topic;
   const bool is_idempotent = batch.producer_id >= 0;
   const std::size_t number =
-      numbers_.try_emplace({client_id, batch.producer_id, topic, acks}, writers_.size()).first->second;
+      numbers_.try_emplace({is_idempotent ? "" : client_id, batch.producer_id, topic, acks}, writers_.size())
+          .first->second;
   if (number == sim::kWritersMax) return {};
   if (number == writers_.size()) {
     writers_.emplace_back();
@@ -71,8 +72,14 @@ std::vector<model::Batch> Writers::identify(const std::string& client_id, model:
   listed_[number].record_bytes = static_cast<std::int32_t>(writer.bytes / writer.records);
   const model::NodeId id = model::node_id(config_.machine_count() + number);
   if (is_idempotent) {
+    // Records are numbered as they arrive, which is not their order if a new batch fills a gap in the sequences.
+    Stream& stream = writer.streams[attempt.partition];
+    const bool goes_back = !stream.batches.empty() && stream.batches.back().producer_epoch == batch.producer_epoch &&
+                           stream.batches.back().base_sequence > batch.base_sequence;
+    const std::int32_t next = stream.next, first = by_sequence(stream, batch);
+    listed_[number].is_ambiguous |= goes_back && first == next;
     return {{.count = batch.count,
-             .first_value = by_sequence(writer.streams[attempt.partition], batch),
+             .first_value = first,
              .first_sequence = batch.base_sequence,
              .producer_epoch = std::max<std::int16_t>(batch.producer_epoch, -1),
              .producer = id}};

@@ -191,9 +191,9 @@ TEST_CASE("a session with damaged requests still replays") {
       {OffsetCommitRequest{.group_id = "h", .topics = {{"t", {}, {{0, 1}}}}}, 7},
       {OffsetFetchRequest{{{"h"}, {"g"}}}, 8},
       {joining({{"range", "a"}}), 3},
-      {SyncGroupRequest{"g", 1, "member-0-1", {}, {}, {}, {{"member-0-1", "a"}}}, 3},
-      {HeartbeatRequest{"g", 1, "member-0-1"}, 3},
-      {LeaveGroupRequest{"g", {{"member-0-1"}}}, 3},
+      {SyncGroupRequest{"g", 1, "writer-0.1", {}, {}, {}, {{"writer-0.1", "a"}}}, 3},
+      {HeartbeatRequest{"g", 1, "writer-0.1"}, 3},
+      {LeaveGroupRequest{"g", {{"writer-0.1"}}}, 3},
       {DescribeConfigsRequest{{{2, "t"}, {4, "1"}}}, 2},
       {ListPartitionReassignmentsRequest{}, 0}};
   ServedCluster served;

@@ -26,8 +26,8 @@ struct Progress {
 };
 using Decompressor = std::function<Progress(std::string_view input, std::span<char> space)>;
 
-// Grows the output as it fills, because the size that a frame declares is optional and may be false. The input must be
-// a single frame, because not every consumer reads a second one.
+// Grows the output as it fills, because the size that a frame declares is optional and may be false. Kafka reads
+// several frames of gzip and zstd, but only one of LZ4.
 Decompression drain(std::string_view input, std::size_t limit, std::string& output, const Decompressor& decompressor) {
   const std::size_t first_size = 4 * input.size() + 1024;
   std::size_t size = 0;
@@ -55,7 +55,8 @@ Decompression decompress_gzip(std::string_view input, std::size_t limit, std::st
     state.avail_in = static_cast<uInt>(rest.size());
     state.next_out = reinterpret_cast<Bytef*>(space.data());
     state.avail_out = static_cast<uInt>(space.size());
-    const int status = inflate(&state, Z_NO_FLUSH);
+    int status = inflate(&state, Z_NO_FLUSH);
+    if (status == Z_STREAM_END && state.avail_in > 0) status = inflateReset(&state);
     const bool ended = status == Z_STREAM_END;
     return Progress{rest.size() - state.avail_in, space.size() - state.avail_out, ended, !ended && status != Z_OK};
   });
@@ -81,7 +82,7 @@ Decompression decompress_zstd(std::string_view input, std::size_t limit, std::st
     ZSTD_inBuffer source{rest.data(), rest.size(), 0};
     ZSTD_outBuffer target{space.data(), space.size(), 0};
     const std::size_t status = ZSTD_decompressStream(state.get(), &target, &source);
-    return Progress{source.pos, target.pos, status == 0, ZSTD_isError(status) != 0};
+    return Progress{source.pos, target.pos, status == 0 && source.pos == source.size, ZSTD_isError(status) != 0};
   });
 }
 

@@ -136,7 +136,7 @@ void layout(Stream& stream, FetchResponse& response) {
       stream.field(partition.high_watermark);
       stream.field(partition.last_stable_offset);
       if (stream.since(5)) stream.field(partition.log_start_offset);
-      for (auto& aborted_transaction : stream.array_or_null(partition.aborted_transactions)) {
+      for (auto& aborted_transaction : stream.array(partition.aborted_transactions)) {
         stream.field(aborted_transaction.producer_id);
         stream.field(aborted_transaction.first_offset);
         stream.end_struct();

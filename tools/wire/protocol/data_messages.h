@@ -99,7 +99,7 @@ struct FetchResponse {
     std::int64_t log_start_offset = -1;
     DivergingEpoch diverging_epoch{};
     LeaderIdAndEpoch current_leader{};
-    std::vector<AbortedTransaction> aborted_transactions{};
+    std::optional<std::vector<AbortedTransaction>> aborted_transactions{};
     std::int32_t preferred_read_replica = -1;
     Bytes records{};
   };

@@ -152,6 +152,11 @@ std::variant<ValidBatch, BatchFailure> validate_batch(std::string_view batch) {
     return BatchFailure{ErrorCode::message_too_large,
                         "the uncompressed records exceed " + std::to_string(kMaxDecompressedBytes >> 20U) + " MiB"};
   }
+  // Kafka's own reader of LZ4 throws an exception for which the protocol has no error.
+  constexpr HeaderField kLz4Flags{kBatchHeaderBytes + 4, 1};
+  constexpr std::int64_t kIndependentBlocks = 0x20;
+  if (compression_of(batch) == Compression::lz4 && (read_field(batch, kLz4Flags) & kIndependentBlocks) == 0)
+    return BatchFailure{ErrorCode::unknown_server_error, "Kafka cannot read LZ4 with linked blocks"};
   ValidBatch valid{
       .producer_id = read_field(batch, kProducerId),
       .producer_epoch = static_cast<std::int16_t>(read_field(batch, kProducerEpoch)),
@@ -166,10 +171,16 @@ std::variant<ValidBatch, BatchFailure> validate_batch(std::string_view batch) {
     const Record record = read_record(records);
     if (record.offset_delta != i) records.fail("the offset is not consecutive");
     if (records.failed()) return BatchFailure{kInvalidRecord, "record " + std::to_string(i) + ": " + records.failure()};
+    if (!valid.first_without_key && ByteReader(record.content).varint() < 0) valid.first_without_key = i;
     valid.records.push_back({timestamp_of(batch, record), std::hash<std::string_view>{}(record.content)});
   }
   if (!records.rest().empty()) return BatchFailure{kInvalidRecord, "bytes follow the last record"};
   return valid;
+}
+
+void correct_max_timestamp(Bytes& batch, const ValidBatch& valid) {
+  const std::int64_t largest = std::ranges::max(valid.records, {}, &RecordSummary::timestamp).timestamp;
+  if (read_field(batch, kMaxTimestamp) != largest) finish_batch(batch, valid.count, largest);
 }
 
 void append_batch(Bytes& buffer, std::string_view batch, std::int64_t base_offset, std::int32_t leader_epoch) {

@@ -39,6 +39,7 @@ struct ValidBatch {
   bool is_control = false;
   Compression compression = Compression::none;
   std::vector<RecordSummary> records{};  // `count` of them
+  std::optional<std::int32_t> first_without_key{};
 };
 
 struct BatchFailure {
@@ -48,6 +49,9 @@ struct BatchFailure {
 
 // Checks that the bytes are exactly one batch: its format, length, checksum, counts, offset deltas and every record.
 std::variant<ValidBatch, BatchFailure> validate_batch(std::string_view batch);
+
+// Sets the header's largest timestamp from the records, as a broker does.
+void correct_max_timestamp(Bytes& batch, const ValidBatch& valid);
 
 // Appends a valid batch with the given base offset and leader epoch, which the checksum does not cover.
 void append_batch(Bytes& buffer, std::string_view batch, std::int64_t base_offset, std::int32_t leader_epoch);
