@@ -85,6 +85,7 @@ cli_sources += files(
   'commands/cmd_serve.cpp',
   'serve/console.cpp',
   'serve/live_session.cpp',
+  'serve/session_file.cpp',
   'serve/sockets.cpp',
 )
 

@@ -54,6 +54,7 @@ scenarios_sources = with_rules + files(
   'plan/rack_edits.cpp',
   'plan/rolling_restart.cpp',
   'plan/scenario_edits.cpp',
+  'plan/late_topics.cpp',
   'plan/session.cpp',
   'plan/session_inputs.cpp',
   'plan/setting_tables.cpp',

@@ -8,6 +8,7 @@
 #include "cli/load.h"
 #include "cli/output.h"
 #include "cli/serve/live_session.h"
+#include "cli/serve/session_file.h"
 #include "cli/targets.h"
 #include "reports/run/json_run.h"
 #include "reports/run/text_run.h"
@@ -82,9 +83,12 @@ std::string shortfall_lines(const sim::Plan& plan) {
 }
 
 // The verdict comes from the saved text, so `run` gives the same one, and each session tests its own replay.
-int conclude_session(const ServeArguments& arguments, const std::string& saved, sim::Time shown_until) {
-  const bool is_saved = write_file(arguments.out, saved);
-  const scenarios::Result<sim::Plan> loaded = load_session(arguments.out, saved);
+int conclude_session(const ServeArguments& arguments, SessionFile& saved_file, scenarios::Value scenario,
+                     sim::Time shown_until) {
+  const std::string saved = scenarios::json_text_of(scenario) + "\n";
+  bool is_saved = saved_file.save(saved);  // already now, because the replay may be interrupted
+  const std::string& out = saved_file.path();
+  const scenarios::Result<sim::Plan> loaded = load_session(out, saved);
   print_problems(loaded.errors);
   if (!loaded.value) return kBadScenario;
   const sim::Plan& plan = *loaded.value;
@@ -92,12 +96,15 @@ int conclude_session(const ServeArguments& arguments, const std::string& saved, 
   const sim::Outcome outcome = run.format == Format::text
                                    ? sim::run_for_story(plan, nullptr)
                                    : sim::run(plan, {.keep_facts = true, .decides_liveness = true});
+  member_in(member_in(scenario, "session"), "result") =
+      stored_result(sim::name_of(outcome.verdict), reports::text_of_run(plan, outcome, {}));
+  if (is_saved) is_saved = saved_file.save(scenarios::json_text_of(scenario) + "\n");
   const auto command = [&](std::string_view name) {
-    const std::string file = arguments.out.starts_with('-') ? "./" + arguments.out : arguments.out;
+    const std::string file = out.starts_with('-') ? "./" + out : out;
     return fmt::format("{} {} {}", shell_word(run.program), name, shell_word(file));
   };
   const reports::TextOptions options{.colour = is_coloured(run.colour),
-                                     .path = arguments.out,
+                                     .path = out,
                                      .repeat = command("report"),
                                      .why_lost = command("why"),
                                      .columns = columns(),
@@ -105,7 +112,7 @@ int conclude_session(const ServeArguments& arguments, const std::string& saved, 
                                      .shown_until = shown_until};
   const bool is_interrupted = plan.session->command_stop == sim::CommandStop::interrupted;
   const int exit = is_interrupted ? kInterrupted : sim::exit_code(outcome.verdict);
-  const reports::JsonRun json{&plan, &outcome, arguments.out, exit};
+  const reports::JsonRun json{&plan, &outcome, out, exit};
   const bool is_printed = print(run.format == Format::text   ? reports::text_of_run(plan, outcome, options)
                                 : run.format == Format::json ? reports::json_of_run(json)
                                                              : reports::json_line_of_run(json));
@@ -128,20 +135,19 @@ int serve_command(const ServeArguments& arguments) {
     run.format == Format::text ? void(print(shortfall_lines(asked))) : print_error(shortfall_lines(asked));
 
   scenarios::Value scenario = scenarios::tree_of_json(text);
+  SessionFile file(arguments.out);
+  LiveOptions options = arguments.live;
+  options.edge.new_topics = wire::new_topics_of(scenario, run.settings, *run.served, run.edits, *plan.value);
   LiveResult live;
   {
-    wire::LiveCluster cluster(*std::move(plan.value));
+    wire::LiveCluster cluster(*std::move(plan.value), scenario);
     if (!arguments.live.command.empty()) cluster.session().name = command_name(arguments.live.command);
-    live = serve_live(cluster, arguments.live, run);
+    live = serve_live(cluster, options, run);
     if (live.exit != kGood) return live.exit;
     cluster.finish(asked.until.us == model::seconds(scenarios::kOpenEndSeconds).us ? sim::Time{} : asked.until);
-    scenarios::Value& faults = member_in(scenario, "faults");
-    faults.kind = scenarios::Value::Kind::array;
-    faults.items.insert(faults.items.end(), live.typed_faults.begin(), live.typed_faults.end());
-    erase_member(scenario, "session");  // it comes last, because it is long
-    member_in(scenario, "session") = scenarios::session_value(cluster.plan(), cluster.inputs().text());
+    scenario = cluster.saved();
   }
-  return conclude_session(arguments, scenarios::json_text_of(scenario) + "\n", live.shown_until);
+  return conclude_session(arguments, file, std::move(scenario), live.shown_until);
 }
 
 constexpr const char* kServeHelp = R"(
@@ -154,13 +160,14 @@ interrupts a command (exit code 130), and is the normal end of a session without
 Without a command, type faults while the cluster runs, such as: crash leader(t-0) for 20s
 
 The default cluster is Kafka 3.9 with KRaft, 3 brokers and a topic t with 3 partitions. --topic
-replaces t. In a fault of the network, `application` names the real clients.
+replaces t. The application can create more topics, and a fault can name one before it exists. In a
+fault of the network, `application` names the real clients.
 
 The session fails if the command fails, if an expectation is not met, or if records are lost and no
 expectation allows that. It is vacuous if the application neither wrote nor read during a fault, or
 if the simulation fell a second behind the clock. run, why and report replay the saved session.
 
-Transactions, SASL, TLS, the new group protocol and undeclared topics are refused.
+Transactions, SASL, TLS and the new group protocol are refused, which makes the session vacuous.
 docs/guide/applications.md has an example, the pytest fixture and the limits.
 
 Examples:

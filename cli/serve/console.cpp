@@ -88,9 +88,7 @@ ConsoleReply Console::add_fault(std::string_view words) {
   }
   if (cluster_.plan().faults.size() + typed.faults.size() > scenarios::kFaultsMax)
     return wrong_line(fmt::format("a session has at most {} faults", scenarios::kFaultsMax));
-  cluster_.begin();
-  for (const sim::Fault& fault : typed.faults) cluster_.add_fault(fault);
-  faults_.push_back(list.items.front());
+  cluster_.add_fault(list.items.front(), typed.faults);
   return {};
 }
 

@@ -32,7 +32,6 @@ class Console {
   std::optional<ConsoleReply> proceed();
   bool has_quit() const { return has_quit_; }
   bool is_exhausted() const { return has_input_ended_ && typed_.empty() && !waiting_; }
-  const std::vector<scenarios::Value>& faults() const { return faults_; }  // as entries of a scenario
 
  private:
   struct Waiting {
@@ -51,7 +50,6 @@ class Console {
   wire::LiveCluster& cluster_;
   std::string typed_;
   std::optional<Waiting> waiting_;
-  std::vector<scenarios::Value> faults_;
   bool has_quit_ = false, has_input_ended_ = false;
 };
 

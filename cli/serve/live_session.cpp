@@ -1,6 +1,7 @@
 #include "cli/serve/live_session.h"
 
 #include <fmt/format.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include <array>
@@ -47,6 +48,15 @@ ProcessOptions command_options(std::vector<std::string> words, const std::string
           .grace = kGracePeriod};
 }
 
+void raise_file_limit() {
+  constexpr rlim_t kNeeded = 2 * wire::kConnectionsMax;
+  rlimit limit{};
+  getrlimit(RLIMIT_NOFILE, &limit);
+  if (limit.rlim_cur >= kNeeded || limit.rlim_cur == limit.rlim_max) return;
+  limit.rlim_cur = std::min(kNeeded, limit.rlim_max);
+  setrlimit(RLIMIT_NOFILE, &limit);
+}
+
 class LiveSession {
  public:
   LiveSession(wire::LiveCluster& cluster, Sockets& sockets, const LiveOptions& options, const RunArguments& arguments)
@@ -66,12 +76,18 @@ class LiveSession {
         [&](std::size_t port) { return caught_up().open(model::node_id(port + 1)); },
         [&](std::uint32_t connection, std::string_view bytes) { caught_up().receive(connection, bytes); },
         [&](std::uint32_t connection) { caught_up().close(connection); },
-        [&](std::uint32_t connection) { return gateway_.wants_bytes(connection); }};
-    if (!follow_brokers() || !start()) return {kUsage};
+        [&](std::uint32_t connection) { return gateway_.wants_bytes(connection); },
+        [&](std::uint32_t connection, std::size_t bytes) { gateway_.on_sent(connection, bytes); },
+        [&](const std::string& message) {
+          gateway_.on_socket_error("a connection could not be accepted: " + message);
+        }};
+    follow_brokers();
+    if (!start()) return {kUsage};
+    raise_file_limit();  // only now, so that the command keeps the user's limit
     for (model::Duration next_look; !is_over_;) {
       sockets_.wait(std::clamp(cluster_.next_event() - clock(), kShortestSleep, kLookInterval), events);
       caught_up();
-      if (!follow_brokers()) return {kUsage};
+      follow_brokers();
       if (cluster_.elapsed() < next_look) continue;
       next_look = cluster_.elapsed() + kLookInterval;
       look_at_signals();
@@ -80,7 +96,7 @@ class LiveSession {
     }
     gateway_.close_all();
     if (command_) note_end_of_command();
-    return {kGood, console_.faults(), shown_until_};
+    return {kGood, shown_until_};
   }
 
  private:
@@ -102,6 +118,10 @@ class LiveSession {
       print(fmt::format("{{\"bootstrap_servers\":\"{}\"}}\n", bootstrap));
     } else {
       say("listening on " + reports::joined(addresses, ", "));
+      say(wire::sentence_of(options_.edge.new_topics));
+      const std::vector<std::string>& awaited = cluster_.session().awaited_topics;
+      if (!awaited.empty())
+        say("the faults or expectations need the application to create " + reports::listed(awaited));
       if (options_.command.empty()) say(kConsoleHint);
     }
     if (options_.command.empty()) return true;
@@ -138,7 +158,7 @@ class LiveSession {
   }
 
   // Behind a cut, even a dead broker's machine refuses nothing.
-  bool follow_brokers() {
+  void follow_brokers() {
     const sim::World& world = cluster_.world();
     const model::NodeId self = cluster_.plan().config.application;
     for (std::size_t i = 0; i < options_.edge.ports.size(); ++i) {
@@ -146,10 +166,9 @@ class LiveSession {
       const std::string failure = sockets_.set_listening(
           i, !world.refuses_connections(broker) || world.is_cut(self, broker) || world.is_cut(broker, self));
       if (failure.empty()) continue;
-      print_error(fmt::format("fencepost serve: cannot reopen port {}: {}\n", options_.edge.ports[i], failure));
-      return false;
+      gateway_.on_socket_error(
+          fmt::format("the port of {} could not be reopened: {}", cluster_.plan().config.name_of(broker), failure));
     }
-    return true;
   }
 
   void look_at_signals() {
@@ -212,8 +231,9 @@ class LiveSession {
   }
 
   void show_news() {
-    const std::vector<std::string>& refusals = cluster_.session().refusals;
-    while (refusals_shown_ < refusals.size()) say("REFUSED  " + reports::one_line(refusals[refusals_shown_++]));
+    const std::vector<sim::Refusal>& refusals = cluster_.session().refusals;
+    while (refusals_shown_ < refusals.size())
+      say("REFUSED  " + reports::one_line(refusals[refusals_shown_++].sentence));
     const sim::Outcome& story = cluster_.story();
     const sim::Time until = cluster_.world().now() - kLineDelay;
     const bool has_news = (!story.facts.empty() && story.facts.back().at > shown_until_) ||

@@ -13,8 +13,7 @@ struct LiveOptions {
 };
 
 struct LiveResult {
-  int exit = kGood;  // otherwise the session could not start or go on, which has been printed
-  std::vector<scenarios::Value> typed_faults{};
+  int exit = kGood;         // otherwise the session could not start, which has been printed
   sim::Time shown_until{};  // of the timeline
 };
 

@@ -29,7 +29,8 @@ struct Sockets::State {
   struct Stream {
     asio::basic_stream_socket<Tcp, Executor> socket;
     std::string unsent{};
-    std::size_t sent = 0;  // of `unsent`
+    std::size_t sent = 0;    // of `unsent`
+    std::size_t untold = 0;  // the bytes from send() that on_sent has not counted
     Readiness reading = Readiness::ready, writing = Readiness::ready;
     bool closes = false;
   };
@@ -54,7 +55,7 @@ struct Sockets::State {
     if (!error) port.number = port.acceptor.local_endpoint(error).port();
     // The command would otherwise inherit the socket, and keep a crashed broker's port open.
     if (!error) fcntl(port.acceptor.native_handle(), F_SETFD, FD_CLOEXEC);
-    port.listens = listens;
+    port.listens = listens && !error;
     port.accepting = Readiness::ready;
     return error ? error.message() : "";
   }
@@ -90,6 +91,8 @@ struct Sockets::State {
       Stream stream{decltype(Stream::socket)(context)};
       port.acceptor.accept(stream.socket, error);
       if (error == asio::error::would_block) port.accepting = Readiness::blocked;
+      if (error && error != asio::error::would_block && error != asio::error::connection_aborted)
+        events.on_accept_error(error.message());
       if (error) return;
       stream.socket.non_blocking(true, error);
       stream.socket.set_option(Tcp::no_delay(true), error);
@@ -113,7 +116,9 @@ struct Sockets::State {
   // Returns whether the connection stays open.
   bool serve(std::uint32_t number, Stream& stream, const SocketEvents& events) {
     write(stream);
-    if (stream.closes ? stream.unsent.empty() : stream.unsent.size() - stream.sent > kUnreadBytesMax) return false;
+    const std::size_t left = stream.unsent.size() - stream.sent;
+    if (stream.untold > left) events.on_sent(number, std::exchange(stream.untold, left) - left);
+    if (stream.closes && stream.unsent.empty()) return false;
     if (stream.reading != Readiness::ready || !events.wants_bytes(number)) return true;
     asio::error_code error;
     const std::size_t size = stream.socket.read_some(asio::buffer(buffer), error);
@@ -141,6 +146,7 @@ std::string Sockets::set_listening(std::size_t port_index, bool listens) {
 void Sockets::send(std::uint32_t connection, std::string bytes) {
   const auto known = state_->streams.find(connection);
   if (known == state_->streams.end()) return;
+  known->second.untold += bytes.size();
   std::string& unsent = known->second.unsent;
   unsent.empty() ? unsent = std::move(bytes) : unsent += bytes;
   State::write(known->second);

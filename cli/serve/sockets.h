@@ -12,9 +12,6 @@
 
 namespace cli {
 
-// A connection is closed if its client leaves more bytes unread.
-inline constexpr std::size_t kUnreadBytesMax = 256'000'000;
-
 // Sockets::wait calls these.
 struct SocketEvents {
   // Returns the number of the new connection, or nullopt to close it.
@@ -22,6 +19,8 @@ struct SocketEvents {
   std::function<void(std::uint32_t connection, std::string_view bytes)> on_bytes;
   std::function<void(std::uint32_t connection)> on_close;
   std::function<bool(std::uint32_t connection)> wants_bytes;
+  std::function<void(std::uint32_t connection, std::size_t bytes)> on_sent;
+  std::function<void(const std::string& message)> on_accept_error;
 };
 
 class Sockets {
@@ -34,7 +33,7 @@ class Sockets {
   // Listens on one more port. The system chooses one if `port` is 0, and `port` gets its number. Both functions return
   // the system's message after a failure, and "" otherwise.
   std::string add_port(std::uint16_t& port);
-  // A port that does not listen refuses connections, but stays reserved.
+  // A port that does not listen refuses connections, and stays bound. A server with SO_REUSEADDR can still take it.
   std::string set_listening(std::size_t port_index, bool listens);
 
   // These ignore a connection that has closed.

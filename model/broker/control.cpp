@@ -272,8 +272,13 @@ void on_update_metadata(const Context& context, Broker& broker, const Connection
       if (!context.rules.recovery.metadata_cache_takes_every_epoch && cached.known && cached.leader == item.leader)
         continue;
       if (item.leader_epoch < cached.leader_epoch) enters_gap(context, gap_of(GapId::late_metadata));
+      const bool is_new = !cached.known;
       memory.cached[index(item.partition)] = {true, item.leader, item.leader_epoch};
       if (!context.config.has_application()) continue;
+      const auto [topic, number] = context.config.partitions[index(item.partition)];
+      if (is_new && number == 0 && context.config.is_late(topic))  // topic_configs.cpp takes the answer
+        zk_request(context, broker, ZkOwner::topic_config, static_cast<std::uint32_t>(index(topic)),
+                   zk_single(zk_read(ZkOpType::get, paths::topic_config(topic), false)));
       memory.cached_states.resize(memory.cached.size());
       memory.cached_states[index(item.partition)] = item;
     }

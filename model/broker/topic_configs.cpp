@@ -20,6 +20,10 @@ void watch_changes(const Context& context, Broker& broker) {
 
 void read_all(const Context& context, Broker& broker) {
   for (std::size_t i = 0; i < broker.memory.topic_settings.size(); ++i) {
+    // The past must not depend on a topic that an application creates later. UpdateMetadata causes the first read.
+    if (context.config.is_late(topic_id(i)) &&
+        !std::as_const(broker.memory.cached)[index(context.config.partition_of(topic_id(i), 0))].known)
+      continue;
     const Path path = paths::topic_config(topic_id(i));
     zk_request(context, broker, ZkOwner::topic_config, static_cast<std::uint32_t>(i),
                zk_single(zk_read(ZkOpType::get, path, false)));

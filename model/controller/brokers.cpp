@@ -74,9 +74,13 @@ void elect_where_needed(Broker& broker) {
   if (!broker.memory.topic_settings.empty()) then(broker, ReadTopicConfigs{});
 }
 
-Progress enter(const Context& context, Broker& broker, ReadTopicConfigs&) {
+Progress enter(const Context& context, Broker& broker, ReadTopicConfigs& step) {
   broker.memory.controller.topic_settings = broker.memory.topic_settings;
   for (std::size_t i = 0; i < broker.memory.topic_settings.size(); ++i) {
+    if (context.config.is_late(topic_id(i)) && broker.memory.controller.topics_known[i] == 0) {
+      ++step.answers;  // the application has not created the topic yet
+      continue;
+    }
     const Path path = paths::topic_config(topic_id(i));
     ask_zookeeper(context, broker, static_cast<std::uint32_t>(i), zk_single(zk_read(ZkOpType::get, path, false)));
   }

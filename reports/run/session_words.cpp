@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 #include "reports/text/escape.h"
 #include "reports/text/words.h"
@@ -18,6 +19,22 @@ std::string acks_word(model::Acks acks) {
 
 void append_figure(std::string& text, std::int64_t count, std::string_view what) {
   if (count > 0) text += fmt::format(", {} {}", grouped(static_cast<std::uint64_t>(count)), what);
+}
+
+void append_created_topics(const sim::Plan& plan, std::vector<std::string>& lines) {
+  std::map<std::string, std::vector<std::string>> by_shape;
+  for (std::size_t i = 0; i + plan.session->awaited_topics.size() < plan.config.topics.size(); ++i) {
+    if (!plan.config.is_late(model::topic_id(i))) continue;
+    const model::TopicConfig& topic = plan.config.topics[i];
+    const std::size_t replicas = topic.assignment.front().size();
+    by_shape[counted(std::ssize(topic.assignment), "partition") +
+             (replicas == 1
+                  ? " and only one replica, so no other broker can take over a partition"
+                  : fmt::format(", {} replicas and min.insync.replicas={}", replicas, topic.min_insync_replicas))]
+        .push_back(topic.name);
+  }
+  for (const auto& [shape, names] : by_shape)
+    lines.push_back(fmt::format("The application created {} with {}.", first_few(names, "topics"), shape));
 }
 
 }  // namespace
@@ -68,7 +85,9 @@ std::string real_client_summary(const sim::Plan& plan, const sim::Outcome& outco
 std::vector<std::string> session_caveats(const sim::Plan& plan) {
   std::vector<std::string> lines, ambiguous;
   if (!plan.config.has_application()) return lines;
-  for (const std::string& refusal : plan.session->refusals) lines.push_back("Refused: " + one_line(refusal) + ".");
+  for (const sim::Refusal& refusal : plan.session->refusals)
+    lines.push_back("Refused: " + one_line(refusal.sentence) + ".");
+  append_created_topics(plan, lines);
   lines.emplace_back(
       "The wire does not show which records a client holds back, reorders or drops before it sends them, or whether "
       "the application processes what it fetches.");
@@ -110,8 +129,9 @@ std::vector<std::string> session_problems(const sim::Plan& plan, const sim::Outc
   if (session.fingerprint != outcome.fingerprint)
     return {
         fmt::format("this replay differs from the session, whose fingerprint was {}, so its figures are not valid; "
-                    "the file was edited, or another version of Fencepost saved it",
-                    hex16(session.fingerprint.value_or(0)))};
+                    "the file was edited, or another version of Fencepost saved it{}",
+                    hex16(session.fingerprint.value_or(0)),
+                    session.stored.verdict.empty() ? "" : "; `run` shows the stored result")};
   if (session.command_stop == sim::CommandStop::interrupted) {
     texts.push_back(one_line(session.name) +
                     " was interrupted before it had ended; let it end, or stop it with --until");
@@ -121,6 +141,12 @@ std::vector<std::string> session_problems(const sim::Plan& plan, const sim::Outc
     texts.push_back(fmt::format("{} ended with exit code {}", one_line(session.name), *session.command_exit));
   }
   if (!session.limit.empty()) texts.push_back("the session reached its limit of " + one_line(session.limit));
+  const auto blocking = std::ranges::find(session.refusals, true, &sim::Refusal::blocks);
+  if (blocking != session.refusals.end() && session.limit.empty())
+    texts.push_back("a refusal kept the application from writing or reading: " + one_line(blocking->sentence));
+  if (!session.awaited_topics.empty())
+    texts.push_back("a fault or an expectation names " + first_few(session.awaited_topics, "topics") +
+                    ", which nobody created");
   if (session.behind >= sim::kBehindMax)
     texts.push_back(
         fmt::format("the simulation fell {} behind the clock, so the clients' timeouts did not fit the cluster",
@@ -137,6 +163,16 @@ std::vector<std::string> session_problems(const sim::Plan& plan, const sim::Outc
       texts.back() += fmt::format(", because it had ended at {} s", seconds_text(end.us));
   }
   return texts;
+}
+
+std::string stored_result_text(const sim::Plan& plan, const sim::Outcome& outcome) {
+  if (!plan.config.has_application() || plan.session->stored.verdict.empty() ||
+      plan.session->fingerprint == outcome.fingerprint)
+    return "";
+  std::string text = "This model cannot replay the session. The file stores the result that `serve` printed:\n\n";
+  for (const std::string& line : plan.session->stored.lines)
+    text += (line.empty() ? "|" : "| ") + one_line(line) + "\n";
+  return text + "\n";
 }
 
 std::string command_stop_text(const sim::Plan& plan) {
@@ -156,7 +192,12 @@ void write_session(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& 
                       sim::kCommandStops.at(static_cast<std::size_t>(session.command_stop)));
   json.member("ended_us", outcome.impact.application_end.value_or(plan.until).us);
   json.member("behind_us", session.behind.us);
-  json.list("refusals", session.refusals);
+  std::vector<std::string> refusals(session.refusals.size());
+  std::ranges::transform(session.refusals, refusals.begin(), &sim::Refusal::sentence);
+  json.list("refusals", refusals);
+  const bool shows_stored = !stored_result_text(plan, outcome).empty();
+  json.member_or_null("stored_verdict", shows_stored, session.stored.verdict);
+  json.list("stored_lines", shows_stored ? session.stored.lines : std::vector<std::string>{});
   json.list("problems", problems);
   for (std::size_t i = plan.config.modelled_producers(); i < plan.config.producers.size(); ++i) {
     if (real_writer(plan, plan.config.producer_id(i))->is_ambiguous) ambiguous.push_back(plan.config.producers[i].name);

@@ -24,5 +24,7 @@ std::vector<std::string> session_problems(const sim::Plan& plan, const sim::Outc
 std::string command_stop_text(const sim::Plan& plan);
 // Writes the member "session".
 void write_session(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome);
+// The result that a session's file stores. Empty: the file has none, or the replay is exact.
+std::string stored_result_text(const sim::Plan& plan, const sim::Outcome& outcome);
 
 }  // namespace reports

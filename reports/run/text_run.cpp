@@ -287,6 +287,11 @@ std::string text_of_timeline(const sim::Plan& plan, const sim::Outcome& outcome,
 }
 
 std::string text_of_run(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options) {
+  const std::string stored = stored_result_text(plan, outcome);
+  if (!stored.empty())
+    return stored +
+           with_broken_lines(fmt::format("{}  {}\n", word_of(outcome), session_problems(plan, outcome).front()),
+                             options.columns);
   const bool is_verbose = options.is_verbose;
   std::string text = options.is_quiet ? answer_of_run(plan, outcome, options) : story_of_run(plan, outcome, options);
   std::vector<std::string> parts = findings_of(outcome);

@@ -10,6 +10,7 @@
 #include "scenarios/json/decode.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/json/value_tree.h"
+#include "scenarios/plan/late_topics.h"
 #include "scenarios/plan/topics.h"
 
 namespace scenarios {
@@ -38,6 +39,12 @@ Value offsets_setting(const ClusterParts& parts, std::string_view key, std::int6
 
 void warn_of_offsets_settings(const ClusterParts& parts, const model::ClusterConfig& config, Problems& problems) {
   if (parts.config == nullptr || !has_groups(parts)) return;
+  for (const Member& written : parts.config->members) {
+    if (!parts.has_application || !model::is_among(kNewTopicKeys, written.key)) continue;
+    problems.drop_warnings_at(written.key_at);
+    const Complaint complaint = check_new_topic_setting(written.key, setting_text(written.value));
+    if (!complaint.message.empty()) problems.warning(complaint.code, written.value, complaint.message);
+  }
   for (const std::string_view key : {kOffsetsPartitions, kOffsetsReplicas}) {
     const Member* written = parts.config->find_member(key);
     if (written == nullptr) continue;
@@ -59,7 +66,7 @@ bool enforces_offsets_replicas(const sim::Plan& plan) {
 void read_topics_with_offsets(const ClusterParts& parts, const model::BrokerSettings& usual, sim::Plan& plan,
                               Problems& problems) {
   model::ClusterConfig& config = plan.config;
-  if (!has_groups(parts) || parts.topics.empty() ||
+  if (!has_groups(parts) || (parts.topics.empty() && !parts.has_application) ||
       std::ranges::count(parts.topics, model::kOffsetsTopic, &TopicParts::name) > 0)
     return read_topics(parts, usual, config, problems);
   const auto most = static_cast<std::int64_t>(std::min(config.brokers.size(), model::kReplicasMax));
@@ -72,14 +79,16 @@ void read_topics_with_offsets(const ClusterParts& parts, const model::BrokerSett
     config.unmet_offsets_replicas = static_cast<std::int32_t>(wanted);
   const Value partitions = offsets_setting(parts, kOffsetsPartitions, has_subscriber ? 50 : 1, 10'000);
   const Value replicas = offsets_setting(parts, kOffsetsReplicas, 3, most);
+  const TopicParts last = parts.topics.empty() ? TopicParts{} : parts.topics.back();
   ClusterParts more = parts;
-  more.topics.push_back({std::string(model::kOffsetsTopic), parts.topics.back().name_at, parts.topics.back().name_end,
-                         &partitions, nullptr, &replicas});
+  more.topics.push_back(
+      {std::string(model::kOffsetsTopic), last.name_at, last.name_end, &partitions, nullptr, &replicas});
   read_topics(more, usual, config, problems);
 }
 
 std::optional<Complaint> check_offsets_setting(const model::ClusterConfig& config, std::string_view key,
                                                std::string_view text) {
+  if (config.has_application() && model::is_among(kNewTopicKeys, key)) return check_new_topic_setting(key, text);
   if (key != kOffsetsPartitions && key != kOffsetsReplicas) return std::nullopt;
   const auto topic = std::ranges::find(config.topics, model::kOffsetsTopic, &model::TopicConfig::name);
   if (topic == config.topics.end() || topic->assignment.empty()) return std::nullopt;

@@ -85,6 +85,7 @@ struct ClusterParts {
   const Value* network = nullptr;  // "1Gbit/s", or {"brokers": "10Gbit/s", "b3": "1Gbit/s"}
   const Value* disk = nullptr;     // the same
   std::vector<TopicParts> topics;
+  std::vector<TopicParts> late_topics;  // of a session (ClusterConfig::late_topics)
   std::vector<ProducerParts> producers;
   std::vector<ConsumerParts> consumers;
   std::size_t loads = 0;         // so many idle producers follow the others, for the loads of a recording

@@ -10,6 +10,7 @@
 #include "scenarios/json/suggest.h"
 #include "scenarios/plan/expectations.h"
 #include "scenarios/plan/faults.h"
+#include "scenarios/plan/late_topics.h"
 #include "scenarios/plan/names.h"
 #include "scenarios/plan/pins.h"
 #include "scenarios/plan/plan_builder.h"
@@ -335,6 +336,8 @@ void read_scenario(const Value& root, const LoadOptions& options, sim::Plan& pla
   } else if (clients != nullptr) {
     for (const Value& client : clients->items) read_client(client, parts, problems);
   }
+  const Value late = session == nullptr ? Value{} : late_topics_of(root);
+  for (const Member& member : late.members) parts.late_topics.push_back(topic_parts(member, problems));
   build_cluster(parts, plan, problems);
   read_defects(root.find_member("defects"), plan, problems);
   const Names names(plan);

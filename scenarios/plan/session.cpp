@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
+#include <set>
 
 #include "model/client/group.h"
 #include "scenarios/json/decode.h"
@@ -17,11 +18,11 @@
 namespace scenarios {
 namespace {
 
-// Format 2 adds "command_stop". Other sessions are saved as format 1, which older releases can open.
-constexpr std::int64_t kSessionFormat = 2;
+// Format 2 adds "command_stop". Format 3 adds "only_named", "result", "topics" and two kinds of input.
+constexpr std::int64_t kSessionFormat = 3;
 constexpr auto kSessionKeys = std::to_array<std::string_view>(
     {"behind_us", "command_exit", "command_stop", "fingerprint", "format", "groups", "inputs", "lead_in_us", "limit",
-     "name", "note", "refusals", "until_us", "writers"});
+     "name", "note", "only_named", "refusals", "result", "topics", "until_us", "writers"});
 
 // A missing member has its default.
 struct SessionMembers {
@@ -107,7 +108,14 @@ void read_ending(const SessionMembers& members, sim::Session& session) {
     session.command_exit = static_cast<std::int32_t>(*exit);
   session.behind.us = members.integer("behind_us", 0, INT64_MAX).value_or(0);
   session.limit = members.text("limit");
-  session.refusals = members.texts("refusals", kItemsMax);
+  const std::vector<std::string> named = members.texts("only_named", kItemsMax);
+  const std::set<std::string> harmless(named.begin(), named.end());
+  for (const std::string& sentence : members.texts("refusals", kItemsMax))
+    session.refusals.push_back({sentence, !harmless.contains(sentence)});
+  if (const Value* value = members.object.find("result")) {
+    const SessionMembers result{*value, members.problems};
+    session.stored = {result.text("verdict"), result.texts("lines", kItemsMax)};
+  }
 }
 
 // `asked` is the scenario's own "until".
@@ -154,9 +162,13 @@ void read_session(const Value& value, sim::Plan& plan, Problems& problems) {
     return problems.error("bad-value", value, "a newer Fencepost has saved this session",
                           "replay it with that version");
   check_keys(value, kSessionKeys, "a session", problems);
-  if (plan.config.topics.empty()) problems.error("missing-key", value, "a session needs a topic", "add --topic NAME");
   if (problems.has_errors()) return;
   plan.session = model::Shared(sim::Session{.name = members.text("name"), .lead_in = {}});
+  const Value* created = value.find("topics");
+  const std::size_t awaited =
+      static_cast<std::size_t>(plan.config.late_topics) - (created == nullptr ? 0 : created->members.size());
+  for (const model::TopicConfig& topic : std::span(plan.config.topics).last(awaited))
+    plan.session.own().awaited_topics.push_back(topic.name);
   plan.config.topic_configs_change = true;  // a typed fault may change one
   for (sim::Fault& fault : plan.faults) fault.waits_from = std::max(fault.waits_from, sim::Time{0});
   set_lead_in(plan, {members.integer("lead_in_us", 0, sim::kLeadInMax.us).value_or(sim::kLeadInMax.us)});
@@ -183,8 +195,8 @@ Value session_value(const sim::Plan& plan, std::string_view inputs) {
   Value value = tree_of_json(fmt::format(
       R"({{"format": {}, "name": {}, "fingerprint": "{:016x}", "lead_in_us": {}, "until_us": {}, "behind_us": {},)"
       R"( "limit": {}, "refusals": [], "writers": [], "groups": []}})",
-      is_stopped ? kSessionFormat : 1, json_string(session.name), session.fingerprint.value_or(0), session.lead_in.us,
-      plan.until.us, session.behind.us, json_string(session.limit)));
+      kSessionFormat, json_string(session.name), session.fingerprint.value_or(0), session.lead_in.us, plan.until.us,
+      session.behind.us, json_string(session.limit)));
   if (session.command_exit) member_in(value, "command_exit") = tree_of_json(std::to_string(*session.command_exit));
   if (is_stopped)
     member_in(value, "command_stop") =
@@ -193,7 +205,10 @@ Value session_value(const sim::Plan& plan, std::string_view inputs) {
     member_in(value, key).kind = Value::Kind::array;
     member_in(value, key).items.push_back(tree_of_json(json));
   };
-  for (const std::string& refusal : session.refusals) add("refusals", json_string(refusal));
+  for (const sim::Refusal& refusal : session.refusals) {
+    add("refusals", json_string(refusal.sentence));
+    if (!refusal.blocks) add("only_named", json_string(refusal.sentence));
+  }
   for (const sim::SessionWriter& writer : session.writers) {
     add("writers",
         fmt::format(

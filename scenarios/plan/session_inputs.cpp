@@ -144,6 +144,8 @@ struct InputFields {
 
   void of_input(sim::SessionInput& input) {
     if (input.kind == SessionStep::open) number(input.broker, 1, std::ssize(config.brokers));
+    if (input.kind == SessionStep::create_topic || input.kind == SessionStep::elect) partition(input.partition);
+    if (input.kind == SessionStep::elect) number(input.is_unclean, 0, 1);
     if (input.kind != SessionStep::request) return;
     number(input.client, 0);
     std::visit([this](auto& request) { this->of(request); }, input.request);
@@ -245,7 +247,8 @@ bool read_session_inputs(std::string_view text, const model::ClusterConfig& conf
   while (!digits.rest.empty()) {
     if (session.inputs.size() == kSessionInputsMax) return false;
     if (!session.inputs.empty() && session.inputs.back().kind == SessionStep::end) return false;
-    const std::int64_t kind = digits.take(0, kFirstRequestKind + std::ssize(saved_requests()) - 1);
+    const std::int64_t kind = digits.take(static_cast<std::int64_t>(SessionStep::elect),
+                                          kFirstRequestKind + std::ssize(saved_requests()) - 1);
     sim::SessionInput input{static_cast<SessionStep>(std::min(kind, kFirstRequestKind))};
     if (input.kind == SessionStep::request)
       input.request = saved_requests()[static_cast<std::size_t>(kind - kFirstRequestKind)];

@@ -146,6 +146,12 @@ void read_topics(const ClusterParts& parts, const model::BrokerSettings& usual, 
   const std::size_t count = std::min(parts.topics.size(), kTopicsMax);
   Totals totals;
   for (std::size_t i = 0; i < count; ++i) read_topic(parts.topics[i], usual, names, totals, config, problems);
+  for (const TopicParts& late : parts.late_topics) {
+    if (config.topics.size() == 2 * kTopicsMax || std::ranges::count(config.topics, late.name, &TopicConfig::name) > 0)
+      return problems.error("conflict", late.name_at, late.name_end, "the session cannot have created this topic");
+    read_topic(late, usual, names, totals, config, problems);
+    ++config.late_topics;
+  }
 }
 
 }  // namespace scenarios

@@ -182,14 +182,14 @@ void write_release(const sim::Plan& plan, Value& cluster) {
 
 // A topic may be written as its partitions alone, and __consumer_offsets may be implied.
 void spell_out_topics(const model::ClusterConfig& config, Value& cluster) {
+  if (config.has_application()) member_in(cluster, "topics");
   if (cluster.find("topics") == nullptr) return;
+  const auto offsets = std::ranges::find(config.topics, model::kOffsetsTopic, &model::TopicConfig::name);
   if (config.unmet_offsets_replicas > 0) {
     member_in(member_in(cluster, "config"), "offsets.topic.replication.factor") =
         integer_value(config.unmet_offsets_replicas);
-  } else if (!config.topics.empty() && config.topics.back().name == model::kOffsetsTopic &&
-             cluster.find("topics")->find(model::kOffsetsTopic) == nullptr) {
-    member_in(member_in(cluster, "topics"), model::kOffsetsTopic) =
-        partitions_value(config.topics.back().assignment, config);
+  } else if (offsets != config.topics.end() && cluster.find("topics")->find(model::kOffsetsTopic) == nullptr) {
+    member_in(member_in(cluster, "topics"), model::kOffsetsTopic) = partitions_value(offsets->assignment, config);
   }
   for (Member& topic : member_in(cluster, "topics").members) {
     if (!topic.value.is_object()) topic.value = tree_of_json("{\"partitions\": " + json_of(topic.value) + "}");

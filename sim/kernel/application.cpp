@@ -1,6 +1,7 @@
 #include "sim/kernel/application.h"
 
 #include "sim/kernel/engine.h"
+#include "sim/kernel/operator_acts.h"
 
 namespace sim {
 namespace {
@@ -17,6 +18,18 @@ void note_fetched(Engine& engine, const SessionInput& asked, model::NodeId broke
       report_for(engine, self, model::FetchAnswered{asked.client, records});
     }
   }
+}
+
+// The controller cannot tell an application's request from that of an operator's tool.
+void pass_to_controller(Engine& engine, const SessionInput& input) {
+  Fault act;
+  act.kind = input.kind == SessionInput::Kind::elect ? FaultKind::elect : FaultKind::create_topic;
+  act.partition = input.partition;
+  act.topic = engine.plan.config.partitions[index(input.partition)].topic;
+  act.unclean = input.is_unclean;
+  AppliedFault applied;
+  applied.who.push_back(controller_of(engine.view()));
+  ask_cluster(engine, act, applied);
 }
 
 }  // namespace
@@ -50,6 +63,8 @@ void Application::on_fault(Time at) {
     const model::ConnectionId id{self, input.broker, model::ChannelKind::client, 0, input.connection};
     links_.emplace(input.connection, Link{id});
     engine.connections.connect(engine.now_us, id);
+  } else if (input.kind == SessionInput::Kind::create_topic || input.kind == SessionInput::Kind::elect) {
+    pass_to_controller(engine, input);
   } else if (input.kind == SessionInput::Kind::end) {
     if (writes_) writes_->on_application_end(engine);
   } else if (link != links_.end() && input.kind == SessionInput::Kind::close) {

@@ -20,7 +20,9 @@ inline constexpr std::size_t kWritersMax = 500, kGroupsMax = 1'000;
 inline constexpr model::Duration kLeadInMax = model::seconds(43'200);
 
 struct SessionInput {
-  enum class Kind : std::uint8_t { open, close, end, request };  // `end`: the application has ended
+  // `end`: the application has ended. The first two are requests that a broker has passed on to the controller. The
+  // numbers are part of the saved format.
+  enum class Kind : std::int8_t { elect = -2, create_topic = -1, open = 0, close = 1, end = 2, request = 3 };
   Kind kind{};
   Time at{};
   std::uint32_t connection = 0;  // counts the opened connections, from 0
@@ -29,6 +31,8 @@ struct SessionInput {
   model::Body request{};
   // For each batch of a Produce: the time since its first record's timestamp, or 0 if that is not a time of sending.
   std::vector<model::Duration> ages{};
+  model::PartitionId partition{};  // of `elect`; for `create_topic`, any partition of the topic
+  bool is_unclean = false;         // of `elect`
 };
 
 // The batches with one client.id, producer id, topic and acks. A finished plan has a producer for each writer.
@@ -53,18 +57,32 @@ enum class CommandStop : std::uint8_t {
 };
 inline constexpr auto kCommandStops = std::to_array<std::string_view>({"none", "stopped", "killed", "interrupted"});
 
+// Something that Fencepost did to the application: a refusal, a limit or a socket error.
+struct Refusal {
+  std::string sentence{};
+  bool blocks = true;  // it may have kept the application from writing or reading
+};
+
+// What `serve` printed, for a later model that cannot repeat the session.
+struct StoredResult {
+  std::string verdict{};  // empty: the file has no result
+  std::vector<std::string> lines{};
+};
+
 struct Session {
   std::string name{};                    // of the command; empty: there was none
   model::Duration lead_in = kLeadInMax;  // from the opening of the ports to second 0
   std::vector<SessionInput> inputs{};    // in the order of their times
   std::vector<SessionWriter> writers{};
-  std::vector<std::string> refusals{};  // one sentence for each kind of request that was refused
+  std::vector<Refusal> refusals{};            // each sentence once
+  std::vector<std::string> awaited_topics{};  // faults or expectations name them, but nobody has created them
   // These are known when the session has ended.
   std::optional<std::uint64_t> fingerprint{};  // of the live run
   std::optional<std::int32_t> command_exit{};  // empty: there was no command, or it obeyed a signal
   CommandStop command_stop{};
   model::Duration behind{};  // the longest delay of the simulation against the wall clock
   std::string limit{};       // the limit that has ended the session; empty: none
+  StoredResult stored{};
 };
 
 // Whether the input writes or reads records.

@@ -55,6 +55,8 @@ void add_session_checks(const Plan& plan, Outcome& outcome, std::vector<RunCheck
   if (session.command_exit) checks.push_back(broken_if(*session.command_exit != 0));
   checks.push_back(undecided_unless(std::ranges::any_of(session.inputs, is_traffic)));
   checks.push_back(undecided_unless(faults_without_traffic(plan, outcome).empty()));
+  checks.push_back(undecided_unless(std::ranges::none_of(session.refusals, &Refusal::blocks)));
+  checks.push_back(undecided_unless(session.awaited_topics.empty()));
   // A late, exhausted or interrupted simulator can make a command or an expectation fail, but it cannot invent a loss.
   if (session.behind >= kBehindMax || !session.limit.empty() || session.command_stop == CommandStop::interrupted)
     checks = {RunCheck{}};

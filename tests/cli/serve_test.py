@@ -146,6 +146,58 @@ def test_console():
     same(result["fingerprint"], json.loads(PLACE.read("session.json"))["session"]["fingerprint"])
 
 
+def test_created_topics():
+    """The default cluster creates topics like its own, --set changes that, and a misspelt topic does not pass"""
+    tap.need("kcat")
+
+    def check(case):
+        options, code, words = case
+        done = Place(sys.argv[1]).run("serve", *options, "--", "sh", "-c", f"{WRITE}; timeout 5 sh -c '{WRITE}2'; true")
+        same((options, done.returncode), (options, code))
+        has(" ".join(done.out.split()), words)
+
+    cases = [
+        ([], 0, "created t2 with 3 partitions, 3 replicas and min.insync.replicas=2"),
+        (["--set", "default.replication.factor=1", "--set", "num.partitions=2"], 0, "2 partitions and only one"),
+        (["--set", "auto.create.topics.enable=false"], 12, "add --topic t2"),
+        (["--fault", "crash leader(t3-0) at 100ms"], 12, "t3, which nobody created"),
+    ]
+    with ThreadPoolExecutor(len(cases)) as pool:
+        list(pool.map(check, cases))
+
+
+def test_saved_results():
+    """Overlapping sessions keep their own files, and each shows its result if it no longer replays"""
+    place = Place(sys.argv[1])
+    place.run("serve", "--", place.program, "serve", "--", "sh", "-c", "exit 3")
+    for name, words in [("session.json", "exit code 3"), ("session-2.json", "exit code 11")]:
+        saved = json.loads(place.read(name))
+        saved["session"]["fingerprint"] = "0123456789abcdef"
+        done = place.run("run", place.write("later.json", json.dumps(saved)))
+        same(done.returncode, 12)
+        has(done.out, "| FAIL", words, "this replay differs")
+
+
+def test_taken_port():
+    """A session is saved, and names the cause, if another server takes the port of a crashed broker"""
+    place = Place(sys.argv[1])
+    words = [place.program, "serve", "--format", "jsonl"]
+    pipes = dict.fromkeys(["stdin", "stdout", "stderr"], subprocess.PIPE)
+    with subprocess.Popen(words, cwd=place.name, text=True, **pipes) as served:
+        port = int(json.loads(served.stdout.readline())["bootstrap_servers"].split(",")[0].split(":")[1])
+        print("stop b1\nwait leader(t-0) != b1\ncrash b1\nwait 50ms", file=served.stdin, flush=True)
+        same([json.loads(served.stdout.readline())["reply"] for _ in range(4)], ["done"] * 4)
+        try:
+            taken = socket.create_server(("127.0.0.1", port))
+        except OSError:  # only Linux lets two sockets bind one port
+            return
+        with taken:
+            print("start b1", file=served.stdin, flush=True)
+            has(served.stderr.readline(), "the port of b1 could not be reopened")
+            served.communicate("quit\n")
+    same((served.returncode, place.run("run", "session.json").returncode), (12, 12))
+
+
 def test_mistakes():
     """A wrong call names its cause, and replaces no file of the user's"""
     with socket.create_server(("127.0.0.1", 0)) as taken:

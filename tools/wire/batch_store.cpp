@@ -4,16 +4,22 @@
 
 namespace wire {
 
-void BatchStore::add(Bytes bytes, const ValidBatch& batch, std::vector<model::Batch>& parts) {
+bool BatchStore::add(Bytes bytes, const ValidBatch& batch, std::vector<model::Batch>& parts) {
+  const std::string_view kept = stored_.emplace_back(Stored{std::move(bytes)}).bytes;
+  const auto [known, is_new] = numbers_.try_emplace(kept, stored_.size() - 1);
   std::int32_t count = 0;
   for (model::Batch& part : parts) {
     part.payload.number = static_cast<std::int32_t>(parts_.size());
-    parts_.push_back({stored_.size(), first_index(part) - count});
+    parts_.push_back({known->second, first_index(part) - count});
     count += part.count;
-    part.payload.bytes = std::max(static_cast<std::int32_t>(std::ssize(bytes) * part.count / batch.count), 1);
+    part.payload.bytes = std::max(static_cast<std::int32_t>(std::ssize(kept) * part.count / batch.count), 1);
   }
-  stored_.push_back({std::move(bytes)});
+  if (!is_new) {
+    stored_.pop_back();
+    return false;
+  }
   for (const RecordSummary& record : batch.records) stored_.back().timestamps.push_back(record.timestamp);
+  return true;
 }
 
 void BatchStore::append_to(Bytes& answer, const model::Batch& batch) const {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <deque>
+#include <unordered_map>
 #include <vector>
 
 #include "model/data/log.h"
@@ -13,7 +14,8 @@ namespace wire {
 class BatchStore {
  public:
   // Keeps a valid batch, and sets the payloads of `parts`, which are its records in their order.
-  void add(Bytes bytes, const ValidBatch& batch, std::vector<model::Batch>& parts);
+  // Returns false for a retry, whose bytes are already there.
+  bool add(Bytes bytes, const ValidBatch& batch, std::vector<model::Batch>& parts);
   // Appends the records of a batch that a broker has read. As in Kafka, the first batch of an answer may begin before
   // the offset that was asked for.
   void append_to(Bytes& answer, const model::Batch& batch) const;
@@ -31,6 +33,7 @@ class BatchStore {
     std::int32_t shift = 0;  // a record's index minus its position in the stored batch
   };
   std::deque<Stored> stored_;
+  std::unordered_map<std::string_view, std::size_t> numbers_;  // of `stored_`, by their bytes
   std::deque<Part> parts_;
 };
 

@@ -5,43 +5,20 @@
 #include <array>
 
 #include "model/base/lower_case.h"
-#include "scenarios/plan/settings.h"
+#include "scenarios/plan/topics.h"
 #include "tools/wire/edge.h"
 
 namespace wire {
 namespace {
 
-constexpr ErrorCode kTopicAlreadyExists{36}, kPolicyViolation{44};
-constexpr std::int8_t kTopicResource = 2, kBrokerResource = 4;
-constexpr std::int8_t kSetForTopic = 1, kSetForBroker = 4, kDefault = 5;
-
-using Topics = std::set<model::TopicId>;
-
-Exchange describe(const Caller& caller, const Topics& topics,
-                  std::function<Response(const model::DescribeResponse&)> respond) {
-  return {{model::DescribeRequest{{topics.begin(), topics.end()}}},
-          [caller, respond = std::move(respond)](const Exchange::Answers& answers) {
-            return reply(caller, respond(std::get<model::DescribeResponse>(answers.front())));
-          }};
-}
+// Without an authorizer, every operation is allowed. The bits are the codes of AclOperation.
+constexpr std::int32_t kTopicOperations = 0b1101'1111'1000, kClusterOperations = 0b1'1111'1010'0000;
+constexpr const char* kClusterId = "ZmVuY2Vwb3N0LXNlcnZlZA";
 
 Topics all_topics(const Edge& edge) {
   Topics topics;
   for (const auto& entry : edge.topics) topics.insert(entry.second);
   return topics;
-}
-
-void add_topic(Edge& edge, const std::string& name, Topics& topics) {
-  if (const auto topic = edge.find_topic(name)) topics.insert(*topic);
-}
-
-// Null: the broker does not know the topic.
-const model::DescribedTopic* known_topic(const Edge& edge, const model::DescribeResponse& view,
-                                         const std::string& name) {
-  const auto topic = edge.topics.find(name);
-  if (topic == edge.topics.end()) return nullptr;
-  const auto found = std::ranges::lower_bound(view.topics, topic->second, {}, &model::DescribedTopic::topic);
-  return found->partitions.empty() ? nullptr : &*found;
 }
 
 std::vector<std::int32_t> node_ids(const Edge& edge, const model::Replicas& replicas) {
@@ -66,34 +43,6 @@ MetadataResponse::Topic topic_metadata(const Edge& edge, const model::DescribedT
   return row;
 }
 
-// Only the settings that the model implements are listed.
-DescribeConfigsResponse::Result configs_of(const Edge& edge, model::NodeId broker, const model::DescribeResponse& view,
-                                           const DescribeConfigsRequest::Resource& asked) {
-  DescribeConfigsResponse::Result result{.resource_type = asked.resource_type, .resource_name = asked.resource_name};
-  const auto add = [&](std::string_view key, const std::string& value, std::int8_t source) {
-    if (!value.empty() && (!asked.configuration_keys || asked.configuration_keys->empty() ||
-                           std::ranges::count(*asked.configuration_keys, key) > 0))
-      result.configs.push_back({std::string(key), value, false, source});
-  };
-  if (asked.resource_type == kBrokerResource && asked.resource_name == std::to_string(edge.node_id(broker))) {
-    for (const auto& row : scenarios::broker_settings())
-      add(row.key, value_text(row, edge.config.broker(broker)), kSetForBroker);
-  } else if (asked.resource_type != kTopicResource) {
-    if (!asked.resource_name.empty()) result.error_code = ErrorCode::invalid_request;
-  } else if (const model::DescribedTopic* known = known_topic(edge, view, asked.resource_name)) {
-    model::TopicConfig topic = edge.config.topics[index(known->topic)];
-    topic.min_insync_replicas = known->settings.min_insync_replicas;
-    topic.unclean_leader_election_enable = known->settings.unclean_leader_election_enable;
-    for (const auto& row : scenarios::topic_settings()) {
-      const std::string value = value_text(row, topic);
-      add(row.key, value, value == value_text(row, model::TopicConfig{}) ? kDefault : kSetForTopic);
-    }
-  } else {
-    result.error_code = ErrorCode::unknown_topic_or_partition;
-  }
-  return result;
-}
-
 bool passes_filter(const std::vector<std::string>& filter, const std::string& word) {
   return filter.empty() || model::has_any(filter, [&](const std::string& one) {
            return model::lower_case(one) == model::lower_case(word);
@@ -103,41 +52,42 @@ bool passes_filter(const std::vector<std::string>& filter, const std::string& wo
 }  // namespace
 
 Exchange translate(Edge& edge, const Caller& caller, const MetadataRequest& request) {
-  MetadataResponse response{.cluster_id = "ZmVuY2Vwb3N0LXNlcnZlZA"};
+  MetadataResponse response{.cluster_id = kClusterId};
+  if (request.include_cluster_authorized_operations) response.cluster_authorized_operations = kClusterOperations;
   Topics topics = request.topics ? Topics{} : all_topics(edge);
+  std::set<std::string> unknown;
   for (const MetadataRequest::Topic& asked : request.topics.value_or(std::vector<MetadataRequest::Topic>{})) {
     if (const auto topic = edge.find_topic(asked.name, asked.topic_id)) {
       topics.insert(*topic);
+    } else if (asked.topic_id != Uuid{} && asked.name.empty()) {
+      response.topics.push_back({kUnknownTopicId, "", asked.topic_id});
     } else {
-      response.topics.push_back(
-          {asked.name.empty() ? kUnknownTopicId : ErrorCode::unknown_topic_or_partition, asked.name, asked.topic_id});
+      unknown.insert(asked.name);
     }
   }
+  for (const std::string& name : unknown) {
+    response.topics.push_back(
+        {scenarios::is_topic_name(name) ? ErrorCode::unknown_topic_or_partition : kInvalidTopic, name});
+    edge.note_missing(name, request.allow_auto_topic_creation);
+  }
   return describe(
-      caller, topics, [&edge, response, wants_all = !request.topics](const model::DescribeResponse& view) mutable {
+      caller, topics, [&edge, broker = caller.broker, response, request](const model::DescribeResponse& view) mutable {
         response.controller_id = edge.node_id(view.controller);
-        for (const model::NodeId broker : view.brokers) response.brokers.push_back(edge.endpoint(broker));
+        for (const model::NodeId live : view.brokers) response.brokers.push_back(edge.endpoint(live));
         for (const model::DescribedTopic& topic : view.topics) {
-          if (wants_all && topic.partitions.empty()) continue;
+          if (!request.topics && topic.partitions.empty()) continue;
           response.topics.push_back(topic_metadata(edge, topic, view.brokers));
+          if (request.include_topic_authorized_operations)
+            response.topics.back().topic_authorized_operations = kTopicOperations;
           // The first write would never come if it needs a later fault, such as the creation of its topic.
           const auto is_led = [](const model::DescribedPartition& known) { return known.error == ErrorCode::none; };
-          if (!wants_all && !model::has_any(topic.partitions, is_led)) edge.cluster.begin();
+          if (request.topics && !edge.config.is_late(topic.topic) && !model::has_any(topic.partitions, is_led))
+            edge.cluster.begin();
         }
+        if (request.allow_auto_topic_creation && edge.settings.new_topics.is_automatic)
+          create_automatically(edge, broker, view, response);
         return response;
       });
-}
-
-Exchange translate(Edge& edge, const Caller& caller, const DescribeConfigsRequest& request) {
-  Topics topics;
-  for (const DescribeConfigsRequest::Resource& asked : request.resources) {
-    if (asked.resource_type == kTopicResource) add_topic(edge, asked.resource_name, topics);
-  }
-  return describe(caller, topics, [&edge, broker = caller.broker, request](const model::DescribeResponse& view) {
-    DescribeConfigsResponse response;
-    for (const auto& asked : request.resources) response.results.push_back(configs_of(edge, broker, view, asked));
-    return response;
-  });
 }
 
 Exchange translate(Edge& edge, const Caller& caller, const ListPartitionReassignmentsRequest& request) {
@@ -160,27 +110,6 @@ Exchange translate(Edge& edge, const Caller& caller, const ListPartitionReassign
         }
         return response;
       });
-}
-
-// The plan fixes the topics, so a client can only learn that its topic exists.
-Exchange translate(Edge& edge, const Caller& caller, const CreateTopicsRequest& request) {
-  Topics topics;
-  for (const CreateTopicsRequest::Topic& asked : request.topics) add_topic(edge, asked.name, topics);
-  return describe(caller, topics, [&edge, request](const model::DescribeResponse& view) {
-    CreateTopicsResponse response;
-    for (const CreateTopicsRequest::Topic& asked : request.topics) {
-      if (known_topic(edge, view, asked.name) != nullptr) {
-        response.topics.push_back(
-            {asked.name, {}, kTopicAlreadyExists, fmt::format("The topic {} already exists.", asked.name)});
-        continue;
-      }
-      const std::string sentence = edge.topics.contains(asked.name)
-                                       ? fmt::format("the scenario decides when the topic {} is created", asked.name)
-                                       : undeclared_topic(asked.name);
-      response.topics.push_back({asked.name, {}, kPolicyViolation, edge.refuse(sentence)});
-    }
-    return response;
-  });
 }
 
 Exchange translate(Edge& edge, const Caller& caller, const ListGroupsRequest& request) {

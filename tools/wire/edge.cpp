@@ -13,21 +13,46 @@ Edge::Edge(LiveCluster& live, EdgeSettings chosen)
     : cluster(live),
       config(live.plan().config),
       settings(std::move(chosen)),
-      offered(offered_apis(model::release_of(live.plan().version).value())),
+      release(model::release_of(live.plan().version).value()),
+      offered(offered_apis(release)),
       writers(config, live.session().writers) {
-  for (std::size_t i = 0; i < config.topics.size(); ++i) topics[config.topics[i].name] = model::topic_id(i);
+  index_topics();
+  const scenarios::Value* declared = live.scenario().find("cluster")->find("topics");
+  if (declared == nullptr) return;
+  for (const scenarios::Member& topic : declared->members) own_configs[topic.key] = configs_in(&topic.value);
 }
 
-std::string Edge::refuse(const std::string& sentence) {
-  constexpr std::size_t kListedMax = 50;
-  std::vector<std::string>& listed = cluster.session().refusals;
-  if (listed.size() <= kListedMax && !model::is_among(listed, sentence))
-    listed.push_back(listed.size() < kListedMax ? sentence : "further requests, which are not listed");
-  return "Fencepost: " + sentence;
+void Edge::index_topics() {
+  for (std::size_t i = topics.size(); i + cluster.session().awaited_topics.size() < config.topics.size(); ++i)
+    topics[config.topics[i].name] = model::topic_id(i);
+}
+
+const ConfigRows& Edge::configs_of_broker(model::NodeId broker) {
+  if (!known_configs.contains(broker)) known_configs[broker] = broker_configs(*this, broker);
+  return known_configs[broker];
+}
+
+void Edge::note_missing(const std::string& topic, bool is_needed) {
+  const bool has_room = missing_topics.size() < (is_needed ? 4 : 2) * kCreatedTopicsMax;
+  if (has_room && !topics.contains(topic)) missing_topics[topic.substr(0, kNameBytesMax)] |= is_needed;
+}
+
+std::string Edge::list(sim::Refusal refusal) {
+  constexpr std::ptrdiff_t kListedMax = 50;  // of each kind
+  std::string message = "Fencepost: " + refusal.sentence;
+  std::vector<sim::Refusal>& listed = cluster.session().refusals;
+  const auto find = [&] { return std::ranges::find(listed, refusal.sentence, &sim::Refusal::sentence); };
+  if (find() == listed.end() && std::ranges::count(listed, refusal.blocks, &sim::Refusal::blocks) >= kListedMax)
+    refusal.sentence = "further requests, which are not listed";
+  if (find() == listed.end()) listed.push_back(refusal);
+  find()->blocks |= refusal.blocks;
+  return message;
 }
 
 void Edge::reach_limit(const std::string& limit) {
-  if (cluster.session().limit.empty()) cluster.session().limit = limit;
+  if (!cluster.session().limit.empty()) return;
+  cluster.session().limit = limit;
+  refuse("all requests after the limit of " + limit);
 }
 
 void Edge::count_stored(std::size_t bytes) {
@@ -39,10 +64,9 @@ void Edge::count_stored(std::size_t bytes) {
 std::optional<model::TopicId> Edge::find_topic(const std::string& name, const Uuid& id) {
   if (name.empty()) {
     const model::TopicId topic = model::topic_id(id[14] * 256 + id[15]);
-    return index(topic) < config.topics.size() && uuid_of(topic) == id ? std::optional(topic) : std::nullopt;
+    return index(topic) < topics.size() && uuid_of(topic) == id ? std::optional(topic) : std::nullopt;
   }
   if (const auto known = topics.find(name); known != topics.end()) return known->second;
-  refuse(undeclared_topic(name));
   return std::nullopt;
 }
 
@@ -51,7 +75,15 @@ std::optional<model::PartitionId> Edge::find_partition(const std::string& name, 
   if (!topic) return std::nullopt;
   const model::TopicConfig& declared = config.topics[index(*topic)];
   if (0 <= number && number < std::ssize(declared.assignment)) return config.partition_of(*topic, number);
-  refuse(fmt::format("the topic {} has no partition {}", declared.name, number));
+  return std::nullopt;
+}
+
+std::optional<model::PartitionId> Edge::need_partition(const std::string& name, const Uuid& id, std::int32_t number) {
+  const std::optional<model::PartitionId> partition = find_partition(name, id, number);
+  if (partition) return partition;
+  const std::optional<model::TopicId> topic = find_topic(name, id);
+  if (topic) refuse(fmt::format("the topic {} has no partition {}", config.topics[index(*topic)].name, number));
+  if (!topic) note_missing(name, true);
   return std::nullopt;
 }
 
@@ -81,9 +113,13 @@ Uuid uuid_of(model::TopicId topic) {
   return id;
 }
 
-std::string undeclared_topic(const std::string& name) {
-  const std::string sentence = fmt::format(R"(the topic "{}" is not declared)", name.substr(0, kNameBytesMax));
-  return scenarios::is_name(name) ? sentence + "; add --topic " + name : sentence;
+void name_missing_topics(Edge& edge) {
+  for (const auto& [name, is_needed] : edge.missing_topics) {
+    if (edge.topics.contains(name)) continue;
+    edge.list({scenarios::is_topic_name(name) ? fmt::format(R"(the topic "{0}" does not exist; add --topic {0})", name)
+                                              : fmt::format(R"("{}" is not the name of a topic)", name),
+               is_needed});
+  }
 }
 
 Exchange reply(const Caller& caller, Response response) {
@@ -92,6 +128,42 @@ Exchange reply(const Caller& caller, Response response) {
 
 Exchange after_round_trip(Exchange last) {
   return {{}, [last = std::move(last)](const Exchange::Answers&) { return last; }};
+}
+
+void add_topic(Edge& edge, const std::string& name, Topics& topics) {
+  if (const auto topic = edge.find_topic(name)) topics.insert(*topic);
+}
+
+Exchange with_view(const Topics& topics, std::function<Exchange(const model::DescribeResponse&)> next,
+                   model::Duration pause) {
+  return {.requests = {model::DescribeRequest{{topics.begin(), topics.end()}}},
+          .then =
+              [next = std::move(next)](const Exchange::Answers& answers) {
+                return next(std::get<model::DescribeResponse>(answers.front()));
+              },
+          .pause = pause};
+}
+
+Exchange describe(const Caller& caller, const Topics& topics,
+                  std::function<Response(const model::DescribeResponse&)> respond) {
+  return with_view(topics, [caller, respond = std::move(respond)](const model::DescribeResponse& view) {
+    return reply(caller, respond(view));
+  });
+}
+
+const model::DescribedTopic* known_topic(const Edge& edge, const model::DescribeResponse& view,
+                                         const std::string& name) {
+  const auto topic = edge.topics.find(name);
+  if (topic == edge.topics.end()) return nullptr;
+  const auto found = std::ranges::lower_bound(view.topics, topic->second, {}, &model::DescribedTopic::topic);
+  return found == view.topics.end() || found->topic != topic->second || found->partitions.empty() ? nullptr : &*found;
+}
+
+bool can_forward(const Edge& edge, model::NodeId broker) {
+  const sim::World& world = edge.cluster.world();
+  const model::NodeId target = edge.config.is_kraft() ? world.controller() : model::kZooKeeper;
+  if (target == model::kNoNode || !world.is_running(target) || world.is_paused(target)) return false;
+  return target == broker || (!world.is_cut(broker, target) && !world.is_cut(target, broker));
 }
 
 }  // namespace wire

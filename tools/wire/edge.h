@@ -5,11 +5,13 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "model/node.h"
 #include "tools/wire/batch_store.h"
+#include "tools/wire/configs.h"
 #include "tools/wire/group_strings.h"
 #include "tools/wire/live_cluster.h"
 #include "tools/wire/protocol/codec.h"
@@ -25,6 +27,7 @@ struct EdgeSettings {
   std::vector<std::uint16_t> ports{};  // of broker 1, 2, ...
   std::int64_t opened_ms = 0;          // when the ports opened, in milliseconds since 1970
   std::int64_t stored_bytes_max = 2'000'000'000;
+  NewTopics new_topics{};
 };
 
 struct Caller {
@@ -42,7 +45,8 @@ struct Exchange {
   std::function<Exchange(const Answers&)> then{};
   std::vector<model::Duration> ages{};  // as in sim::SessionInput
   Bytes frame{};
-  bool closes = false;  // the connection, after the frame
+  bool closes = false;      // the connection, after the frame
+  model::Duration pause{};  // before the requests are sent
 };
 
 struct Edge {
@@ -51,22 +55,36 @@ struct Edge {
   LiveCluster& cluster;
   const model::ClusterConfig& config;
   EdgeSettings settings;
+  model::Release release;
   std::vector<OfferedApi> offered;
-  std::map<std::string, model::TopicId> topics;
+  std::map<std::string, model::TopicId> topics;        // of the plan; only the model knows whether they exist
+  std::map<std::string, Configs> own_configs;          // as each topic was declared or created
+  std::map<model::TopicId, model::Duration> creating;  // until when a request keeps asking the controller
+  std::map<std::string, bool> missing_topics;          // clients have asked for them; true: to write or read
+  std::map<model::NodeId, ConfigRows> known_configs;
   Writers writers;
   BatchStore batches;
   GroupStrings strings;
   std::int64_t stored_bytes = 0, producer_ids = 0;
 
   // Lists the sentence once in the session's output. Returns it as an error message for the client.
-  std::string refuse(const std::string& sentence);
+  // refuse() makes the session vacuous. name_refusal() is for requests that neither writing nor reading needs.
+  std::string refuse(const std::string& sentence) { return list({sentence, true}); }
+  std::string name_refusal(const std::string& sentence) { return list({sentence, false}); }
+  std::string list(sim::Refusal refusal);
   // The session ends as soon as possible.
   void reach_limit(const std::string& limit);
   void count_stored(std::size_t bytes);
 
-  // A request has either the name or the id. An undeclared name is refused.
+  const ConfigRows& configs_of_broker(model::NodeId broker);
+  void index_topics();  // after the plan has changed
+  void note_missing(const std::string& topic, bool is_needed);
+
+  // A request has either the name or the id.
   std::optional<model::TopicId> find_topic(const std::string& name, const Uuid& id = {});
   std::optional<model::PartitionId> find_partition(const std::string& name, const Uuid& id, std::int32_t number);
+  // For a write or a read: the session is vacuous if the partition does not exist.
+  std::optional<model::PartitionId> need_partition(const std::string& name, const Uuid& id, std::int32_t number);
   std::int32_t node_id(model::NodeId broker) const { return broker == model::kNoNode ? -1 : config.kafka_id(broker); }
   NodeEndpoint endpoint(model::NodeId broker) const;
   // For what the model's answers lack. Read it only when that node has just answered.
@@ -83,7 +101,8 @@ inline constexpr ErrorCode kInvalidTopic{17}, kInvalidGroupId{24}, kGroupIdNotFo
 ErrorCode error_of_unknown(Edge& edge, const std::string& name, const Uuid& id);
 
 Uuid uuid_of(model::TopicId topic);
-std::string undeclared_topic(const std::string& name);  // the sentence of its refusal
+// Lists the topics that clients have asked for in vain until the end.
+void name_missing_topics(Edge& edge);
 inline model::Duration timeout_of(std::int32_t ms) { return model::milliseconds(std::max(ms, 0)); }
 inline constexpr const char* kNoTransactions = "transactions are not simulated; remove transactional.id";
 
@@ -92,6 +111,30 @@ Exchange reply(const Caller& caller, Response response);
 // A broker that is paused or cut off must not answer, so even a refusal takes a round trip through the model.
 Exchange after_round_trip(Exchange last);
 
+using Topics = std::set<model::TopicId>;
+void add_topic(Edge& edge, const std::string& name, Topics& topics);  // unless the plan lacks it
+// Both ask the broker what it knows about these topics.
+Exchange with_view(const Topics& topics, std::function<Exchange(const model::DescribeResponse&)> next,
+                   model::Duration pause = {});
+Exchange describe(const Caller& caller, const Topics& topics,
+                  std::function<Response(const model::DescribeResponse&)> respond);
+// Null: the broker does not know the topic, or was not asked about it.
+const model::DescribedTopic* known_topic(const Edge& edge, const model::DescribeResponse& view,
+                                         const std::string& name);
+
+// The model has no message that passes a client's request on. So the edge hands the request over as an operator's act,
+// provided that the broker can reach the active KRaft controller, or ZooKeeper.
+bool can_forward(const Edge& edge, model::NodeId broker);
+inline constexpr model::Duration kForwardInterval = model::milliseconds(50);  // between two looks at the outcome
+
+// new_topics.cpp
+inline constexpr std::size_t kCreatedTopicsMax = 1'000, kCreatedPartitionsMax = 20'000;
+Exchange translate(Edge& edge, const Caller& caller, const CreateTopicsRequest& request);
+// Starts the creation of the unknown topics in a broker's answer, and sets their errors.
+void create_automatically(Edge& edge, model::NodeId broker, const model::DescribeResponse& view,
+                          MetadataResponse& response);
+// configs.cpp
+Exchange translate(Edge& edge, const Caller& caller, const DescribeConfigsRequest& request);
 // produce.cpp
 Exchange translate(Edge& edge, const Caller& caller, ProduceRequest& request);  // takes the records
 Exchange translate(Edge& edge, const Caller& caller, const InitProducerIdRequest& request);
@@ -109,14 +152,12 @@ Exchange translate(Edge& edge, const Caller& caller, const OffsetCommitRequest& 
 Exchange translate(Edge& edge, const Caller& caller, const OffsetFetchRequest& request);
 // descriptions.cpp
 Exchange translate(Edge& edge, const Caller& caller, const MetadataRequest& request);
-Exchange translate(Edge& edge, const Caller& caller, const DescribeConfigsRequest& request);
 Exchange translate(Edge& edge, const Caller& caller, const ListPartitionReassignmentsRequest& request);
-Exchange translate(Edge& edge, const Caller& caller, const CreateTopicsRequest& request);
 Exchange translate(Edge& edge, const Caller& caller, const ListGroupsRequest& request);
 // handshake.cpp
 Exchange translate(Edge& edge, const Caller& caller, const ApiVersionsRequest& request);
 Exchange translate(Edge& edge, const Caller& caller, const SaslHandshakeRequest& request);
-Exchange translate(Edge& edge, const Caller& caller, const DecodeFailure& failure);
+Exchange translate(Edge& edge, const Caller& caller, const DecodeFailure& failure, std::string_view frame);
 // `start` has the first bytes of a frame whose size is negative or above the limit.
 Exchange refuse_frame(Edge& edge, std::string_view start);
 inline constexpr std::int64_t kFrameBytesMax = 104'857'600;  // Kafka's socket.request.max.bytes

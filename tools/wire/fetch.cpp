@@ -120,7 +120,7 @@ Exchange translate(Edge& edge, const Caller& caller, const FetchRequest& request
   for (const FetchRequest::Topic& topic : request.topics) {
     auto& rows = response.responses.emplace_back(FetchResponse::Topic{topic.topic, topic.topic_id}).partitions;
     for (const FetchRequest::Partition& asked : topic.partitions) {
-      const auto partition = edge.find_partition(topic.topic, topic.topic_id, asked.partition);
+      const auto partition = edge.need_partition(topic.topic, topic.topic_id, asked.partition);
       if (!partition) {
         rows.push_back({asked.partition, error_of_unknown(edge, topic.topic, topic.topic_id), model::kUnknownOffset});
         rows.back().aborted_transactions.emplace();

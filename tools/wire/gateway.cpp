@@ -2,11 +2,16 @@
 
 #include <fmt/format.h>
 
+#include "model/data/sizes.h"
 #include "tools/wire/protocol/bytes.h"
 
 namespace wire {
 
 bool Gateway::is_at_limit() {
+  constexpr std::int64_t kUnreadBytesMin = 256'000'000;  // a few consumers may fetch the same records at once
+  const std::int64_t unread_max = std::max(edge_.settings.stored_bytes_max, kUnreadBytesMin);
+  if (static_cast<std::int64_t>(unsent_) > unread_max)
+    edge_.reach_limit(model::bytes_text(unread_max) + " of answers that no client has read");
   if (edge_.cluster.inputs().is_nearly_full())
     edge_.reach_limit(fmt::format("{} requests, which fill its file", requests_));
   return !edge_.cluster.session().limit.empty();
@@ -40,21 +45,40 @@ void Gateway::close(std::uint32_t connection) {
   make_progress(connection);
 }
 
+void Gateway::on_sent(std::uint32_t connection, std::size_t bytes) {
+  const auto known = connections_.find(connection);
+  if (known == connections_.end()) return;
+  known->second.unsent -= bytes;
+  unsent_ -= bytes;
+  if (known->second.is_held) make_progress(connection);
+}
+
 bool Gateway::wants_bytes(std::uint32_t connection) const {
-  constexpr std::size_t kEarlyBytesMax = 1U << 20U;
   const auto known = connections_.find(connection);
   if (known == connections_.end()) return false;
-  return known->second.is_established ? known->second.requests.size() < kOpenRequestsMax
-                                      : known->second.received.size() < kEarlyBytesMax;
+  return (known->second.is_established && !known->second.is_held) || known->second.received.size() < kBufferedBytesMax;
+}
+
+bool Gateway::Connection::has_room_for(ApiKey api) const {
+  if (has_ended) return true;  // nobody gets the answers
+  if (unsent >= kBufferedBytesMax || requests.size() >= (api == ApiKey::produce ? kOpenWritesMax : kOpenRequestsMax))
+    return false;
+  return api != ApiKey::fetch || std::ranges::none_of(requests, &OpenRequest::is_fetch);
 }
 
 void Gateway::close_all() {
   while (!connections_.empty()) drop(connections_.begin()->first, true);
+  name_missing_topics(edge_);
 }
 
 std::vector<Output> Gateway::advance(model::Duration until) {
   while (edge_.cluster.elapsed() < until) {
-    for (Delivery& delivery : edge_.cluster.advance(until)) take(delivery);
+    for (Delivery& delivery : edge_.cluster.advance(paused_.empty() ? until : std::min(until, paused_.begin()->first)))
+      take(delivery);
+    for (; !paused_.empty() && paused_.begin()->first <= edge_.cluster.elapsed(); paused_.erase(paused_.begin())) {
+      const auto [number, open] = paused_.begin()->second;
+      if (connections_.contains(number)) send(number, connections_.at(number), *open);
+    }
   }
   return std::exchange(outputs_, {});
 }
@@ -71,6 +95,7 @@ void Gateway::take(Delivery& delivery) {
     connection.awaiting.pop_front();
     open.answers.push_back(std::move(delivery.answer));
     if (open.answers.size() < open.exchange.requests.size()) return;
+    if (open.is_fetch && is_at_limit()) return drop(delivery.connection, true);
     open.exchange = open.exchange.then(std::exchange(open.answers, {}));
     send(delivery.connection, connection, open);
   }
@@ -79,6 +104,10 @@ void Gateway::take(Delivery& delivery) {
 
 void Gateway::send(std::uint32_t number, Connection& connection, OpenRequest& open) {
   Exchange& exchange = open.exchange;
+  if (exchange.pause > model::Duration{}) {
+    paused_.emplace(edge_.cluster.elapsed() + std::exchange(exchange.pause, {}), std::pair(number, &open));
+    return;
+  }
   if (exchange.then && exchange.requests.empty()) exchange.requests.emplace_back(model::ApiVersionsRequest{});
   for (model::Body& request : exchange.requests) {
     if (exchange.then) connection.awaiting.push_back(&open);
@@ -93,8 +122,9 @@ void Gateway::take_frame(std::uint32_t number, Connection& connection, std::stri
   Caller caller{std::move(decoded.header), connection.broker, number, ++requests_};
   caller.header.client_id.resize(std::min(caller.header.client_id.size(), kNameBytesMax));
   OpenRequest& open = connection.requests.emplace_back();
+  open.is_fetch = caller.header.api_key == ApiKey::fetch;
   if (decoded.failure) {
-    open.exchange = translate(edge_, caller, *decoded.failure);
+    open.exchange = translate(edge_, caller, *decoded.failure, frame);
   } else {
     open.client =
         clients_.try_emplace(caller.header.client_id, static_cast<std::int32_t>(clients_.size())).first->second;
@@ -105,6 +135,7 @@ void Gateway::take_frame(std::uint32_t number, Connection& connection, std::stri
 
 void Gateway::take_frames(std::uint32_t number, Connection& connection) {
   std::string_view rest = connection.received;
+  connection.is_held = false;
   while (rest.size() >= 4 && !connection.is_refused && !is_at_limit()) {
     ByteReader reader(rest);
     const std::int64_t size = reader.integer(4);
@@ -113,6 +144,8 @@ void Gateway::take_frames(std::uint32_t number, Connection& connection) {
       break;
     }
     if (size > std::ssize(reader.rest())) break;
+    connection.is_held = !connection.has_room_for(static_cast<ApiKey>(ByteReader(reader.rest()).integer(2)));
+    if (connection.is_held) break;
     take_frame(number, connection, reader.take(size));
     rest = reader.rest();
   }
@@ -122,11 +155,15 @@ void Gateway::take_frames(std::uint32_t number, Connection& connection) {
 void Gateway::make_progress(std::uint32_t number) {
   Connection& connection = connections_.at(number);
   if (!connection.is_established) return;
-  take_frames(number, connection);
-  for (; !connection.requests.empty() && !connection.requests.front().exchange.then; connection.requests.pop_front()) {
-    Exchange& done = connection.requests.front().exchange;
-    if (!done.frame.empty()) outputs_.push_back({number, std::move(done.frame)});
-    if (done.closes) return drop(number, true);
+  const auto is_first_done = [&] { return !connection.requests.empty() && !connection.requests.front().exchange.then; };
+  for (take_frames(number, connection); is_first_done(); take_frames(number, connection)) {
+    for (; is_first_done(); connection.requests.pop_front()) {
+      Exchange& done = connection.requests.front().exchange;
+      connection.unsent += done.frame.size();
+      unsent_ += done.frame.size();
+      if (!done.frame.empty()) outputs_.push_back({number, std::move(done.frame)});
+      if (done.closes) return drop(number, true);
+    }
   }
   if (connection.has_ended) drop(number, true);
 }
@@ -134,6 +171,7 @@ void Gateway::make_progress(std::uint32_t number) {
 void Gateway::drop(std::uint32_t number, bool tells_broker) {
   if (tells_broker) edge_.cluster.add_input({sim::SessionInput::Kind::close, {}, number});
   edge_.writers.on_closed(number);
+  unsent_ -= connections_.at(number).unsent;
   connections_.erase(number);
   outputs_.push_back({number, {}, true});
 }

@@ -10,8 +10,10 @@
 namespace wire {
 
 inline constexpr std::size_t kConnectionsMax = 900;  // below the usual limit of 1,024 open files
-// With so many requests unanswered, a connection is not read.
-inline constexpr std::size_t kOpenRequestsMax = 1'000;
+// A connection's next request waits while so many requests are unanswered. Only the answers to writes are small.
+inline constexpr std::size_t kOpenWritesMax = 1'000, kOpenRequestsMax = 16;
+// It also waits while the socket has not taken so many bytes of answers.
+inline constexpr std::size_t kBufferedBytesMax = 1U << 20U;
 
 struct Output {
   std::uint32_t connection = 0;
@@ -27,10 +29,12 @@ class Gateway {
   std::optional<std::uint32_t> open(model::NodeId broker);
   // These ignore a connection that the gateway has closed.
   void receive(std::uint32_t connection, std::string_view bytes);
-  void close(std::uint32_t connection);  // the complete requests that have arrived are still sent
+  void close(std::uint32_t connection);                       // the complete requests that have arrived are still sent
+  void on_sent(std::uint32_t connection, std::size_t bytes);  // the socket has taken so many bytes of its outputs
   bool wants_bytes(std::uint32_t connection) const;
   bool has_connections() const { return !connections_.empty(); }
-  void close_all();
+  void close_all();  // at the end of the session
+  void on_socket_error(const std::string& sentence) { edge_.refuse(sentence); }
 
   // Runs the cluster up to that time since the opening of the ports. Returns what the clients get.
   std::vector<Output> advance(model::Duration until);
@@ -40,6 +44,7 @@ class Gateway {
     std::int32_t client = 0;
     Exchange exchange{};
     Exchange::Answers answers{};
+    bool is_fetch = false;
   };
   struct Connection {
     model::NodeId broker{};
@@ -48,6 +53,10 @@ class Gateway {
     Bytes received{};
     std::list<OpenRequest> requests{};
     std::deque<OpenRequest*> awaiting{};  // one entry for each answer that the broker owes
+    std::size_t unsent = 0;               // bytes
+    bool is_held = false;                 // a complete request waits in `received`
+
+    bool has_room_for(ApiKey api) const;
   };
 
   void take(Delivery& delivery);
@@ -61,7 +70,9 @@ class Gateway {
   Edge edge_;
   std::map<std::uint32_t, Connection> connections_;
   std::map<std::string, std::int32_t> clients_;
+  std::multimap<model::Duration, std::pair<std::uint32_t, OpenRequest*>> paused_;  // by the end of the pause
   std::vector<Output> outputs_;
+  std::size_t unsent_ = 0;  // of all connections
   std::uint32_t opened_ = 0;
   std::uint64_t requests_ = 0;
 };

@@ -3,19 +3,31 @@
 #include <algorithm>
 #include <utility>
 
+#include "scenarios/json/value_tree.h"
+#include "scenarios/loader.h"
 #include "scenarios/plan/plan_reader.h"
 #include "scenarios/plan/session.h"
 #include "sim/run/ledger/ledger.h"
 
 namespace wire {
 
-LiveCluster::LiveCluster(sim::Plan plan) : plan_(std::move(plan)) { boot(); }
+LiveCluster::LiveCluster(sim::Plan plan, scenarios::Value scenario)
+    : plan_(std::move(plan)), scenario_(std::move(scenario)) {
+  boot();
+}
 
 void LiveCluster::boot() {
   story_ = {};
   story_facts_ = std::make_unique<sim::StoryFacts>(plan_);
   world_ = std::make_unique<sim::World>(plan_, static_cast<sim::Observer*>(this));
   world_->run_past_end({-plan_.session->lead_in.us});
+}
+
+void LiveCluster::repeat_until(sim::Time end) {
+  is_repeating_ = true;
+  boot();
+  world_->run_past_end(end);
+  is_repeating_ = false;
 }
 
 model::Duration LiveCluster::next_event() const {
@@ -35,10 +47,8 @@ void LiveCluster::begin() {
   if (std::exchange(has_begun_, true)) return;
   const std::uint64_t events = world_->events();
   scenarios::set_lead_in(plan_, elapsed() + model::microseconds(1));
-  boot();
-  world_->run_past_end({-1});
+  repeat_until({-1});
   ENSURE(world_->events() == events);
-  deliveries_.clear();
 }
 
 void LiveCluster::add_input(sim::SessionInput input) {
@@ -50,9 +60,49 @@ void LiveCluster::add_input(sim::SessionInput input) {
   world_->take_added_inputs();
 }
 
-void LiveCluster::add_fault(const sim::Fault& fault) {
-  plan_.faults.push_back(fault);
-  world_->take_added_fault();
+void LiveCluster::add_fault(const scenarios::Value& written, const std::vector<sim::Fault>& faults) {
+  begin();
+  for (const sim::Fault& fault : faults) {
+    plan_.faults.push_back(fault);
+    world_->take_added_fault();
+  }
+  member_in(scenario_, "faults").kind = scenarios::Value::Kind::array;
+  member_in(scenario_, "faults").items.push_back(written);
+}
+
+std::string LiveCluster::add_topics(const scenarios::Value& topics) {
+  scenarios::Value scenario = scenario_;
+  merge_patch(member_in(member_in(scenario, "session"), "topics"), topics);
+  auto loaded =
+      scenarios::load_scenario(plan_.file, json_of(scenario), {.mode = "", .version = "", .takes_session = true});
+  if (!loaded.value) return loaded.errors.front().message;
+  sim::Plan& other = *loaded.value;
+  scenarios::set_lead_in(other, session().lead_in);
+  other.config.real_groups = plan_.config.real_groups;
+  const sim::Time now = world_->now();
+  const std::uint64_t fingerprint = world_->fingerprint();
+  const auto switch_plans = [&] {
+    world_.reset();
+    std::swap(plan_, other);
+    std::swap(plan_.session, other.session);  // the session keeps its address
+    std::swap(session().awaited_topics, other.session.own().awaited_topics);
+    repeat_until(now);
+  };
+  switch_plans();
+  if (world_->fingerprint() != fingerprint) {
+    switch_plans();
+    return "an earlier fault depends on the topic; declare it with --topic";
+  }
+  scenario_ = std::move(scenario);
+  return "";
+}
+
+scenarios::Value LiveCluster::saved() const {
+  scenarios::Value scenario = scenario_, finished = *scenario_.find("session");
+  merge_patch(finished, scenarios::session_value(plan_, inputs_.text()));
+  erase_member(scenario, "session");  // it comes last, because it is long
+  member_in(scenario, "session") = std::move(finished);
+  return scenario;
 }
 
 model::GroupId LiveCluster::add_group(model::RealGroup group) {
@@ -83,7 +133,7 @@ void LiveCluster::finish(sim::Time least) {
 }
 
 void LiveCluster::on_event(const sim::EventView& event) {
-  if (event.node == plan_.config.application && event.peer != model::kNoNode)
+  if (!is_repeating_ && event.node == plan_.config.application && event.peer != model::kNoNode)
     deliveries_.push_back({event.kind, event.via.number, event.body == nullptr ? model::Body{} : *event.body});
 }
 

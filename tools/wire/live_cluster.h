@@ -5,6 +5,7 @@
 #include <memory>
 #include <vector>
 
+#include "scenarios/json/json_value.h"
 #include "scenarios/plan/session_inputs.h"
 #include "sim/kernel/world.h"
 #include "sim/run/story_facts.h"
@@ -20,10 +21,12 @@ struct Delivery {
 
 class LiveCluster final : private sim::Observer {
  public:
-  // Boots the cluster of a session that has not begun.
-  explicit LiveCluster(sim::Plan plan);
+  // Boots the cluster of a session that has not begun. The plan was loaded from the scenario.
+  LiveCluster(sim::Plan plan, scenarios::Value scenario);
 
   const sim::Plan& plan() const { return plan_; }
+  const scenarios::Value& scenario() const { return scenario_; }
+  scenarios::Value saved() const;  // the scenario with its finished session
   sim::Session& session() { return plan_.session.own(); }
   const sim::World& world() const { return *world_; }
   const sim::Outcome& story() const { return story_; }  // the facts, faults and impairments so far
@@ -40,8 +43,11 @@ class LiveCluster final : private sim::Observer {
   void begin();
   // The input happens in the next microsecond. A write or a read begins the session.
   void add_input(sim::SessionInput input);
-  // The session must have begun, and the fault must suit World::take_added_fault.
-  void add_fault(const sim::Fault& fault);
+  // Begins the session. The faults were read from `written`, and must suit World::take_added_fault.
+  void add_fault(const scenarios::Value& written, const std::vector<sim::Fault>& faults);
+  // Adds topics to the plan, which an input can then create. `topics` is like "cluster.topics". The model sizes its
+  // arrays once, so this boots again and repeats the session. Returns why the plan cannot have the topics, or "".
+  std::string add_topics(const scenarios::Value& topics);
   model::GroupId add_group(model::RealGroup group);
   // The application has ended. A record that a deposed leader holds is lost only later, so the cluster runs on until
   // the faults are over and have been noticed, and at least until `least`. That time becomes Plan::until.
@@ -49,6 +55,7 @@ class LiveCluster final : private sim::Observer {
 
  private:
   void boot();
+  void repeat_until(sim::Time end);
   bool wants_events() const override { return true; }
   bool wants_impairments() const override { return true; }
   void on_event(const sim::EventView& event) override;
@@ -57,12 +64,13 @@ class LiveCluster final : private sim::Observer {
   void on_impairments(std::span<const sim::ImpairmentChange> changes) override;
 
   sim::Plan plan_;
+  scenarios::Value scenario_;
   std::unique_ptr<sim::World> world_;
   std::unique_ptr<sim::StoryFacts> story_facts_;
   sim::Outcome story_;
   scenarios::SessionInputWriter inputs_;
   std::vector<Delivery> deliveries_;
-  bool has_begun_ = false;
+  bool has_begun_ = false, is_repeating_ = false;
 };
 
 }  // namespace wire

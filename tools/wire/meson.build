@@ -4,6 +4,7 @@ wire_lib = static_library(
   'wire',
   files(
     'batch_store.cpp',
+    'configs.cpp',
     'descriptions.cpp',
     'edge.cpp',
     'fetch.cpp',
@@ -12,6 +13,7 @@ wire_lib = static_library(
     'groups.cpp',
     'handshake.cpp',
     'live_cluster.cpp',
+    'new_topics.cpp',
     'produce.cpp',
     'writers.cpp',
   ),

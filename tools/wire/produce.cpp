@@ -1,6 +1,7 @@
 // Translates the requests of producers.
 #include <fmt/format.h>
 
+#include "scenarios/json/text_parts.h"
 #include "tools/wire/edge.h"
 
 namespace wire {
@@ -14,6 +15,39 @@ model::Duration age_of(Edge& edge, const model::ProduceData& data, std::int64_t 
   const bool is_plausible = edge.settings.opened_ms <= timestamp && timestamp <= now_ms &&
                             edge.writers.advances_timestamp(data.batch.producer, data.partition, timestamp);
   return model::milliseconds(is_plausible ? now_ms - timestamp : 0);
+}
+
+// LogValidator.validateRecord. Both limits on timestamps exist since Kafka 3.6.
+std::optional<BatchFailure> check_records(Edge& edge, model::NodeId broker, const std::string& topic,
+                                          const ValidBatch& batch) {
+  constexpr ErrorCode kInvalidTimestamp{32};
+  const Configs& own = edge.own_configs[topic];
+  const ConfigRows& inherited = edge.configs_of_broker(broker);
+  const auto setting = [&](const std::string& key) {
+    if (own.contains(key)) return own.at(key);
+    const auto row = inherited.find("log." + key);
+    return row == inherited.end() ? std::string() : row->second.value.value_or("");
+  };
+  if (batch.first_without_key && setting("cleanup.policy").find("compact") != std::string::npos)
+    return BatchFailure{kInvalidRecord, edge.refuse("the compacted topic " + topic + " takes no record without a key"),
+                        batch.first_without_key};
+  if (setting("message.timestamp.type") == "LogAppendTime") {
+    edge.name_refusal("message.timestamp.type=LogAppendTime is not simulated; records keep their own timestamps");
+    return std::nullopt;
+  }
+  const std::int64_t now_ms = edge.settings.opened_ms + edge.cluster.elapsed().us / 1'000;
+  for (const bool is_ahead : {true, false}) {
+    const std::string key = is_ahead ? "message.timestamp.after.max.ms" : "message.timestamp.before.max.ms";
+    const std::int64_t limit = scenarios::whole_number<std::int64_t>(setting(key)).value_or(INT64_MAX);
+    const auto wrong = std::ranges::find_if(batch.records, [&](const RecordSummary& record) {
+      return record.timestamp >= 0 && (is_ahead ? record.timestamp - now_ms : now_ms - record.timestamp) > limit;
+    });
+    if (wrong != batch.records.end())
+      return BatchFailure{kInvalidTimestamp,
+                          edge.refuse(fmt::format("a timestamp in {} breaks {}={}", topic, key, limit)),
+                          static_cast<std::int32_t>(wrong - batch.records.begin())};
+  }
+  return std::nullopt;
 }
 
 struct Writing {
@@ -32,6 +66,9 @@ std::optional<BatchFailure> add_batch(Edge& edge, const Caller& caller, model::P
   if (batch.is_transactional || batch.is_control) return BatchFailure{kInvalidRecord, edge.refuse(kNoTransactions)};
   if (batch.compression == Compression::zstd && caller.header.api_version < kProduceWithZstd)
     return BatchFailure{kUnsupportedCompressionType, edge.refuse("zstd needs version 7 of Produce")};
+  std::optional<BatchFailure> forbidden =
+      check_records(edge, caller.broker, edge.config.topic_of(partition).name, batch);
+  if (forbidden) return forbidden;
   correct_max_timestamp(bytes, batch);
   std::vector<model::Batch> parts = edge.writers.identify(
       caller.header.client_id, writing.request.acks,
@@ -41,8 +78,9 @@ std::optional<BatchFailure> add_batch(Edge& edge, const Caller& caller, model::P
     return BatchFailure{ErrorCode::unknown_server_error, "Fencepost: too many writers"};
   }
   // A compressed record can be smaller than the memory that identifies it.
-  edge.count_stored(std::max(bytes.size(), batch.records.size() * sizeof(RecordSummary)));
-  edge.batches.add(std::move(bytes), batch, parts);
+  const std::size_t size = bytes.size();
+  const bool is_new = edge.batches.add(std::move(bytes), batch, parts);
+  edge.count_stored(std::max(is_new ? size : 0, batch.records.size() * sizeof(RecordSummary)));
   std::size_t position = 0;
   for (const model::Batch& part : parts) {
     writing.request.partitions.push_back({partition, part});
@@ -85,7 +123,7 @@ Exchange translate(Edge& edge, const Caller& caller, ProduceRequest& request) {
     response.responses.push_back({topic.name, topic.topic_id});
     for (ProduceRequest::Partition& data : topic.partition_data) {
       ProduceResponse::Partition row{data.index, ErrorCode::none, model::kUnknownOffset};
-      const auto partition = edge.find_partition(topic.name, topic.topic_id, data.index);
+      const auto partition = edge.need_partition(topic.name, topic.topic_id, data.index);
       if (request.acks < -1 || request.acks > 1) {
         row.error_code = ErrorCode::invalid_required_acks;
       } else if (!partition) {
@@ -93,6 +131,10 @@ Exchange translate(Edge& edge, const Caller& caller, ProduceRequest& request) {
       } else if (const auto failure = add_batch(edge, caller, *partition, std::move(data.records), writing)) {
         row.error_code = failure->error_code;
         row.error_message = failure->reason;
+        if (failure->record) {
+          row.record_errors.push_back({*failure->record, failure->reason});
+          row.log_start_offset = 0;
+        }
       }
       has_failure |= row.error_code != ErrorCode::none;
       response.responses.back().partition_responses.push_back(std::move(row));

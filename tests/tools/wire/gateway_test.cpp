@@ -10,7 +10,7 @@ using tests::batch_with, tests::contents_of, tests::ServedCluster;
 
 bool has_refused(ServedCluster& served, std::string_view words) {
   return model::has_any(served.cluster.session().refusals,
-                        [&](const std::string& refusal) { return refusal.find(words) != std::string::npos; });
+                        [&](const sim::Refusal& refusal) { return refusal.sentence.find(words) != std::string::npos; });
 }
 
 JoinGroupRequest joining(const std::vector<JoinGroupRequest::Protocol>& protocols) {
@@ -143,22 +143,51 @@ TEST_CASE("a commit survives its coordinator") {
   CHECK((stored.committed_offset == 5 && stored.metadata == "note"));
 }
 
-TEST_CASE("transactions and undeclared topics are refused by name") {
+TEST_CASE("a refusal that keeps the application from writing is named, and makes the session vacuous") {
+  for (const auto& [words, request] : std::map<std::string, Request>{
+           {"transactions", FindCoordinatorRequest{1, {"id"}}},
+           {"add --topic orders", ProduceRequest{{}, 1, 100, {{"orders", {}, {{0, batch_with({"a"})}}}}}},
+           {"message.timestamp.after.max.ms",
+            ProduceRequest{{}, 1, 100, {{"t", {}, {{0, batch_with({"b"}, tests::kOpenedMs * 1'000)}}}}}}}) {
+    ServedCluster served;
+    served.write(1, batch_with({"a"}));
+    served.try_to_ask(1, request, 4);
+    served.finish();
+    const bool is_named = has_refused(served, words);
+    CHECK((is_named && served.outcome.verdict == sim::Verdict::vacuous));
+  }
+}
+
+TEST_CASE("a refused administrative request gets an error, and is only named") {
   ServedCluster served;
-  const auto coordinator =
-      served.ask<FindCoordinatorResponse>(1, FindCoordinatorRequest{1, {"id"}}, 4).coordinators.at(0);
-  CHECK(coordinator.error_message.value_or("").starts_with("Fencepost: transactions"));
-  const auto created = served.ask<CreateTopicsResponse>(1, CreateTopicsRequest{{{"t"}, {"orders"}}}, 4).topics;
-  CHECK(created.at(0).error_code == ErrorCode{36});
-  CHECK(created.at(1).error_message.value_or("").ends_with("add --topic orders"));
-  CHECK((has_refused(served, "transactions") && has_refused(served, "add --topic orders")));
+  served.write(1, batch_with({"a"}));
+  served.gateway.receive(0, Bytes{0, 0, 0, 17, 0, 42, 0, 1, 0, 0, 0, 9, 0, 0, 0, 0, 0, 1, 0, 1, 'g'});
+  served.pass(10);
+  CHECK(served.frames[0].at(0) == Bytes{0, 0, 0, 17, 0, 0, 0, 9, 0, 0, 0, 0, 0, 0, 0, 1, 0, 1, 'g', 0, 35});
+  served.finish();
+  CHECK((has_refused(served, "DeleteGroups") && served.outcome.verdict == sim::Verdict::passed));
+}
+
+TEST_CASE("retries and unread answers take no more memory") {
+  ServedCluster served;
+  for (int i = 0; i < 5; ++i) CHECK(served.write(1, batch_with({std::string(600'000, 'a')}, 0, 0)).base_offset == 0);
+  served.reads = false;
+  for (int i = 0; i < 10; ++i) served.send(0, FetchRequest{.topics = {{"t", {}, {{0, -1, 0, -1, -1, 1 << 20}}}}}, 12);
+  served.pass(1'000);
+  CHECK(served.frames[0].size() == 2);
+  served.reads = true;
+  for (const Bytes& frame : served.frames[0]) served.gateway.on_sent(0, frame.size());
+  for (int i = 0; i < 100; ++i) served.pass(10);
+  CHECK((served.frames[0].size() == 10 && served.cluster.session().refusals.empty()));
 }
 
 TEST_CASE("a malformed or oversized request closes only its own connection") {
   ServedCluster served;
   served.read(1, 0);
-  for (const auto& [word, bytes] : std::map<std::string, Bytes>{
-           {"TLS", {0x16, 3, 1, 2, 0}}, {"oversized", "GET / HTTP/1.1"}, {"malformed", {0, 0, 0, 2, 0, 3}}}) {
+  for (const auto& [word, bytes] : std::map<std::string, Bytes>{{"TLS", {0x16, 3, 1, 2, 0}},
+                                                                {"oversized", "zzzz"},
+                                                                {"HTTP", "GET / HTTP/1.1"},
+                                                                {"malformed", {0, 0, 0, 2, 0, 3}}}) {
     const std::uint32_t connection = served.connect(1);
     served.gateway.receive(connection, bytes);
     served.pass(5);
@@ -209,7 +238,7 @@ TEST_CASE("a session with damaged requests still replays") {
     served.gateway.close(connection);
   }
   served.finish();
-  CHECK(served.outcome.verdict == sim::Verdict::passed);
+  CHECK(served.outcome.verdict == sim::Verdict::vacuous);  // because of the refusals
   CHECK(served.outcome.impact.consumers.at(0).read > 0);
 }
 

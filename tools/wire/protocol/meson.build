@@ -7,6 +7,7 @@ protocol_sources = files(
   'data_layouts.cpp',
   'group_layouts.cpp',
   'record_batch.cpp',
+  'refused_apis.cpp',
   'stream.cpp',
 )
 

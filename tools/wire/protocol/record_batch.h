@@ -45,6 +45,7 @@ struct ValidBatch {
 struct BatchFailure {
   ErrorCode error_code = kCorruptMessage;
   std::string reason{};
+  std::optional<std::int32_t> record{};  // the position of a record that the topic's settings forbid
 };
 
 // Checks that the bytes are exactly one batch: its format, length, checksum, counts, offset deltas and every record.

@@ -59,12 +59,13 @@ inline std::vector<std::uint64_t> contents_of(std::string_view batches) {
 struct ServedCluster {
   explicit ServedCluster(const std::string& members = "", std::int64_t stored_bytes_max = 1'000'000)
       : scenario(served_scenario(members)),
-        cluster(load_session(scenario).value.value()),
+        cluster(load_session(scenario).value.value(), scenarios::tree_of_json(scenario)),
         gateway(cluster, {{9001, 9002, 9003}, kOpenedMs, stored_bytes_max}) {}
 
   void pass(std::int64_t ms) {
     for (wire::Output& output : gateway.advance(cluster.elapsed() + model::milliseconds(ms))) {
       if (output.closes) closed.insert(output.connection);
+      if (reads) gateway.on_sent(output.connection, output.bytes.size());
       if (!output.closes) frames[output.connection].push_back(std::move(output.bytes));
     }
   }
@@ -129,9 +130,7 @@ struct ServedCluster {
   void finish() {
     gateway.close_all();
     cluster.finish({});
-    scenarios::Value tree = scenarios::tree_of_json(scenario);
-    member_in(tree, "session") = scenarios::session_value(cluster.plan(), cluster.inputs().text());
-    saved = json_of(tree);
+    saved = json_of(cluster.saved());
     plan = load_session(saved).value.value();
     outcome = sim::run(plan, {.keep_facts = true, .decides_liveness = true});
     harms = outcome.impact.harms;
@@ -145,6 +144,7 @@ struct ServedCluster {
   std::string client_id = "writer";
   std::int16_t produce_version = 11, fetch_version = 16;
   std::int64_t patience_ms = 8'000;
+  bool reads = true;  // the answers, from their sockets
   std::int32_t requests = 0;
   std::map<int, std::uint32_t> links;
   std::map<std::uint32_t, std::deque<wire::Bytes>> frames;

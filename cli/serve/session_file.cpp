@@ -1,0 +1,64 @@
+#include "cli/serve/session_file.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+#include "cli/output.h"
+#include "reports/text/escape.h"
+#include "scenarios/json/value_tree.h"
+#include "scenarios/write/writer.h"
+
+namespace cli {
+namespace {
+
+// A missing file and a device have the earliest time.
+std::filesystem::file_time_type time_of_writing(const std::string& path) {
+  std::error_code error;
+  return std::filesystem::is_regular_file(path, error) ? std::filesystem::last_write_time(path, error)
+                                                       : std::filesystem::file_time_type::min();
+}
+
+}  // namespace
+
+SessionFile::SessionFile(std::string path) : path_(std::move(path)), written_(time_of_writing(path_)) {}
+
+bool SessionFile::save(std::string_view text) {
+  const std::filesystem::path asked = path_;
+  // The lock is on the folder, because the file may not exist. A file system without locks still gets the file.
+  const int folder = open((asked.parent_path() / ".").c_str(), O_RDONLY | O_CLOEXEC);
+  if (folder >= 0) flock(folder, LOCK_EX);
+  const bool has_changed = time_of_writing(path_) != written_;
+  std::error_code error;
+  for (int number = 2; has_changed && std::filesystem::exists(path_, error); ++number)
+    path_ = (asked.parent_path() / fmt::format("{}-{}{}", asked.stem().string(), number, asked.extension().string()))
+                .string();
+  const bool is_saved = write_file(path_, text);
+  written_ = time_of_writing(path_);
+  if (folder >= 0) close(folder);
+  if (path_ != asked.string())
+    print_error(reports::one_line(fmt::format("fencepost serve: {} has changed meanwhile, so this session is in {}",
+                                              asked.string(), path_)) +
+                "\n");
+  return is_saved;
+}
+
+scenarios::Value stored_result(std::string_view verdict, std::string_view text) {
+  constexpr std::ptrdiff_t kLinesAtEachEnd = 500;
+  constexpr std::size_t kLineBytesMax = 2'000;
+  std::vector<std::string> lines;
+  while (!text.empty()) {
+    const std::string_view line = text.substr(0, text.find('\n'));
+    lines.emplace_back(line.substr(0, kLineBytesMax));
+    text.remove_prefix(std::min(text.size(), line.size() + 1));
+  }
+  if (std::ssize(lines) > 2 * kLinesAtEachEnd)
+    lines.insert(lines.erase(lines.begin() + kLinesAtEachEnd, lines.end() - kLinesAtEachEnd), "...");
+  scenarios::Value result = scenarios::tree_of_json("{}");
+  member_in(result, "verdict") = scenarios::string_value(std::string(verdict));
+  member_in(result, "lines") = scenarios::strings_value(lines);
+  return result;
+}
+
+}  // namespace cli

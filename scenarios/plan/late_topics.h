@@ -1,0 +1,23 @@
+// The topics that a real application creates during a session. They follow all other topics in the plan, so that a new
+// topic changes no id that the session has used.
+#pragma once
+
+#include <array>
+
+#include "scenarios/plan/apply_key.h"
+
+namespace scenarios {
+
+// Returns an object like "cluster.topics". It has the topics that the session has created, and then a placeholder for
+// each other topic that a fault or an expectation names.
+Value late_topics_of(const Value& scenario);
+
+// These settings of brokers have an effect only in a session.
+inline constexpr std::string_view kNumPartitions = "num.partitions", kDefaultReplicas = "default.replication.factor";
+inline constexpr std::array kNewTopicKeys{kAutoCreate, kNumPartitions, kDefaultReplicas};
+Complaint check_new_topic_setting(std::string_view key, std::string_view text);
+
+// The value of a member of a "config", as a properties file has it.
+std::string setting_text(const Value& value);
+
+}  // namespace scenarios

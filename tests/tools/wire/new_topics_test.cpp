@@ -1,0 +1,133 @@
+// Topics that the application creates, and the other requests that a broker passes on to the controller.
+#include <doctest/doctest.h>
+#include <fmt/format.h>
+
+#include "sim/kernel/dice.h"
+#include "tests/support/tools/wire/served_cluster.h"
+
+namespace new_topics_test {
+
+using namespace wire;
+using tests::ServedCluster;
+
+constexpr const char* kZooKeeperMode = R"("cluster": {"mode": "zookeeper", "version": "3.9"})";
+
+ErrorCode create(ServedCluster& served, const CreateTopicsRequest::Topic& topic, int broker = 1) {
+  return served.ask<CreateTopicsResponse>(broker, CreateTopicsRequest{{topic}, 3'000}, 5).topics.at(0).error_code;
+}
+
+MetadataResponse::Topic metadata(ServedCluster& served, const std::string& name, bool creates = false, int broker = 1) {
+  MetadataRequest request{.allow_auto_topic_creation = creates};
+  request.topics.emplace().push_back({{}, name});
+  return served.ask<MetadataResponse>(broker, request, 12).topics.at(0);
+}
+
+ErrorCode write_to(ServedCluster& served, const std::string& name) {
+  const ProduceRequest request{
+      {}, -1, 3'000, {{name, {}, {{0, tests::batch_with({std::to_string(served.requests)})}}}}};
+  const int leader = metadata(served, name).partitions.at(0).leader_id;
+  return served.ask<ProduceResponse>(leader, request, 9).responses.at(0).partition_responses.at(0).error_code;
+}
+
+TEST_CASE("a topic is created on request or on first use, and earlier records and commits stay") {
+  for (const char* mode : {"", kZooKeeperMode}) {
+    ServedCluster served(mode);
+    CHECK(create(served, {"early", 2, 3}) == ErrorCode::none);
+    served.write(1, tests::batch_with({"a"}));
+    served.read(1, 0);
+    served.commit("g", 1);
+    CHECK(create(served, {"orders", 6, 2, {}, {{"cleanup.policy", "compact"}}}) == ErrorCode::none);
+    CHECK(metadata(served, "used", true).partitions.empty());
+    CHECK(metadata(served, "unused").partitions.empty());
+    served.pass(1'000);
+    CHECK(metadata(served, "orders").partitions.at(5).replica_nodes.size() == 2);
+    CHECK(metadata(served, "unused").partitions.empty());
+    for (const char* name : {"early", "orders", "used"}) CHECK(write_to(served, name) == ErrorCode::none);
+    CHECK(tests::contents_of(served.read(1, 0).records).size() == 1);
+    CHECK(served.commits("g").topics.at(0).partitions.at(0).metadata == "note");
+    const DescribeConfigsRequest request{{{2, "orders", std::vector<std::string>{"cleanup.policy", "retention.ms"}}}};
+    const auto configs = served.ask<DescribeConfigsResponse>(1, request, 4).results.at(0).configs;
+    CHECK((configs.at(0).value == "compact" && configs.at(1).value == "604800000"));
+    served.finish();
+    CHECK(served.outcome.verdict == sim::Verdict::passed);
+  }
+}
+
+TEST_CASE("a wrong request for a topic gets Kafka's error, and creates nothing") {
+  ServedCluster served;
+  const std::vector<std::pair<CreateTopicsRequest::Topic, int>> cases{{{"t", 1, 1}, 36},
+                                                                      {{"a b", 1, 1}, 17},
+                                                                      {{"__consumer.offsets", 1, 1}, 17},
+                                                                      {{"a", 0, 1}, 37},
+                                                                      {{"a", 1, 4}, 38},
+                                                                      {{"a", -1, -1, {{0, {1, 1}}}}, 39},
+                                                                      {{"a", -1, -1, {{1, {1}}}}, 39},
+                                                                      {{"a", 1, 1, {{0, {1}}}}, 42},
+                                                                      {{"a", 1, 1, {}, {{"colour", "red"}}}, 40},
+                                                                      {{"a", 1, 1, {}, {{"retention.ms", "long"}}}, 40},
+                                                                      {{"a", INT32_MAX, 1}, 44}};
+  for (const auto& row : cases) CHECK(static_cast<int>(create(served, row.first)) == row.second);
+  CHECK(served.ask<CreateTopicsResponse>(1, CreateTopicsRequest{{{"a", 4, 1}}, 100, true}, 5)
+            .topics.at(0)
+            .num_partitions == 4);
+  CHECK(served.cluster.plan().config.late_topics == 0);
+}
+
+TEST_CASE("only a controller that the broker can reach creates a topic") {
+  for (const std::string fault :
+       {R"("crash": "controllers")", R"("cut": [["b1"], ["controllers"]])", R"("pause": ["c2", "c3"])"}) {
+    CAPTURE(fault);
+    ServedCluster served(R"("faults": [{"at": "1s", "for": "5s", )" + fault + "}]");
+    served.read(1, 0);
+    served.pass(1'100);
+    CHECK(create(served, {"orders", 1, 3}) == ErrorCode::request_timed_out);
+    CHECK(metadata(served, "orders", false, 2).partitions.empty());
+    served.pass(30'000);
+    create(served, {"orders", 1, 3});
+    CHECK(write_to(served, "orders") == ErrorCode::none);
+    served.finish();
+  }
+  ServedCluster served(kZooKeeperMode);
+  CHECK(create(served, {"orders", 1, 3}, 2) == ErrorCode::not_controller);
+}
+
+TEST_CASE("a fault names a topic before it exists, and decides nothing if the topic never fits") {
+  for (const std::int32_t partitions : {0, 1, 2}) {
+    ServedCluster served(R"j("faults": [{"at": "1s", "crash": "leader(orders-1)", "for": "2s"}])j");
+    create(served, {"other", 2, 3});
+    create(served, {"orders", partitions, 3});
+    const int leader = partitions == 2 ? metadata(served, "orders").partitions.at(1).leader_id : 0;
+    served.read(2, 0);
+    served.pass(1'500);
+    for (const int broker : {1, 2, 3}) {
+      CHECK(served.cluster.world().is_running(model::node_id(broker)) == (broker != leader));
+      served.read(broker, 0);
+    }
+    served.finish();
+    CHECK(served.outcome.verdict == (partitions == 2 ? sim::Verdict::passed : sim::Verdict::vacuous));
+  }
+}
+
+TEST_CASE("a new topic never changes the past") {
+  for (std::uint64_t seed = 1; seed <= 12; ++seed) {
+    CAPTURE(seed);
+    sim::Dice dice(seed);
+    const char* verb = std::array{"crash", "pause", "isolate", "stop"}.at(dice.below(4));
+    const char* target = std::array{"controller", "b1", "b3"}.at(dice.below(3));
+    ServedCluster served(
+        fmt::format(R"({}, "until": "3m", "clients": [{{"producer": "p", "topic": "t", "rate": "2/s"}}],
+        "faults": [{{"at": "3s", "{}": "{}", "for": "22s"}}])",
+                    seed % 2 == 0 ? kZooKeeperMode : R"("seed": 2)", verb, target));
+    served.read(2, 0);
+    for (int i = 0; i < 10; ++i) {
+      served.pass(static_cast<std::int64_t>(dice.below(9'000)));
+      metadata(served, fmt::format("topic{}", i), true, 2);
+    }
+    CHECK(served.cluster.session().refusals.empty());
+    CHECK(served.cluster.plan().config.late_topics > 0);
+    served.finish();
+    CHECK(sim::exit_code(served.outcome.verdict) != 10);
+  }
+}
+
+}  // namespace new_topics_test
