@@ -83,9 +83,8 @@ void drop_groups(const Context& context, Broker& broker, IsLost is_lost) {
 // GroupCoordinator.validateOffsetCommit
 ErrorCode check_committer(const Context& context, CoordinatedGroup& group, NodeId client, const GroupSender& from) {
   if (from.generation == kNoGeneration && group.state == GroupState::empty) return ErrorCode::none;
-  ErrorCode error = hear_member(context, group, from);
-  if (error == ErrorCode::none && group.state == GroupState::completing_rebalance)
-    error = ErrorCode::rebalance_in_progress;
+  const bool awaits_sync = group.state == GroupState::completing_rebalance;
+  ErrorCode error = hear_member(context, group, from, awaits_sync ? ErrorCode::rebalance_in_progress : ErrorCode::none);
   if (!context.rules.recovery.commits_are_fenced) error = ErrorCode::none;
   context.tell(CommitChecked{group.partition, group.id, client, from.generation, error});
   return error;

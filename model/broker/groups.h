@@ -68,8 +68,9 @@ void serve_heartbeat(const Context& context, Broker& broker, const ConnectionId&
 void serve_join(const Context& context, Broker& broker, const ConnectionId& via, const JoinGroupRequest& request);
 void serve_sync(const Context& context, Broker& broker, const ConnectionId& via, const SyncGroupRequest& request);
 void serve_leave(const Context& context, Broker& broker, const ConnectionId& via, const LeaveGroupRequest& request);
-// Checks that the sender is a member of the present generation, and then renews its session.
-ErrorCode hear_member(const Context& context, CoordinatedGroup& group, const GroupSender& from);
+// Checks that the sender is a member of the present generation. Then returns the obstacle, or renews the session.
+ErrorCode hear_member(const Context& context, CoordinatedGroup& group, const GroupSender& from,
+                      ErrorCode obstacle = ErrorCode::none);
 // Gives a loaded group its stored members, each with a fresh session.
 void restore_generation(const Context& context, Broker& broker, CoordinatedGroup& group, const GroupRecord& record);
 void try_complete_join(const Context& context, Broker& broker, CoordinatedGroup& group);

@@ -93,7 +93,7 @@ struct Coordination {
   }
 
   // A stable group asks nobody for an assignment, so it names no leader to the leader's successor.
-  void answer_join(CoordinatedMember& member) const {
+  JoinGroupResponse join_result(const CoordinatedMember& member) const {
     JoinGroupResponse response{ErrorCode::none, member.metadata.id, group.generation,
                                group.members.front().metadata.id};
     const MemberMetadata& leader = group.members.front().metadata;
@@ -106,8 +106,10 @@ struct Coordination {
       response.leader = {};
       response.replaced_leader = member.replaced;
     }
-    reply(member, member.join, std::move(response));
+    return response;
   }
+
+  void answer_join(CoordinatedMember& member) const { reply(member, member.join, join_result(member)); }
 
   Duration rebalance_timeout() const {
     Duration longest;
@@ -135,6 +137,7 @@ struct Coordination {
 
   template <typename IsGone>
   void remove(RemovalReason reason, IsGone is_gone) const {
+    const std::size_t before = group.members.size();
     for (auto member = group.members.begin(); member != group.members.end();) {
       if (!is_gone(*member)) {
         ++member;
@@ -143,8 +146,8 @@ struct Coordination {
       context.tell(MemberRemoved{group.partition, group.id, member->metadata.id.client, reason});
       refuse_waiting(*member, ErrorCode::unknown_member_id);
       member = group.members.erase(member);
-      prepare_rebalance();
     }
+    if (group.members.size() < before) prepare_rebalance();
   }
 
   // A static member that has not joined keeps its place, and gets partitions, until its session expires.
@@ -163,7 +166,7 @@ struct Coordination {
     if (!group.members.empty()) group.protocol = selected_protocol(group);
     for (CoordinatedMember& member : group.members) {
       member.owes_sync = true;
-      answer_join(member);
+      member.join ? answer_join(member) : renew_session(context, member);
     }
   }
 
@@ -203,14 +206,15 @@ struct Coordination {
   void join_again(const ConnectionId& via, MemberMetadata metadata) const {
     CoordinatedMember& member = *find_member(group.members, metadata.id);
     const bool is_unchanged = member.metadata.subscription == metadata.subscription;
+    // Only the leader of a stable group may ask for a rebalance without a new subscription.
+    const bool has_missed_answer = group.state == GroupState::completing_rebalance ||
+                                   (group.state == GroupState::stable && &member != group.members.data());
+    if (is_unchanged && has_missed_answer) return answer(context, broker, via, join_result(member));
     metadata.assignment = member.metadata.assignment;
     metadata.client_id = member.metadata.client_id;
     member.metadata = std::move(metadata);
     hold(member, member.join, via);
-    // Only the leader of a stable group may ask for a rebalance without a new subscription.
-    const bool has_missed_answer = group.state == GroupState::completing_rebalance ||
-                                   (group.state == GroupState::stable && &member != group.members.data());
-    is_unchanged&& has_missed_answer ? answer_join(member) : prepare_rebalance();
+    prepare_rebalance();
   }
 };
 
@@ -241,11 +245,11 @@ void serve_join(const Context& context, Broker& broker, const ConnectionId& via,
 void serve_sync(const Context& context, Broker& broker, const ConnectionId& via, const SyncGroupRequest& request) {
   CoordinatedGroup* group = coordinated_group(broker, request.from);
   if (group == nullptr) return answer(context, broker, via, SyncGroupResponse{ErrorCode::not_coordinator});
-  ErrorCode error = hear_member(context, *group, request.from);
-  if (error == ErrorCode::none && !request.protocol.empty() && request.protocol != group->protocol)
-    error = ErrorCode::inconsistent_group_protocol;
-  if (error == ErrorCode::none && group->state == GroupState::preparing_rebalance)
-    error = ErrorCode::rebalance_in_progress;
+  ErrorCode obstacle = ErrorCode::none;
+  if (group->state == GroupState::preparing_rebalance) obstacle = ErrorCode::rebalance_in_progress;
+  if (!request.protocol.empty() && request.protocol != group->protocol)
+    obstacle = ErrorCode::inconsistent_group_protocol;
+  const ErrorCode error = hear_member(context, *group, request.from, obstacle);
   if (error != ErrorCode::none) return answer(context, broker, via, SyncGroupResponse{error});
   CoordinatedMember& member = *find_member(group->members, request.from.member);
   member.owes_sync = false;
@@ -277,9 +281,10 @@ void serve_leave(const Context& context, Broker& broker, const ConnectionId& via
   if (error == ErrorCode::none) Coordination{context, broker, *group}.remove(RemovalReason::left, is_sender);
 }
 
-ErrorCode hear_member(const Context& context, CoordinatedGroup& group, const GroupSender& from) {
+ErrorCode hear_member(const Context& context, CoordinatedGroup& group, const GroupSender& from, ErrorCode obstacle) {
   if (const ErrorCode error = check_member(group, from); error != ErrorCode::none) return error;
   if (from.generation != group.generation) return ErrorCode::illegal_generation;
+  if (obstacle != ErrorCode::none) return obstacle;
   if (context.rules.recovery.requests_renew_session) renew_session(context, *find_member(group.members, from.member));
   return ErrorCode::none;
 }
