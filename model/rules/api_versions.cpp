@@ -113,6 +113,12 @@ constexpr auto kAdvertisedRanges = std::to_array<AdvertisedRange>({
     {ApiKey::sync_group, "2.3.0", {0, 3}},
     {ApiKey::sync_group, "2.4.0", {0, 4}},
     {ApiKey::sync_group, "2.5.0", {0, 5}},
+    {ApiKey::describe_groups, "0.10.2.0", {0, 0}},
+    {ApiKey::describe_groups, "0.11.0.0", {0, 1}},
+    {ApiKey::describe_groups, "2.0.0", {0, 2}},
+    {ApiKey::describe_groups, "2.3.0", {0, 3}},
+    {ApiKey::describe_groups, "2.4.0", {0, 5}},
+    {ApiKey::describe_groups, "4.0.0", {0, 6}},
     {ApiKey::list_groups, "0.10.2.0", {0, 0}},
     {ApiKey::list_groups, "0.11.0.0", {0, 1}},
     {ApiKey::list_groups, "2.0.0", {0, 2}},
@@ -152,7 +158,15 @@ constexpr auto kAdvertisedRanges = std::to_array<AdvertisedRange>({
     {ApiKey::describe_configs, "2.6.0", {0, 3}},
     {ApiKey::describe_configs, "2.8.0", {0, 4}},
     {ApiKey::describe_configs, "4.0.0", {1, 4}},
+    {ApiKey::elect_leaders, "2.2.0", {0, 0}},
+    {ApiKey::elect_leaders, "2.4.0", {0, 2}},
     {ApiKey::list_partition_reassignments, "2.4.0", {0, 0}},
+    {ApiKey::describe_quorum, "2.8.0", {0, 0}},
+    {ApiKey::describe_quorum, "3.3.0", {0, 1}},
+    {ApiKey::describe_quorum, "3.9.0", {0, 2}},
+    {ApiKey::describe_cluster, "2.8.0", {0, 0}},
+    {ApiKey::describe_cluster, "3.7.0", {0, 1}},
+    {ApiKey::describe_cluster, "4.0.0", {0, 2}},
 });
 
 }  // namespace

@@ -24,6 +24,7 @@ enum class ApiKey : std::int16_t {
   heartbeat = 12,
   leave_group = 13,
   sync_group = 14,
+  describe_groups = 15,
   list_groups = 16,
   sasl_handshake = 17,
   api_versions = 18,
@@ -31,7 +32,10 @@ enum class ApiKey : std::int16_t {
   init_producer_id = 22,
   offset_for_leader_epoch = 23,
   describe_configs = 32,
+  elect_leaders = 43,
   list_partition_reassignments = 46,
+  describe_quorum = 55,
+  describe_cluster = 60,
 };
 
 // Includes both ends.

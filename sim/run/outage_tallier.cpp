@@ -91,6 +91,9 @@ bool OutageTallier::is_led(PartitionId id) const {
   if (has_taken_role(id))
     return serves(id, leader) && !is_unreachable(leader, config_.partitions[model::index(id)].topic);
   if (partition.replicas[static_cast<std::size_t>(leader)].highest_epoch >= partition.elected_in) return false;
+  // An application's new topic has no outage while its healthy first leader has yet to hear of it.
+  if (partition.stored.leader_epoch == 0 && config_.is_late(config_.partitions[model::index(id)].topic))
+    return impairments_.acts(leader) && !impairments_.is_cut_off(leader);
   return model::has_any(partition.hosts,
                         [&](NodeId host) { return serves(id, host) && !impairments_.is_cut_off(host); });
 }

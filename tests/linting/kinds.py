@@ -33,4 +33,6 @@ def language(root: Path, path: str) -> str | None:
 
 
 def needs_types(path: str) -> bool:
+    if path.startswith("tests/cli/answers/"):  # one test in several files
+        return False
     return not any(fnmatchcase(Path(path).name, pattern) for pattern in UNTYPED)

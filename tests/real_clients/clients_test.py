@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs seven real client libraries against `fencepost serve`: `clients_test.py PROGRAM CACHE [PATTERN...]`.
+"""Runs real clients, frameworks and tools against `fencepost serve`: `clients_test.py PROGRAM CACHE [PATTERN...]`.
 
 A pattern selects the cases whose names contain it, such as `crash`, `sarama` or `healthy-*-gzip`. Each case leaves its
 session and its logs in CACHE/sessions/NAME. The test speaks TAP, and its last line is `N passed, N failed`."""
@@ -19,7 +19,7 @@ from pathlib import Path
 sys.path.append(str(Path(__file__).resolve().parent.parent / "cli"))
 
 from outcome import read_outcome
-from programs import CLIENTS, HERE, codecs_of, install, java_command
+from programs import CLIENTS, HERE, KAFKA_RELEASE, codecs_of, install, java_command
 
 from tap import has, same
 
@@ -28,6 +28,8 @@ if len(sys.argv) < 3:
 PROGRAM, CACHE = (Path(text).resolve() for text in sys.argv[1:3])
 SESSIONS_AT_ONCE = 7  # a session mostly sleeps
 SESSION_SECONDS_MAX = 180
+PYTHON = CACHE / "python/bin/python"
+FRAMEWORKS = ("streams", "connect", "spring", "faststream")
 LOGIN = 'org.apache.kafka.common.security.plain.PlainLoginModule required username="user" password="fake";'
 # Each feature has a word that the refusal must contain, and the settings that make the Java client use the feature.
 REFUSED = {
@@ -133,6 +135,60 @@ def refused(word, settings, folder):
     same(code, 11)
 
 
+def refused_for_librdkafka(feature, folder):
+    """A program that ignores a refusal does not pass."""
+    code, result = serve(folder, ["--kafka-version=4.4"], [PYTHON, HERE / "refusal_test.py", feature])
+    has(" ".join(result["session"]["refusals"]).lower(), REFUSED[feature][0])
+    same((code, result["session"]["command_exit"]), (12, 0))
+
+
+def falls_back(client, folder):
+    """A library works with a release that has the new group protocol."""
+    code, result = serve(folder, ["--kafka-version=4.4"], application(folder, client, 3))
+    check_no_alarm(code, result, read_outcome(folder / "t.log"))
+
+
+def framework(name, crashes, folder):
+    """A framework creates its own topics, and delivers every word."""
+    command = [*java_command(CACHE, "Frameworks"), name]
+    if name == "faststream":
+        command = [PYTHON, HERE / "fast_stream_test.py"]
+    options = ["--fault", "crash leader(words-0) at 8s for 12s"] if crashes else []
+    code, result = serve(folder, options, [*command, "250" if crashes else "30"])
+    same((code, result["session"]["command_exit"], result["session"]["problems"]), (0, 0, []))
+
+
+def tools(restarts, folder):
+    """Kafka's tools create a topic, show a group and the quorum, and elect. Other calls are only named."""
+    options = ["--fault", "stop b2 at 1s for 3s", "--set", "auto.leader.rebalance.enable=false"] if restarts else []
+    count = "150" if restarts else "10"
+    code, result = serve(folder, options, [*java_command(CACHE, "Tools"), count])
+    output = " ".join((folder / "errors.txt").read_text().split())
+    has(output, "Created topic words", f"readers words 0 {count} {count} 0 consumer-readers", "LeaderEpoch: 1")
+    has(output, "Observer", "retention.ms=5000", "Leader: 2 Replicas: 2,3,1")
+    has(output, "Successfully completed leader election" if restarts else "Valid replica already elected")
+    same((code, len(result["session"]["refusals"]), output.count("refused with UnsupportedVersion")), (0, 14, 14))
+
+
+def same_answers(folder):
+    """The answers differ from the stored ones of a real Kafka exactly where the list says."""
+    answers = HERE.parent / "cli/answers"
+    script = [PYTHON, "-B", answers / "same_answers.py"]
+    (folder / "cluster.json").write_bytes(subprocess.check_output([*script, "--scenario"]))
+    jar = CACHE / f"java/{KAFKA_RELEASE}/kafka-clients-{KAFKA_RELEASE}.jar"
+    command = [*script, "--jar", jar, answers / "kafka-4.4.0.json", "{bootstrap}"]
+    _, result = serve(folder, ["cluster.json"], command)
+    same(result["session"]["command_exit"], 0)
+
+
+def heavy_cases():
+    """Returns the cases that need a core of their own."""
+    cases = {"same-answers": same_answers}
+    for kind, fails in [("crash", True), ("healthy", False)]:
+        cases |= {f"framework-{kind}-{name}": partial(framework, name, fails) for name in FRAMEWORKS}
+    return cases | {"tools-restart": partial(tools, True), "tools-healthy": partial(tools, False)}
+
+
 def all_cases():
     """Returns the cases by name, the longest first."""
     zombie = ["--fault", "cut leader(t-0) from brokers controllers at 5s for 14s"]
@@ -143,7 +199,10 @@ def all_cases():
     for codec in codecs_of("java"):  # this order keeps the JVMs from starting together
         able = [client for client in CLIENTS if codec in codecs_of(client)]
         cases |= {f"healthy-{client}-{codec}": partial(healthy, client, codec) for client in able}
-    return {**cases, "describe": describe}
+    for feature in ("transactions", "group-protocol"):
+        cases[f"refused-librdkafka-{feature}"] = partial(refused_for_librdkafka, feature)
+    cases |= {f"newest-{client}": partial(falls_back, client) for client in CLIENTS}
+    return {**cases, "describe": describe, **heavy_cases()}
 
 
 def failure_of(name, case):
@@ -158,6 +217,13 @@ def failure_of(name, case):
     return ""
 
 
+def failures_of(cases):
+    for is_heavy in (False, True):
+        names = [name for name in cases if (name in heavy_cases()) == is_heavy]
+        with ThreadPoolExecutor(2 if is_heavy else SESSIONS_AT_ONCE) as pool:
+            yield from zip(names, pool.map(failure_of, names, map(cases.get, names)))
+
+
 def main():
     patterns = [f"*{pattern}*" for pattern in sys.argv[3:] or [""]]
     cases = {name: case for name, case in all_cases().items() if any(fnmatch(name, each) for each in patterns)}
@@ -166,11 +232,10 @@ def main():
     install(CACHE)
     print(f"1..{len(cases)}", flush=True)
     failed = 0
-    with ThreadPoolExecutor(SESSIONS_AT_ONCE) as pool:
-        for number, (name, failure) in enumerate(zip(cases, pool.map(failure_of, cases, cases.values())), 1):
-            failed += bool(failure)
-            print(f"{'not ok' if failure else 'ok'} {number} - {name}")
-            print(textwrap.indent(failure, "# "), end="", flush=True)
+    for number, (name, failure) in enumerate(failures_of(cases), 1):
+        failed += bool(failure)
+        print(f"{'not ok' if failure else 'ok'} {number} - {name}")
+        print(textwrap.indent(failure, "# "), end="", flush=True)
     print(f"{len(cases) - failed} passed, {failed} failed")
     return 1 if failed else 0
 

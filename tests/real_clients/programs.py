@@ -23,7 +23,10 @@ def codecs_of(client: str) -> tuple[str, ...]:
 
 def java_command(cache: Path, main: str) -> list[str]:
     quick_start = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
-    return ["java", *quick_start, "-cp", f"{cache}/java:{cache}/java/{KAFKA_RELEASE}/*", main]
+    path = f"{cache}/java:{cache}/java/{KAFKA_RELEASE}/*"
+    if main == "Frameworks":
+        path = f"{cache}/frameworks:{cache}/frameworks/jars/*"
+    return ["java", *quick_start, "-cp", path, main]
 
 
 def command_of(cache: Path, client: str) -> list[str]:
@@ -55,7 +58,12 @@ def _build_commands(cache: Path, name: str) -> list[list[str]]:
         options = [f"-Dkafka={KAFKA_RELEASE}", f"-DoutputDirectory={cache}/java/{KAFKA_RELEASE}"]
         return [
             ["mvn", "-q", "-B", "-f", f"{HERE.parent}/real_kafka/pom.xml", *options, "dependency:copy-dependencies"],
-            ["javac", "-proc:none", "-cp", f"{KAFKA_RELEASE}/*", "Client.java"],
+            ["javac", "-proc:none", "-cp", f"{KAFKA_RELEASE}/*", "Client.java", "Tools.java"],
+        ]
+    if name == "frameworks":
+        return [
+            ["mvn", "-q", "-B", "-DoutputDirectory=jars", "dependency:copy-dependencies"],
+            ["javac", "-proc:none", "-cp", "jars/*", "Frameworks.java"],
         ]
     if name == "python":
         return [[sys.executable, "-m", "venv", "."], ["bin/pip", "install", "-q", "-r", "requirements.txt"]]
@@ -66,7 +74,7 @@ def _build_commands(cache: Path, name: str) -> list[list[str]]:
 
 def install(cache: Path) -> None:
     """Builds each program whose sources have changed. The cache's path must be absolute."""
-    for name in ("java", "python", "go", "kafkajs"):
+    for name in ("java", "frameworks", "python", "go", "kafkajs"):
         sources = sorted(path for path in (HERE / name).iterdir() if path.is_file())
         digest = hashlib.sha256(KAFKA_RELEASE.encode() + b"".join(map(Path.read_bytes, sources))).hexdigest()
         folder = cache / name

@@ -5,6 +5,7 @@
 #include <array>
 
 #include "model/base/lower_case.h"
+#include "scenarios/plan/session.h"
 #include "scenarios/plan/topics.h"
 #include "tools/wire/edge.h"
 
@@ -13,6 +14,7 @@ namespace {
 
 // Without an authorizer, every operation is allowed. The bits are the codes of AclOperation.
 constexpr std::int32_t kTopicOperations = 0b1101'1111'1000, kClusterOperations = 0b1'1111'1010'0000;
+constexpr std::int32_t kGroupOperations = 0b1'0100'1000;
 constexpr const char* kClusterId = "ZmVuY2Vwb3N0LXNlcnZlZA";
 
 Topics all_topics(const Edge& edge) {
@@ -47,6 +49,42 @@ bool passes_filter(const std::vector<std::string>& filter, const std::string& wo
   return filter.empty() || model::has_any(filter, [&](const std::string& one) {
            return model::lower_case(one) == model::lower_case(word);
          });
+}
+
+std::string state_word(const model::CoordinatedGroup& group) {
+  constexpr std::array kStates{"Empty", "PreparingRebalance", "CompletingRebalance", "Stable"};
+  return kStates.at(static_cast<std::size_t>(group.state));
+}
+
+GroupProtocol protocol_of(const Edge& edge, const model::CoordinatedGroup& group) {
+  const bool is_modelled = static_cast<std::size_t>(group.id) < edge.config.consumers.size();
+  return is_modelled ? GroupProtocol{"consumer", "range"} : protocol_of_token(edge, group.protocol);
+}
+
+// Only a stable group shows its protocol and its assignments (GroupMetadataManager.describeGroups).
+DescribeGroupsResponse::Group described_group(Edge& edge, const Caller& caller, const std::string& name) {
+  constexpr std::int16_t kWithGroupNotFound = 6;  // a version
+  const auto& broker = edge.node<model::Broker>(caller.broker);
+  if (broker.memory.partitions[index(scenarios::real_group(edge.config, name).offsets)].role != model::Role::leader)
+    return {ErrorCode::not_coordinator, {}, name};
+  const auto real = edge.strings.groups.find(name);
+  const auto group = std::ranges::find_if(broker.memory.groups, [&](const model::CoordinatedGroup& one) {
+    return exists(one) &&
+           (real == edge.strings.groups.end() ? edge.config.name_of(one.id) == name : one.id == real->second);
+  });
+  if (group == broker.memory.groups.end())
+    return {caller.header.api_version < kWithGroupNotFound ? ErrorCode::none : kGroupIdNotFound,
+            "The group does not exist.", name, "Dead"};
+  const bool is_stable = group->state == model::GroupState::stable;
+  const GroupProtocol protocol = protocol_of(edge, *group);
+  DescribeGroupsResponse::Group row{
+      ErrorCode::none, {}, name, state_word(*group), protocol.type, is_stable ? protocol.name : ""};
+  for (const model::CoordinatedMember& member : group->members) {
+    const MemberTexts texts = texts_of_member(edge, member.metadata, group->protocol);
+    row.members.push_back({texts.member_id, texts.group_instance_id, texts.client_id, "/" + std::string(kLoopback),
+                           is_stable ? texts.metadata : "", is_stable ? texts.assignment : ""});
+  }
+  return row;
 }
 
 }  // namespace
@@ -114,16 +152,43 @@ Exchange translate(Edge& edge, const Caller& caller, const ListPartitionReassign
 
 Exchange translate(Edge& edge, const Caller& caller, const ListGroupsRequest& request) {
   return describe(caller, {}, [&edge, broker = caller.broker, request](const model::DescribeResponse&) {
-    constexpr std::array kStates{"Empty", "PreparingRebalance", "CompletingRebalance", "Stable"};
     ListGroupsResponse response;
     for (const model::CoordinatedGroup& group : edge.node<model::Broker>(broker).memory.groups) {
       if (!exists(group)) continue;
-      const bool is_modelled = static_cast<std::size_t>(group.id) < edge.config.consumers.size();
-      const ListGroupsResponse::Group row{edge.config.name_of(group.id),
-                                          is_modelled ? "consumer" : protocol_of_token(edge, group.protocol).type,
-                                          kStates.at(static_cast<std::size_t>(group.state)), "classic"};
+      const ListGroupsResponse::Group row{edge.config.name_of(group.id), protocol_of(edge, group).type,
+                                          state_word(group), "classic"};
       if (passes_filter(request.states_filter, row.group_state) && passes_filter(request.types_filter, row.group_type))
         response.groups.push_back(row);
+    }
+    return response;
+  });
+}
+
+Exchange translate(Edge& edge, const Caller& caller, const DescribeGroupsRequest& request) {
+  return describe(caller, {}, [&edge, caller, request](const model::DescribeResponse&) {
+    DescribeGroupsResponse response;
+    for (const std::string& name : request.groups) {
+      DescribeGroupsResponse::Group& row = response.groups.emplace_back(described_group(edge, caller, name));
+      if (request.include_authorized_operations && row.error_code == ErrorCode::none)
+        row.authorized_operations = kGroupOperations;
+    }
+    return response;
+  });
+}
+
+Exchange translate(Edge& edge, const Caller& caller, const DescribeClusterRequest& request) {
+  constexpr ErrorCode kMismatchedEndpointType{114};
+  if (request.endpoint_type != 1)
+    return after_round_trip(
+        reply(caller, DescribeClusterResponse{0, kMismatchedEndpointType,
+                                              edge.name_refusal("controllers have no ports; use --bootstrap-server")}));
+  return describe(caller, {}, [&edge, request](const model::DescribeResponse& view) {
+    DescribeClusterResponse response{.cluster_id = kClusterId, .controller_id = edge.node_id(view.controller)};
+    if (request.include_cluster_authorized_operations) response.cluster_authorized_operations = kClusterOperations;
+    for (std::size_t i = 1; i <= edge.config.brokers.size(); ++i) {
+      const bool is_fenced = !view.brokers.contains(model::node_id(i));
+      if (!is_fenced || request.include_fenced_brokers)
+        response.brokers.push_back({edge.endpoint(model::node_id(i)), is_fenced});
     }
     return response;
   });

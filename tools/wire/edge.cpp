@@ -16,6 +16,8 @@ Edge::Edge(LiveCluster& live, EdgeSettings chosen)
       release(model::release_of(live.plan().version).value()),
       offered(offered_apis(release)),
       writers(config, live.session().writers) {
+  if (!config.is_kraft())
+    std::erase_if(offered, [](const OfferedApi& api) { return api.key == ApiKey::describe_quorum; });
   index_topics();
   const scenarios::Value* declared = live.scenario().find("cluster")->find("topics");
   if (declared == nullptr) return;

@@ -154,6 +154,11 @@ Exchange translate(Edge& edge, const Caller& caller, const OffsetFetchRequest& r
 Exchange translate(Edge& edge, const Caller& caller, const MetadataRequest& request);
 Exchange translate(Edge& edge, const Caller& caller, const ListPartitionReassignmentsRequest& request);
 Exchange translate(Edge& edge, const Caller& caller, const ListGroupsRequest& request);
+Exchange translate(Edge& edge, const Caller& caller, const DescribeGroupsRequest& request);
+Exchange translate(Edge& edge, const Caller& caller, const DescribeClusterRequest& request);
+// controller_requests.cpp
+Exchange translate(Edge& edge, const Caller& caller, const ElectLeadersRequest& request);
+Exchange translate(Edge& edge, const Caller& caller, const DescribeQuorumRequest& request);
 // handshake.cpp
 Exchange translate(Edge& edge, const Caller& caller, const ApiVersionsRequest& request);
 Exchange translate(Edge& edge, const Caller& caller, const SaslHandshakeRequest& request);

@@ -5,6 +5,7 @@ wire_lib = static_library(
   files(
     'batch_store.cpp',
     'configs.cpp',
+    'controller_requests.cpp',
     'descriptions.cpp',
     'edge.cpp',
     'fetch.cpp',

@@ -131,10 +131,9 @@ Exchange translate(Edge& edge, const Caller& caller, ProduceRequest& request) {
       } else if (const auto failure = add_batch(edge, caller, *partition, std::move(data.records), writing)) {
         row.error_code = failure->error_code;
         row.error_message = failure->reason;
-        if (failure->record) {
-          row.record_errors.push_back({*failure->record, failure->reason});
-          row.log_start_offset = 0;
-        }
+        if (failure->record) row.record_errors.push_back({*failure->record, failure->reason});
+        // ReplicaManager.processFailedRecord
+        if (failure->record || failure->error_code == ErrorCode::unknown_server_error) row.log_start_offset = 0;
       }
       has_failure |= row.error_code != ErrorCode::none;
       response.responses.back().partition_responses.push_back(std::move(row));

@@ -50,6 +50,7 @@ TEST_CASE("a topic is created on request or on first use, and earlier records an
     CHECK((configs.at(0).value == "compact" && configs.at(1).value == "604800000"));
     served.finish();
     CHECK(served.outcome.verdict == sim::Verdict::passed);
+    CHECK(served.outcome.impact.episodes.empty());
   }
 }
 
@@ -128,6 +129,49 @@ TEST_CASE("a new topic never changes the past") {
     served.finish();
     CHECK(sim::exit_code(served.outcome.verdict) != 10);
   }
+}
+
+ErrorCode elect(ServedCluster& served, std::int8_t type) {
+  ElectLeadersRequest request{type};
+  request.topic_partitions.emplace().push_back({"orders", {0}});
+  return served.ask<ElectLeadersResponse>(1, request, 2)
+      .replica_election_results.at(0)
+      .partition_result.at(0)
+      .error_code;
+}
+
+TEST_CASE("a client asks for an unclean election, and later for the preferred leader") {
+  for (const std::string mode : {R"("seed": 1)", kZooKeeperMode}) {
+    ServedCluster served(
+        mode +
+        R"(, "faults": [{"at": "1s", "crash": "b3", "for": "40s"}, {"at": "40s", "crash": "b2", "for": "40s"}])");
+    create(served, {"orders", -1, -1, {{0, {2, 3}}}});
+    served.read(1, 0);
+    CHECK(elect(served, 0) == ErrorCode::election_not_needed);
+    served.pass(35'000);
+    CHECK(write_to(served, "orders") == ErrorCode::none);
+    served.pass(35'000);
+    CHECK(elect(served, 0) == ErrorCode::preferred_leader_not_available);
+    CHECK(elect(served, 1) == ErrorCode::none);
+    served.pass(40'000);
+    CHECK(metadata(served, "orders").partitions.at(0).leader_id == 3);
+    CHECK(elect(served, 0) == ErrorCode::none);
+    served.pass(1'000);
+    CHECK(metadata(served, "orders").partitions.at(0).leader_id == 2);
+    served.finish();
+    CHECK(served.outcome.failing_loss == 1);
+  }
+}
+
+TEST_CASE("a description of the quorum waits for the new leader") {
+  ServedCluster served(R"("faults": [{"at": "1s", "crash": "controller"}])");
+  const DescribeQuorumRequest request{{{"__cluster_metadata", {0}}}};
+  const auto before = served.ask<DescribeQuorumResponse>(1, request, 2).topics.at(0).partitions.at(0);
+  CHECK((before.current_voters.size() == 3 && before.observers.size() == 3 && before.leader_id == 1001));
+  served.read(1, 0);
+  served.pass(1'100);
+  const auto after = served.ask<DescribeQuorumResponse>(1, request, 2).topics.at(0).partitions.at(0);
+  CHECK((after.leader_id != before.leader_id && after.leader_epoch > before.leader_epoch));
 }
 
 }  // namespace new_topics_test

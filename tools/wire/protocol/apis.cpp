@@ -123,6 +123,7 @@ constexpr auto kSupportedApis = std::to_array<SupportedApi>({
     {ApiKey::heartbeat, {0, 4}, 4},
     {ApiKey::leave_group, {0, 5}, 4},
     {ApiKey::sync_group, {0, 5}, 4},
+    {ApiKey::describe_groups, {0, 6}, 5},
     {ApiKey::list_groups, {0, 5}, 3},
     {ApiKey::sasl_handshake, {0, 1}, INT16_MAX},
     {ApiKey::api_versions, {0, 4}, 3},
@@ -130,7 +131,10 @@ constexpr auto kSupportedApis = std::to_array<SupportedApi>({
     {ApiKey::init_producer_id, {0, 5}, 2},
     {ApiKey::offset_for_leader_epoch, {0, 4}, 4},
     {ApiKey::describe_configs, {0, 4}, 4},
+    {ApiKey::elect_leaders, {0, 2}, 2},
     {ApiKey::list_partition_reassignments, {0, 0}, 0},
+    {ApiKey::describe_quorum, {0, 2}, 0},
+    {ApiKey::describe_cluster, {0, 2}, 0},
 });
 
 std::optional<VersionRange> intersection(VersionRange left, VersionRange right) {

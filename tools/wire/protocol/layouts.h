@@ -52,4 +52,14 @@ void layout(Stream& stream, CreateTopicsResponse& response);
 void layout(Stream& stream, SaslHandshakeRequest& request);
 void layout(Stream& stream, SaslHandshakeResponse& response);
 
+// tool_layouts.cpp
+void layout(Stream& stream, DescribeGroupsRequest& request);
+void layout(Stream& stream, DescribeGroupsResponse& response);
+void layout(Stream& stream, ElectLeadersRequest& request);
+void layout(Stream& stream, ElectLeadersResponse& response);
+void layout(Stream& stream, DescribeQuorumRequest& request);
+void layout(Stream& stream, DescribeQuorumResponse& response);
+void layout(Stream& stream, DescribeClusterRequest& request);
+void layout(Stream& stream, DescribeClusterResponse& response);
+
 }  // namespace wire

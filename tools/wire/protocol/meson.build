@@ -9,6 +9,7 @@ protocol_sources = files(
   'record_batch.cpp',
   'refused_apis.cpp',
   'stream.cpp',
+  'tool_layouts.cpp',
 )
 
 protocol_lib = static_library(

@@ -13,20 +13,23 @@
 #include "tools/wire/protocol/cluster_messages.h"
 #include "tools/wire/protocol/data_messages.h"
 #include "tools/wire/protocol/group_messages.h"
+#include "tools/wire/protocol/tool_messages.h"
 
 namespace wire {
 
 // Both variants are in the order of the API keys.
-using Request = std::variant<ProduceRequest, FetchRequest, ListOffsetsRequest, MetadataRequest, OffsetCommitRequest,
-                             OffsetFetchRequest, FindCoordinatorRequest, JoinGroupRequest, HeartbeatRequest,
-                             LeaveGroupRequest, SyncGroupRequest, ListGroupsRequest, SaslHandshakeRequest,
-                             ApiVersionsRequest, CreateTopicsRequest, InitProducerIdRequest,
-                             OffsetForLeaderEpochRequest, DescribeConfigsRequest, ListPartitionReassignmentsRequest>;
+using Request =
+    std::variant<ProduceRequest, FetchRequest, ListOffsetsRequest, MetadataRequest, OffsetCommitRequest,
+                 OffsetFetchRequest, FindCoordinatorRequest, JoinGroupRequest, HeartbeatRequest, LeaveGroupRequest,
+                 SyncGroupRequest, DescribeGroupsRequest, ListGroupsRequest, SaslHandshakeRequest, ApiVersionsRequest,
+                 CreateTopicsRequest, InitProducerIdRequest, OffsetForLeaderEpochRequest, DescribeConfigsRequest,
+                 ElectLeadersRequest, ListPartitionReassignmentsRequest, DescribeQuorumRequest, DescribeClusterRequest>;
 using Response =
     std::variant<ProduceResponse, FetchResponse, ListOffsetsResponse, MetadataResponse, OffsetCommitResponse,
                  OffsetFetchResponse, FindCoordinatorResponse, JoinGroupResponse, HeartbeatResponse, LeaveGroupResponse,
-                 SyncGroupResponse, ListGroupsResponse, SaslHandshakeResponse, ApiVersionsResponse,
-                 CreateTopicsResponse, InitProducerIdResponse, OffsetForLeaderEpochResponse, DescribeConfigsResponse,
-                 ListPartitionReassignmentsResponse>;
+                 SyncGroupResponse, DescribeGroupsResponse, ListGroupsResponse, SaslHandshakeResponse,
+                 ApiVersionsResponse, CreateTopicsResponse, InitProducerIdResponse, OffsetForLeaderEpochResponse,
+                 DescribeConfigsResponse, ElectLeadersResponse, ListPartitionReassignmentsResponse,
+                 DescribeQuorumResponse, DescribeClusterResponse>;
 
 }  // namespace wire

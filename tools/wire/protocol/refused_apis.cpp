@@ -35,12 +35,15 @@ struct Refuser {
     write(message);
   }
   void empty_list() { write(std::vector<std::int32_t>{}); }
-  // Only for versions that are not flexible.
   void read_list(bool is_answered, const std::function<void()>& element) {
-    const auto count = read<std::int32_t>();
-    if (count > static_cast<std::int32_t>(kMaxArrayElements)) input.fail("the list is too long");
-    if (is_answered) write(std::max(count, 0));
-    for (std::int32_t i = 0; i < count && !input.failed(); ++i) element();
+    std::vector<char> entries;
+    in.array_or_null(entries);
+    if (is_answered) out.array(entries);
+    for (std::size_t i = 0; i < entries.size() && !input.failed(); ++i) {
+      element();
+      in.end_struct();
+      if (is_answered) out.end_struct();
+    }
   }
 };
 
@@ -95,6 +98,20 @@ void refuse_acls(Refuser& r) {
   });
 }
 
+void refuse_reassignments(Refuser& r) {
+  r.read<std::int32_t>();
+  r.error_with_message();
+  r.read_list(true, [&] {
+    r.copy<std::string>();
+    r.read_list(true, [&] {
+      r.copy<std::int32_t>();
+      std::vector<std::int32_t> replicas;
+      for (std::int32_t& replica : r.in.array_or_null(replicas)) r.in.field(replica);
+      r.error_with_message();
+    });
+  });
+}
+
 void refuse_whole(Refuser& r) {
   r.error_with_message();
   r.empty_list();
@@ -125,7 +142,7 @@ constexpr auto kRefusedApis = std::to_array<RefusedApi>({
     {{ApiKey{37}, {0, 1}}, "2.0.0", refuse_new_partitions},            // CreatePartitions
     {{ApiKey{42}, {0, 1}}, "2.0.0", refuse_names},                     // DeleteGroups
     {{ApiKey{44}, {0, 0}}, "2.3.0", refuse_configs<true>},             // IncrementalAlterConfigs
-    {{ApiKey{45}, {0, 0}}, "2.4.0", refuse_whole, true},               // AlterPartitionReassignments
+    {{ApiKey{45}, {0, 0}}, "2.4.0", refuse_reassignments, true},       // AlterPartitionReassignments
     {{kOffsetDelete, {0, 0}}, "2.4.0", [](Refuser& r) { r.empty_list(); }},
     {{ApiKey{48}, {0, 0}}, "2.6.0", refuse_whole},                     // DescribeClientQuotas
     {{ApiKey{50}, {0, 0}}, "2.7.0", refuse_whole, true},               // DescribeUserScramCredentials
@@ -159,8 +176,10 @@ Bytes refusal_of(const RequestHeader& header, std::string_view frame, const std:
     r.read<std::int32_t>();  // the key and the version
     r.copy<std::int32_t>();  // the correlation id
     r.read<std::optional<std::string>>();
-    r.out.set_version(header.api_version, api.is_flexible);
-    r.out.end_struct();
+    for (Stream* stream : {&r.in, &r.out}) {
+      stream->set_version(header.api_version, api.is_flexible);
+      stream->end_struct();
+    }
     if (header.api_key == kOffsetDelete) r.error();
     r.write(std::int32_t{0});
     api.refuse(r);
