@@ -2,6 +2,7 @@
 with_rules = files(
   'plan/apply_key.cpp',
   'plan/consistency.cpp',
+  'plan/late_topics.cpp',
   'plan/plan_builder.cpp',
   'plan/plan_reader.cpp',
   'plan/release.cpp',
@@ -54,7 +55,6 @@ scenarios_sources = with_rules + files(
   'plan/rack_edits.cpp',
   'plan/rolling_restart.cpp',
   'plan/scenario_edits.cpp',
-  'plan/late_topics.cpp',
   'plan/session.cpp',
   'plan/session_inputs.cpp',
   'plan/setting_tables.cpp',

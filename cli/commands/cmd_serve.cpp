@@ -168,6 +168,7 @@ expectation allows that. It is vacuous if the application neither wrote nor read
 if the simulation fell a second behind the clock. run, why and report replay the saved session.
 
 Transactions, SASL, TLS and the new group protocol are refused, which makes the session vacuous.
+Calls that delete or alter topics and groups are refused too, but the session can still pass.
 docs/guide/applications.md has an example, the pytest fixture and the limits.
 
 Examples:

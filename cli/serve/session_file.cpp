@@ -5,6 +5,8 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+#include <filesystem>
+
 #include "cli/output.h"
 #include "reports/text/escape.h"
 #include "scenarios/json/value_tree.h"
@@ -14,10 +16,10 @@ namespace cli {
 namespace {
 
 // A missing file and a device have the earliest time.
-std::filesystem::file_time_type time_of_writing(const std::string& path) {
+std::int64_t time_of_writing(const std::string& path) {
   std::error_code error;
-  return std::filesystem::is_regular_file(path, error) ? std::filesystem::last_write_time(path, error)
-                                                       : std::filesystem::file_time_type::min();
+  if (!std::filesystem::is_regular_file(path, error)) return INT64_MIN;
+  return static_cast<std::int64_t>(std::filesystem::last_write_time(path, error).time_since_epoch().count());
 }
 
 }  // namespace

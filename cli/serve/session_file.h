@@ -1,7 +1,7 @@
 // The file in which `serve` saves a session.
 #pragma once
 
-#include <filesystem>
+#include <cstdint>
 #include <string>
 
 #include "scenarios/json/json_value.h"
@@ -20,7 +20,7 @@ class SessionFile {
 
  private:
   std::string path_;
-  std::filesystem::file_time_type written_;
+  std::int64_t written_;  // in ticks of the file clock
 };
 
 // Returns the member "result" of a session. A long text loses its middle.

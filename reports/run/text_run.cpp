@@ -21,6 +21,7 @@
 #include "reports/text/escape.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
+#include "sim/kernel/session.h"
 
 namespace reports {
 namespace {
@@ -299,6 +300,8 @@ std::string text_of_run(const sim::Plan& plan, const sim::Outcome& outcome, cons
   if (outcome.expectations.empty()) parts.pop_back();
   const std::string stop = command_stop_text(plan);
   if (!stop.empty()) parts.push_back(stop);
+  if (plan.config.has_application() && !plan.session->refusals.empty())
+    parts.push_back(counted(std::ssize(plan.session->refusals), "refusal"));
   if (const auto& dropped = plan.notes.dropped_expectations; !dropped.empty())
     parts.push_back(counted(std::ssize(dropped), "expectation") + " dropped");
   parts.push_back(is_verbose ? invariants_text(plan, outcome) : invariants_in_brief(outcome));

@@ -137,7 +137,19 @@ void Recorder::on_gap(Time at, model::NodeId node, const model::GapOpened& gap) 
   judge_->on_gap(node, gap);
 }
 
+// An application may ask for an unclean election, as an operator may.
+[[gnu::noinline]] void Recorder::take_inputs(Time at) {
+  const std::vector<SessionInput>& inputs = plan_.session->inputs;
+  for (; inputs_taken_ < inputs.size() && inputs[inputs_taken_].at <= at; ++inputs_taken_) {
+    if (!inputs[inputs_taken_].is_unclean) continue;
+    judge_->on_time(model::Instant{at.us});
+    judge_->on_unclean_request(inputs[inputs_taken_].partition);
+  }
+}
+
 void Recorder::on_step_over(Time at) {
+  if (plan_.config.has_application()) [[unlikely]]
+    take_inputs(at);
   judge_->on_step_over();
   if (judge_->has_news()) [[unlikely]]
     take_news(at);

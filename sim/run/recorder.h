@@ -71,6 +71,7 @@ class Recorder final : public Observer {
 
  private:
   bool passes_events_on() const { return observer_ != nullptr && observer_->wants_events(); }
+  void take_inputs(Time at);  // of a session, up to that time
   void judge_and_take(Time at, model::NodeId node, const model::Fact& fact);
   void take(Time at, model::NodeId node, const model::Fact& fact);
   void keep(Time at, model::NodeId node, const model::Fact& fact);
@@ -91,6 +92,7 @@ class Recorder final : public Observer {
   TraceRing ring_;
   const World* world_ = nullptr;
   Quiet quiet_;
+  std::size_t inputs_taken_ = 0;
   bool takes_facts_ = false;  // somebody besides the judge wants them
   bool at_end_ = false;
   bool is_past_end_ = false;

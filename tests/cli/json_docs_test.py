@@ -228,6 +228,9 @@ def served():
     """The members that a session adds to a run, with a command and without one."""
     endings = [[], ["--", "false"], ["--", "sh", "-c", "kill $PPID; exec sleep 60"]]
     results = [PLACE.run("serve", "--format", "json", *more, commands="quit\n").out for more in endings]
+    saved = json.loads(PLACE.read("session.json"))
+    saved["session"]["fingerprint"] = "0123456789abcdef"
+    results.append(PLACE.run("run", PLACE.write("session.json", json.dumps(saved)), "--format", "json").out)
     of_run = set(tables(PAGE)["run"].members) - {"version"}
     return [{key: value for key, value in json.loads(result).items() if key not in of_run} for result in results]
 

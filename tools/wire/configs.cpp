@@ -131,7 +131,8 @@ ConfigRows broker_configs(const Edge& edge, model::NodeId broker) {
     if (rows.contains(key)) set_config(rows, key, std::to_string(edge.node_id(broker)), kSetForBroker);
   }
   set_if_other(rows, "broker.rack", edge.endpoint(broker).rack.value_or(""), kSetForBroker);
-  set_config(rows, "listeners", fmt::format("PLAINTEXT://{}:{}", kLoopback, edge.endpoint(broker).port), kSetForBroker);
+  for (const char* key : {"advertised.listeners", "listeners"})
+    set_config(rows, key, fmt::format("PLAINTEXT://{}:{}", kLoopback, edge.endpoint(broker).port), kSetForBroker);
   return rows;
 }
 
@@ -152,6 +153,14 @@ ConfigRows topic_configs(const ConfigRows& of_broker, const Configs& own) {
 std::string mistake_in(const DescribeConfigsResponse::Config& row) {
   const std::string value = model::lower_case(scenarios::trimmed(row.value.value_or("")));
   if (row.config_type == kBooleanType && value != "true" && value != "false") return row.name + " is true or false";
+  const std::map<std::string, std::vector<std::string>> choices{
+      {"cleanup.policy", {"compact", "delete", "compact,delete", "delete,compact", ""}},
+      {"compression.type", {"gzip", "lz4", "producer", "snappy", "uncompressed", "zstd"}},
+      {"message.timestamp.type", {"CreateTime", "LogAppendTime"}}};
+  std::string word = row.value.value_or("");
+  std::erase(word, ' ');
+  if (choices.contains(row.name) && !model::is_among(choices.at(row.name), word))
+    return row.name + " has an unknown value";
   const bool is_number = row.config_type == kIntType || row.config_type == kLongType;
   return is_number && !scenarios::whole_number<std::int64_t>(value) ? row.name + " is a whole number" : "";
 }

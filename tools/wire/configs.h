@@ -35,7 +35,7 @@ using ConfigRows = std::map<std::string, DescribeConfigsResponse::Config>;
 ConfigRows broker_configs(const Edge& edge, model::NodeId broker);
 // `own` has the settings of the topic itself.
 ConfigRows topic_configs(const ConfigRows& of_broker, const Configs& own);
-// Returns why Kafka refuses this value for the row's type, or "".
+// Returns why Kafka refuses the row's value, or "".
 std::string mistake_in(const DescribeConfigsResponse::Config& row);
 
 }  // namespace wire

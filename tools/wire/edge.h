@@ -85,6 +85,7 @@ struct Edge {
   std::optional<model::PartitionId> find_partition(const std::string& name, const Uuid& id, std::int32_t number);
   // For a write or a read: the session is vacuous if the partition does not exist.
   std::optional<model::PartitionId> need_partition(const std::string& name, const Uuid& id, std::int32_t number);
+  std::int64_t now_ms() const { return settings.opened_ms + cluster.elapsed().us / 1'000; }  // since 1970
   std::int32_t node_id(model::NodeId broker) const { return broker == model::kNoNode ? -1 : config.kafka_id(broker); }
   NodeEndpoint endpoint(model::NodeId broker) const;
   // For what the model's answers lack. Read it only when that node has just answered.

@@ -11,31 +11,35 @@ constexpr std::int16_t kProduceWithZstd = 7;  // a version
 
 // An application may stamp its records with the times of older events, which say nothing about a wait.
 model::Duration age_of(Edge& edge, const model::ProduceData& data, std::int64_t timestamp) {
-  const std::int64_t now_ms = edge.settings.opened_ms + edge.cluster.elapsed().us / 1'000;
+  const std::int64_t now_ms = edge.now_ms();
   const bool is_plausible = edge.settings.opened_ms <= timestamp && timestamp <= now_ms &&
                             edge.writers.advances_timestamp(data.batch.producer, data.partition, timestamp);
   return model::milliseconds(is_plausible ? now_ms - timestamp : 0);
+}
+
+// For the settings that a topic inherits from the broker's "log." and the same key.
+std::string topic_setting(Edge& edge, model::NodeId broker, const std::string& topic, const std::string& key) {
+  const Configs& own = edge.own_configs[topic];
+  if (own.contains(key)) return own.at(key);
+  const ConfigRows& inherited = edge.configs_of_broker(broker);
+  const auto row = inherited.find("log." + key);
+  return row == inherited.end() ? "" : row->second.value.value_or("");
+}
+
+bool has_append_times(Edge& edge, model::NodeId broker, const std::string& topic) {
+  return topic_setting(edge, broker, topic, "message.timestamp.type") == "LogAppendTime";
 }
 
 // LogValidator.validateRecord. Both limits on timestamps exist since Kafka 3.6.
 std::optional<BatchFailure> check_records(Edge& edge, model::NodeId broker, const std::string& topic,
                                           const ValidBatch& batch) {
   constexpr ErrorCode kInvalidTimestamp{32};
-  const Configs& own = edge.own_configs[topic];
-  const ConfigRows& inherited = edge.configs_of_broker(broker);
-  const auto setting = [&](const std::string& key) {
-    if (own.contains(key)) return own.at(key);
-    const auto row = inherited.find("log." + key);
-    return row == inherited.end() ? std::string() : row->second.value.value_or("");
-  };
+  const auto setting = [&](const std::string& key) { return topic_setting(edge, broker, topic, key); };
   if (batch.first_without_key && setting("cleanup.policy").find("compact") != std::string::npos)
     return BatchFailure{kInvalidRecord, edge.refuse("the compacted topic " + topic + " takes no record without a key"),
                         batch.first_without_key};
-  if (setting("message.timestamp.type") == "LogAppendTime") {
-    edge.name_refusal("message.timestamp.type=LogAppendTime is not simulated; records keep their own timestamps");
-    return std::nullopt;
-  }
-  const std::int64_t now_ms = edge.settings.opened_ms + edge.cluster.elapsed().us / 1'000;
+  if (has_append_times(edge, broker, topic)) return std::nullopt;
+  const std::int64_t now_ms = edge.now_ms();
   for (const bool is_ahead : {true, false}) {
     const std::string key = is_ahead ? "message.timestamp.after.max.ms" : "message.timestamp.before.max.ms";
     const std::int64_t limit = scenarios::whole_number<std::int64_t>(setting(key)).value_or(INT64_MAX);
@@ -56,7 +60,7 @@ struct Writing {
 };
 
 std::optional<BatchFailure> add_batch(Edge& edge, const Caller& caller, model::PartitionId partition, Bytes bytes,
-                                      Writing& writing) {
+                                      Writing& writing, ProduceResponse::Partition& row) {
   if (edge.config.topic_of(partition).name == model::kOffsetsTopic)
     return BatchFailure{kInvalidTopic, edge.refuse("only a group coordinator writes to __consumer_offsets")};
   const auto checked = validate_batch(bytes);
@@ -77,9 +81,14 @@ std::optional<BatchFailure> add_batch(Edge& edge, const Caller& caller, model::P
     edge.reach_limit(fmt::format("{} writers; each producer counts once for each topic", sim::kWritersMax));
     return BatchFailure{ErrorCode::unknown_server_error, "Fencepost: too many writers"};
   }
+  std::optional<ValidBatch> stamped;  // the client's own timestamps still tell how long the records have waited
+  if (has_append_times(edge, caller.broker, edge.config.topic_of(partition).name)) {
+    row.log_append_time_ms = edge.now_ms();
+    stamp_batch(bytes, stamped.emplace(batch), edge.now_ms());
+  }
   // A compressed record can be smaller than the memory that identifies it.
   const std::size_t size = bytes.size();
-  const bool is_new = edge.batches.add(std::move(bytes), batch, parts);
+  const bool is_new = edge.batches.add(std::move(bytes), stamped ? *stamped : batch, parts);
   edge.count_stored(std::max(is_new ? size : 0, batch.records.size() * sizeof(RecordSummary)));
   std::size_t position = 0;
   for (const model::Batch& part : parts) {
@@ -103,6 +112,7 @@ void fill_results(Edge& edge, const Caller& caller, const model::ProduceResponse
         if (result.error != ErrorCode::none) failed.insert(result.partition);
         if (part > first && result.error == ErrorCode::none) continue;
         row.error_code = result.error;
+        if (result.error != ErrorCode::none) row.log_append_time_ms = -1;
         row.base_offset = result.base_offset;
         if (result.error != ErrorCode::message_too_large) row.log_start_offset = 0;  // the model has no retention
         row.current_leader = edge.hint(result.leader, result.leader_epoch, response.node_endpoints);
@@ -128,7 +138,7 @@ Exchange translate(Edge& edge, const Caller& caller, ProduceRequest& request) {
         row.error_code = ErrorCode::invalid_required_acks;
       } else if (!partition) {
         row.error_code = error_of_unknown(edge, topic.name, topic.topic_id);
-      } else if (const auto failure = add_batch(edge, caller, *partition, std::move(data.records), writing)) {
+      } else if (const auto failure = add_batch(edge, caller, *partition, std::move(data.records), writing, row)) {
         row.error_code = failure->error_code;
         row.error_message = failure->reason;
         if (failure->record) row.record_errors.push_back({*failure->record, failure->reason});

@@ -35,8 +35,7 @@ BROKER = {
 }
 # The fields in which Fencepost differs, and why.
 KNOWN = {
-    "setting-log-append-time": ("Attributes LogAppendTimeMs MaxTime", "batches are stored as they were sent"),
-    "setting-compression-type": ("Attributes Content Size", "batches are stored as they were sent"),
+    "setting-compression-type": ("Attributes Content Size", "batches keep the codec of their producer"),
     "sequence-duplicate": ("LogAppendTimeMs", "the model's producer state has no timestamps"),
     "sequence-second-batch-first-in-empty-log": ("LogAppendTimeMs", "the model's producer state has no timestamps"),
     "fetch-different-limits": ("Records", "all partitions of a fetch get the largest of their limits"),

@@ -27,6 +27,16 @@ TEST_CASE("a fetch returns whole batches, up to its limit in real bytes") {
   CHECK(served.read(1, 9).error_code == ErrorCode::offset_out_of_range);
 }
 
+TEST_CASE("a fetch that fills its partition's limit does not wait for that many bytes") {
+  ServedCluster served;
+  served.patience_ms = 100;
+  for (const char* value : {"a", "b", "c"}) served.write(1, batch_with({value}));
+  FetchRequest request{.max_wait_ms = 5'000, .min_bytes = 200, .topics = {{"t", {}, {{0, -1, 0, -1, -1, 200}}}}};
+  CHECK(served.try_to_ask(1, request, 12));
+  request.topics[0].partitions[0].fetch_offset = 1;
+  CHECK(!served.try_to_ask(1, request, 12));
+}
+
 TEST_CASE("a zombie describes the cluster as it last knew it") {
   for (const char* members : {R"("faults": [{"at": "1s", "cut": [["b1"], ["b2", "b3", "controllers"]]}])",
                               R"("cluster": {"mode": "zookeeper", "version": "3.9", "boots_first": "b2"},

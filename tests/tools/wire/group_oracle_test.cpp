@@ -122,6 +122,7 @@ std::vector<std::string> differences(const std::string& transcript, const std::s
     const Json got = history->operate(line);
     if (got == line["got"] && history->group() == line["group"].text()) continue;
     found.push_back(fmt::format("{}:{}: {} and {} after {}", transcript, row, got.dump(), history->group(), text));
+    if (!defects.empty()) break;
     history.reset();
   }
   return found;

@@ -56,17 +56,19 @@ TEST_CASE("a topic is created on request or on first use, and earlier records an
 
 TEST_CASE("a wrong request for a topic gets Kafka's error, and creates nothing") {
   ServedCluster served;
-  const std::vector<std::pair<CreateTopicsRequest::Topic, int>> cases{{{"t", 1, 1}, 36},
-                                                                      {{"a b", 1, 1}, 17},
-                                                                      {{"__consumer.offsets", 1, 1}, 17},
-                                                                      {{"a", 0, 1}, 37},
-                                                                      {{"a", 1, 4}, 38},
-                                                                      {{"a", -1, -1, {{0, {1, 1}}}}, 39},
-                                                                      {{"a", -1, -1, {{1, {1}}}}, 39},
-                                                                      {{"a", 1, 1, {{0, {1}}}}, 42},
-                                                                      {{"a", 1, 1, {}, {{"colour", "red"}}}, 40},
-                                                                      {{"a", 1, 1, {}, {{"retention.ms", "long"}}}, 40},
-                                                                      {{"a", INT32_MAX, 1}, 44}};
+  const std::vector<std::pair<CreateTopicsRequest::Topic, int>> cases{
+      {{"t", 1, 1}, 36},
+      {{"a b", 1, 1}, 17},
+      {{"__consumer.offsets", 1, 1}, 17},
+      {{"a", 0, 1}, 37},
+      {{"a", 1, 4}, 38},
+      {{"a", -1, -1, {{0, {1, 1}}}}, 39},
+      {{"a", -1, -1, {{1, {1}}}}, 39},
+      {{"a", 1, 1, {{0, {1}}}}, 42},
+      {{"a", 1, 1, {}, {{"colour", "red"}}}, 40},
+      {{"a", 1, 1, {}, {{"retention.ms", "long"}}}, 40},
+      {{"a", 1, 1, {}, {{"cleanup.policy", "tidy"}}}, 40},
+      {{"a", INT32_MAX, 1}, 44}};
   for (const auto& row : cases) CHECK(static_cast<int>(create(served, row.first)) == row.second);
   CHECK(served.ask<CreateTopicsResponse>(1, CreateTopicsRequest{{{"a", 4, 1}}, 100, true}, 5)
             .topics.at(0)

@@ -183,6 +183,12 @@ void correct_max_timestamp(Bytes& batch, const ValidBatch& valid) {
   if (read_field(batch, kMaxTimestamp) != largest) finish_batch(batch, valid.count, largest);
 }
 
+void stamp_batch(Bytes& batch, ValidBatch& valid, std::int64_t now_ms) {
+  write_field(batch, kAttributes, read_field(batch, kAttributes) | kLogAppendTimeBit);
+  finish_batch(batch, valid.count, now_ms);
+  for (RecordSummary& record : valid.records) record.timestamp = now_ms;
+}
+
 void append_batch(Bytes& buffer, std::string_view batch, std::int64_t base_offset, std::int32_t leader_epoch) {
   ENSURE(batch.size() >= kBatchHeaderBytes);
   const std::size_t start = buffer.size();

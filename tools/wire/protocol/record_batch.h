@@ -54,6 +54,9 @@ std::variant<ValidBatch, BatchFailure> validate_batch(std::string_view batch);
 // Sets the header's largest timestamp from the records, as a broker does.
 void correct_max_timestamp(Bytes& batch, const ValidBatch& valid);
 
+// Gives all records the broker's time (message.timestamp.type=LogAppendTime).
+void stamp_batch(Bytes& batch, ValidBatch& valid, std::int64_t now_ms);
+
 // Appends a valid batch with the given base offset and leader epoch, which the checksum does not cover.
 void append_batch(Bytes& buffer, std::string_view batch, std::int64_t base_offset, std::int32_t leader_epoch);
 
