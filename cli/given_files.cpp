@@ -182,8 +182,8 @@ class FileGatherer {
     } else if (found.clusters.size() == 1) {
       found_ = std::move(found.clusters.front());
       // A scenario names its files in this order, so it is the same as with --topics.
-      std::ranges::stable_partition(found_,
-                                    [](const ClusterFile& file) { return !has_kind(file, InputKind::description); });
+      std::stable_partition(found_.begin(), found_.end(),
+                            [](const ClusterFile& file) { return !has_kind(file, InputKind::description); });
       drop_faulty_files();
       files_.properties.insert(files_.properties.begin(), found_.begin(), found_.end());
     } else if (files_.properties.empty()) {

@@ -146,7 +146,7 @@ void join_cluster(const ClusterClaim& claim, std::vector<ClaimedCluster>& cluste
 // Of a stack without a broker.
 std::string problem_of_stack(const std::vector<ClusterFile>& stack) {
   for (const ClusterFile& file : stack) {
-    const std::string suspicion = suspicion_of(file.text, Suspected::settings);
+    std::string suspicion = suspicion_of(file.text, Suspected::settings);
     if (!suspicion.empty()) return suspicion;
   }
   for (const Value& document : read_yaml(Source("", stack.front().text)).value.value_or(std::vector<Value>())) {
