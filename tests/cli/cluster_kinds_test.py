@@ -198,11 +198,14 @@ def test_failed_log_folder():
 
 def test_strimzi_rules():
     """Strimzi drops some keys, takes a rack from a variable, and can spread its controllers"""
+
     def cluster(kafka, template):
         specs = [("Kafka", "k", {"kafka": {"version": "4.1.0", "template": template, **kafka}})]
         specs += [("KafkaNodePool", role, {"replicas": 3, "roles": [role]}) for role in ("broker", "controller")]
-        texts = [json.dumps({"apiVersion": "kafka.strimzi.io/v1", "kind": kind, "metadata": {"name": name}, "spec": spec})
-                 for kind, name, spec in specs]
+        texts = [
+            json.dumps({"apiVersion": "kafka.strimzi.io/v1", "kind": kind, "metadata": {"name": name}, "spec": spec})
+            for kind, name, spec in specs
+        ]
         return json.loads(made_from(*texts)[1])["cluster"]
 
     config = {"controller.quorum.request.timeout.ms": 60000, "broker.session.timeout.ms": 7000}
