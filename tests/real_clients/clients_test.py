@@ -5,19 +5,14 @@ A pattern selects the cases whose names contain it, such as `crash`, `sarama` or
 session and its logs in CACHE/sessions/NAME. The test speaks TAP, and its last line is `N passed, N failed`."""
 
 import json
-import shutil
-import signal
 import subprocess
 import sys
-import textwrap
-import traceback
-from concurrent.futures import ThreadPoolExecutor
-from fnmatch import fnmatch
 from functools import partial
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parent.parent / "cli"))
 
+from cases import report, run_cases, run_serve, select
 from outcome import read_outcome
 from programs import CLIENTS, HERE, KAFKA_RELEASE, codecs_of, install, java_command
 
@@ -48,19 +43,7 @@ def serve(folder, options, command):
     """Returns the exit code and the result of a session, after checking that the session replays."""
     session = folder / "session.json"
     words = [PROGRAM, "serve", *options, "--out", session, "--format", "json", "--", *command]
-    with (folder / "result.json").open("w") as out, (folder / "errors.txt").open("w") as errors:
-        process = subprocess.Popen(words, cwd=folder, stdin=subprocess.DEVNULL, stdout=out, stderr=errors)
-    try:
-        code = process.wait(SESSION_SECONDS_MAX)
-    except subprocess.TimeoutExpired:
-        process.send_signal(signal.SIGINT)  # lets the program end the command and save the session
-        process.wait(20)
-        raise
-    finally:
-        process.kill()
-    text = (folder / "result.json").read_text()
-    assert text, f"serve printed no result, and exited with code {code}"
-    result = json.loads(text)
+    code, result = run_serve(words, folder, SESSION_SECONDS_MAX)
     replay = subprocess.run([PROGRAM, "run", session, "--format", "json"], capture_output=True, text=True, timeout=60)
     assert replay.stdout, replay.stderr
     same(json.loads(replay.stdout)["fingerprint"], result["fingerprint"])
@@ -205,39 +188,16 @@ def all_cases():
     return {**cases, "describe": describe, **heavy_cases()}
 
 
-def failure_of(name, case):
-    folder = CACHE / "sessions" / name
-    shutil.rmtree(folder, ignore_errors=True)
-    folder.mkdir(parents=True)
-    try:
-        case(folder)
-    except Exception:
-        ends = "".join(path.read_text()[-600:] for path in [*folder.glob("*.err"), *folder.glob("errors.txt")])
-        return f"{traceback.format_exc()}{ends}\nsee {folder}\n"
-    return ""
-
-
 def failures_of(cases):
     for is_heavy in (False, True):
-        names = [name for name in cases if (name in heavy_cases()) == is_heavy]
-        with ThreadPoolExecutor(2 if is_heavy else SESSIONS_AT_ONCE) as pool:
-            yield from zip(names, pool.map(failure_of, names, map(cases.get, names)))
+        group = {name: case for name, case in cases.items() if (name in heavy_cases()) == is_heavy}
+        yield from run_cases(CACHE, group, 2 if is_heavy else SESSIONS_AT_ONCE)
 
 
 def main():
-    patterns = [f"*{pattern}*" for pattern in sys.argv[3:] or [""]]
-    cases = {name: case for name, case in all_cases().items() if any(fnmatch(name, each) for each in patterns)}
-    if not cases:
-        sys.exit(f"no case matches; the cases are: {' '.join(all_cases())}")
+    cases = select(all_cases(), sys.argv[3:])
     install(CACHE)
-    print(f"1..{len(cases)}", flush=True)
-    failed = 0
-    for number, (name, failure) in enumerate(failures_of(cases), 1):
-        failed += bool(failure)
-        print(f"{'not ok' if failure else 'ok'} {number} - {name}")
-        print(textwrap.indent(failure, "# "), end="", flush=True)
-    print(f"{len(cases) - failed} passed, {failed} failed")
-    return 1 if failed else 0
+    return report(len(cases), failures_of(cases))
 
 
 if __name__ == "__main__":

@@ -24,9 +24,13 @@ def codecs_of(client: str) -> tuple[str, ...]:
 def java_command(cache: Path, main: str) -> list[str]:
     quick_start = ["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"]
     path = f"{cache}/java:{cache}/java/{KAFKA_RELEASE}/*"
-    if main == "Frameworks":
+    if main in ("Frameworks", "WordCount"):
         path = f"{cache}/frameworks:{cache}/frameworks/jars/*"
     return ["java", *quick_start, "-cp", path, main]
+
+
+def python_command(cache: Path, script: str) -> list[str]:
+    return [f"{cache}/python/bin/python", f"{cache}/python/{script}"]
 
 
 def command_of(cache: Path, client: str) -> list[str]:
@@ -36,7 +40,7 @@ def command_of(cache: Path, client: str) -> list[str]:
         return ["node", f"{cache}/kafkajs/client.mjs"]
     if client in ("franz-go", "sarama"):
         return [f"{cache}/go/client", client]
-    return [f"{cache}/python/bin/python", f"{cache}/python/client.py", client]
+    return [*python_command(cache, "client.py"), client]
 
 
 def _go_compiler(cache: Path) -> str:
@@ -58,12 +62,12 @@ def _build_commands(cache: Path, name: str) -> list[list[str]]:
         options = [f"-Dkafka={KAFKA_RELEASE}", f"-DoutputDirectory={cache}/java/{KAFKA_RELEASE}"]
         return [
             ["mvn", "-q", "-B", "-f", f"{HERE.parent}/real_kafka/pom.xml", *options, "dependency:copy-dependencies"],
-            ["javac", "-proc:none", "-cp", f"{KAFKA_RELEASE}/*", "Client.java", "Tools.java"],
+            ["javac", "-proc:none", "-cp", f"{KAFKA_RELEASE}/*", "Client.java", "Tools.java", "Writer.java"],
         ]
     if name == "frameworks":
         return [
             ["mvn", "-q", "-B", "-DoutputDirectory=jars", "dependency:copy-dependencies"],
-            ["javac", "-proc:none", "-cp", "jars/*", "Frameworks.java"],
+            ["javac", "-proc:none", "-cp", "jars/*", "Frameworks.java", "WordCount.java"],
         ]
     if name == "python":
         return [[sys.executable, "-m", "venv", "."], ["bin/pip", "install", "-q", "-r", "requirements.txt"]]
@@ -72,9 +76,9 @@ def _build_commands(cache: Path, name: str) -> list[list[str]]:
     return [["npm", "ci", "--ignore-scripts"]]
 
 
-def install(cache: Path) -> None:
+def install(cache: Path, names: tuple[str, ...] = ("java", "frameworks", "python", "go", "kafkajs")) -> None:
     """Builds each program whose sources have changed. The cache's path must be absolute."""
-    for name in ("java", "frameworks", "python", "go", "kafkajs"):
+    for name in names:
         sources = sorted(path for path in (HERE / name).iterdir() if path.is_file())
         digest = hashlib.sha256(KAFKA_RELEASE.encode() + b"".join(map(Path.read_bytes, sources))).hexdigest()
         folder = cache / name

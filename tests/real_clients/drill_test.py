@@ -1,0 +1,89 @@
+#!/usr/bin/env python3
+"""Runs `serve --drill` on buggy and correct programs: `drill_test.py PROGRAM CACHE [PATTERN...]`.
+
+A pattern selects the cases whose names contain it, such as `good`, `latest-bad` or `streams`. Each case leaves its
+sessions and logs in CACHE/sessions/NAME. The test speaks TAP, and its last line is `N passed, N failed`."""
+
+import random
+import sys
+from functools import partial
+from pathlib import Path
+
+from cases import report, run_cases, run_serve, select
+from programs import install, java_command, python_command
+
+if len(sys.argv) < 3:
+    sys.exit(__doc__)
+PROGRAM, CACHE = (Path(text).resolve() for text in sys.argv[1:3])
+DRILLS_AT_ONCE = 4  # a session mostly sleeps
+DRILL_SECONDS_MAX = 720
+FEED = ["--feed", "t"]
+# grep prints the fed values that the database lacks, and exits with 1 if there are none.
+ALL_STORED = 'grep -vxFf "$FENCEPOST_DIR/database" "$FENCEPOST_FED"; test $? = 1'
+# Each bug has the check that it must break, and the options of its drill.
+BUGS = {
+    "slow-poll": ("commits", FEED),
+    "latest": ("skipped", FEED),
+    "commits-first": ("check", [*FEED, "--check", ALL_STORED]),
+    "ignores-errors": ("abandoned", []),
+    "no-flush": ("abandoned", []),
+    "plain-retries": ("duplicated", []),
+}
+
+
+def broken_checks(row):
+    return [check["name"] for check in row["checks"] if check["state"] == "broken"]
+
+
+def drill(folder, options, command, must_break=None):
+    """The drill fails with the named check broken, or passes if no check is named. The healthy row always passes."""
+    words = [PROGRAM, "serve", "--drill", *options, "--out", folder / "rows", "--format", "json", "--", *command]
+    code, result = run_serve(words, folder, DRILL_SECONDS_MAX)
+    rows = result["rows"]
+    table = "".join(f"\n{row['name']:19} {row['result']:10} {row['text']} {broken_checks(row) or ''}" for row in rows)
+    wanted = 11 if must_break else 0
+    assert code == result["exit"] == wanted, f"exit code {code} ({result['exit']} in JSON), wanted {wanted}{table}"
+    results = {row["name"]: row["result"] for row in rows}
+    assert results["healthy"] == "ok", f"the healthy row did not pass{table}"
+    needed = {"crash", "zombie", "no-reply", "outage"}
+    needed |= {"coordinator", "kill-before-commit", "kill-after-commit"} if "--feed" in options else {"exit"}
+    assert needed <= results.keys(), f"the drill left out {needed - results.keys()}{table}"
+    if must_break:
+        broken = [name for row in rows if row["result"] == "failed" for name in broken_checks(row)]
+        assert must_break in broken, f"no row failed the check '{must_break}'{table}"
+    else:
+        assert set(results.values()) == {"ok"}, f"a row did not pass{table}"
+
+
+def twin(name, kind, folder):
+    """A buggy program fails the drill, and its correct twin passes."""
+    check, options = BUGS[name]
+    command = [*python_command(CACHE, "twins.py"), name, kind]
+    drill(folder, ["--jobs", "8", "--topic", "t:1", *options], command, check if kind == "bad" else None)
+
+
+def streams(folder):
+    """Kafka Streams' word count passes. A word repeated in a line gives records with equal content and timestamp."""
+    rng = random.Random(1)
+    words = [f"word{number}" for number in range(20)]
+    (folder / "lines.txt").write_text("".join(" ".join(rng.choices(words, k=5)) + "\n" for _ in range(300)))
+    options = ["--jobs", "3", "--topic", "lines", "--topic", "counts", "--feed", "lines=lines.txt"]
+    drill(folder, options, java_command(CACHE, "WordCount"))
+
+
+def failures_of(cases):
+    """Runs Kafka Streams alone, because starting JVMs would delay the twins."""
+    for is_streams in (False, True):
+        group = {name: case for name, case in cases.items() if (case is streams) == is_streams}
+        yield from run_cases(CACHE, group, DRILLS_AT_ONCE)
+
+
+def main():
+    twins = {f"drill-{name}-{kind}": partial(twin, name, kind) for name in BUGS for kind in ("bad", "good")}
+    cases = select(twins | {"drill-streams": streams}, sys.argv[3:])
+    install(CACHE, ("frameworks", "python"))
+    return report(len(cases), failures_of(cases))
+
+
+if __name__ == "__main__":
+    sys.exit(main())
