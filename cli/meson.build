@@ -84,7 +84,9 @@ cli_sources = with_nodes + with_rules + files(
 cli_sources += files(
   'commands/cmd_serve.cpp',
   'serve/console.cpp',
+  'serve/drill_sessions.cpp',
   'serve/live_session.cpp',
+  'serve/served_command.cpp',
   'serve/session_file.cpp',
   'serve/sockets.cpp',
 )

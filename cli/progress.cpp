@@ -59,6 +59,12 @@ void Progress::reach(sim::Time now, const sim::Plan& plan) {
   show(fmt::format("{} of {} s simulated", seconds(std::max(now, sim::Time{0})), seconds(plan.until)));
 }
 
+void Progress::tell(const std::string& state) {
+  if (!is_due()) return;
+  show(fmt::format("{} s: {}", std::chrono::duration_cast<std::chrono::seconds>(clock_->shown - clock_->start).count(),
+                   state));
+}
+
 void Progress::show(const std::string& text) {
   fmt::print(stderr, "\r{}\x1b[K", text);
   is_shown_ = true;

@@ -22,6 +22,7 @@ class Progress {
   // A search: `state` follows the count and the speed. A total of 0 is not shown.
   void add(std::uint64_t runs, const std::string& state);
   void reach(sim::Time now, const sim::Plan& plan);  // of the run that is under way
+  void tell(const std::string& state);               // with the seconds since the start
   void clear();  // before something else is printed; the next add() may show it again
 
  private:

@@ -31,6 +31,8 @@ with_rules = files(
   'describe/history.cpp',
   'describe/tables.cpp',
   'fidelity/conditions.cpp',
+  'run/check_words.cpp',
+  'run/drill_report.cpp',
   'run/settings.cpp',
   'story/lost_disks.cpp',
   'story/narrator_partitions.cpp',

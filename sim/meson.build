@@ -28,6 +28,7 @@ run_sources = files(
 )
 # These judge a finished run, and explain its harms.
 impact_sources = files(
+  'run/application_checks.cpp',
   'run/checks.cpp',
   'run/impact/client_reach.cpp',
   'run/impact/client_waits.cpp',
@@ -44,6 +45,8 @@ impact_sources = files(
   'run/impact/reasons.cpp',
   'run/ledger/fetches.cpp',
   'run/ledger/open_records.cpp',
+  'run/ledger/real_groups.cpp',
+  'run/ledger/unacknowledged.cpp',
   'run/session_verdict.cpp',
   'why/causes_of_episodes.cpp',
 )

@@ -29,6 +29,7 @@ struct Option {
   std::string excludes = {};  // an earlier option that must not be given together with this one
   std::string heading = {};   // in the help; empty: "Options"
   bool takes_last = false;    // a repetition replaces the value
+  bool needs_equals = false;  // an optional value must follow "=", so that the next word is never taken
 };
 
 struct Options {

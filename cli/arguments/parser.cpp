@@ -71,6 +71,10 @@ void declare(CLI::App& app, const Option& option) {
                      [&](std::string* text) { return app.add_option(option.names, *text, option.about); },
                      [&](std::optional<std::string>* text) {
                        const auto take = [text](const std::string& value) { *text = value; };
+                       if (option.needs_equals)
+                         return app.add_flag(option.names, option.about)->each([take](const std::string& value) {
+                           take(value == "true" ? "" : value);
+                         });
                        return app.add_option_function<std::string>(option.names, take, option.about)->expected(0, 1);
                      },
                      [&](std::vector<std::string>* list) {
@@ -186,7 +190,7 @@ std::vector<OptionShape> shapes_of(const Options& options) {
     OptionShape& shape = shapes.emplace_back();
     if (option.names.starts_with('-')) shape.names = CLI::detail::split(option.names, ',');
     shape.about = option.about;
-    shape.takes_value = !std::holds_alternative<bool*>(option.into);
+    shape.takes_value = !std::holds_alternative<bool*>(option.into) && !option.needs_equals;
     shape.takes_many =
         shape.names.empty() ? takes_many(option) : std::holds_alternative<std::vector<std::string>*>(option.into);
     shape.takes_file = option.file != FileKind::none;

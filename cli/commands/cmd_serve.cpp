@@ -7,48 +7,45 @@
 #include "cli/commands/commands.h"
 #include "cli/load.h"
 #include "cli/output.h"
+#include "cli/serve/drill_sessions.h"
 #include "cli/serve/live_session.h"
+#include "cli/serve/served_command.h"
 #include "cli/serve/session_file.h"
-#include "cli/targets.h"
 #include "reports/run/json_run.h"
 #include "reports/run/text_run.h"
 #include "reports/text/escape.h"
+#include "reports/text/words.h"
+#include "scenarios/json/text_file.h"
 #include "scenarios/json/value_tree.h"
+#include "scenarios/plan/faults.h"
 #include "scenarios/plan/session.h"
 #include "scenarios/plan/settings.h"
+#include "scenarios/plan/topics.h"
 #include "scenarios/write/writer.h"
 
 namespace cli {
 namespace {
 
+constexpr const char* kSessionName = "session.json";
+
 struct ServeArguments {
   RunArguments run;
   LiveOptions live;
   std::vector<std::string> topics;
-  std::string port, memory, out = "session.json";
+  std::string port, memory, out = kSessionName, feed, records, fault_duration;
+  std::optional<std::string> drill;
+  std::vector<sim::ApplicationFault> application_faults;
+  bool is_strict = false;
 };
 
-// "./my-service" gives "my-service", and "python3 app.py" gives "app.py".
-std::string command_name(const std::vector<std::string>& words) {
+// "./my-service" gives "my-service", and "timeout 60 python3 app.py" gives "app.py".
+std::string command_name(std::span<const std::string> words) {
+  if (words.size() > 2 && words[0] == "timeout" && !words[1].starts_with('-')) words = words.subspan(2);
   const std::size_t script = words.size() > 2 && (words[1] == "-jar" || words[1] == "-u" || words[1] == "run") ? 2 : 1;
   std::error_code error;
   const bool runs_script =
       words.size() > script && !words[0].starts_with('.') && std::filesystem::is_regular_file(words[script], error);
   return std::filesystem::path(words[runs_script ? script : 0]).filename().string();
-}
-
-scenarios::Result<sim::Plan> load_session(const std::string& name, const std::string& text) {
-  return scenarios::load_scenario(name, text, {.mode = "", .version = "", .takes_session = true});
-}
-
-// Many programs have a session.json, so only an earlier session of ours is replaced.
-Wrong obstacle_to_saving(const std::string& path) {
-  if (path.empty() || path == "-") return "--out takes the name of a file";
-  if (const std::string obstacle = obstacle_to(path); !obstacle.empty())
-    return fmt::format("cannot write {}: {}", reports::one_line(path), obstacle);
-  std::error_code error;
-  if (std::filesystem::file_size(path, error) == 0 || error || holds_session(path)) return std::nullopt;
-  return reports::one_line(path) + " exists and is not a saved session; choose another file with --out";
 }
 
 Wrong obstacle_to_serving(const ServeArguments& arguments, const sim::Plan& plan) {
@@ -67,7 +64,8 @@ Wrong obstacle_to_serving(const ServeArguments& arguments, const sim::Plan& plan
       continue;
     const std::string sentence =
         reports::one_line(key) + " is a setting of clients, and a real application chooses its own";
-    if (plan.config.producers.empty() && plan.config.consumers.size() == 1) return sentence;
+    if ((plan.config.producers.empty() || !arguments.feed.empty()) && plan.config.consumers.size() == 1)
+      return sentence;
     print_error("fencepost serve: note: " + sentence + "\n");
   }
   return std::nullopt;
@@ -120,7 +118,42 @@ int conclude_session(const ServeArguments& arguments, SessionFile& saved_file, s
   return is_interrupted || (is_saved && is_printed) ? exit : kUsage;
 }
 
-int serve_command(const ServeArguments& arguments) {
+int serve_session(const ServeArguments& arguments, sim::Plan plan, const scenarios::Value& scenario) {
+  SessionFile file(arguments.out);
+  LiveResult live;
+  {
+    wire::LiveCluster cluster(std::move(plan), scenario);
+    sim::Session& session = cluster.session();
+    if (!arguments.live.command.empty()) session.name = command_name(arguments.live.command);
+    session.is_strict = arguments.is_strict;
+    session.has_feed = !arguments.feed.empty();
+    session.has_check = !arguments.live.check.empty();
+    session.application_faults = arguments.application_faults;
+    live = serve_live(cluster, arguments.live, arguments.run);
+  }
+  return live.exit == kGood ? conclude_session(arguments, file, std::move(live.saved), live.shown_until) : live.exit;
+}
+
+int serve_drill(ServeArguments arguments, const sim::Plan& plan, const scenarios::Value& scenario) {
+  if (std::ranges::any_of(plan.faults, [](const sim::Fault& fault) { return fault.at >= sim::Time{0}; }))
+    return refuse_usage("serve", "--drill brings its own failures; remove the faults");
+  wire::DrillSettings& settings = arguments.live.drill.value();
+  if (settings.fault_duration == model::Duration{}) settings.fault_duration = wire::usual_fault_duration(plan.config);
+  if (arguments.live.command.empty()) return serve_session(arguments, plan, scenario);
+  const auto serve = [&](const wire::DrillSettings& of_row, const std::string& out) {
+    ServeArguments own = arguments;
+    own.live.drill = of_row;
+    own.out = out;
+    own.run.format = Format::text;
+    own.run.colour = Colour::never;
+    return serve_session(own, plan, scenario);
+  };
+  return run_drill({arguments.drill.value(), arguments.out, settings, !arguments.live.check.empty(), serve},
+                   arguments.run);
+}
+
+int serve_command(const ServeArguments& given) {
+  ServeArguments arguments = given;
   const RunArguments& run = arguments.run;
   const LoadedPlans loaded = load_plans(run);
   if (loaded.exit != kGood) return loaded.exit;
@@ -134,20 +167,11 @@ int serve_command(const ServeArguments& arguments) {
   if (run.verbose)
     run.format == Format::text ? void(print(shortfall_lines(asked))) : print_error(shortfall_lines(asked));
 
-  scenarios::Value scenario = scenarios::tree_of_json(text);
-  SessionFile file(arguments.out);
-  LiveOptions options = arguments.live;
-  options.edge.new_topics = wire::new_topics_of(scenario, run.settings, *run.served, run.edits, *plan.value);
-  LiveResult live;
-  {
-    wire::LiveCluster cluster(*std::move(plan.value), scenario);
-    if (!arguments.live.command.empty()) cluster.session().name = command_name(arguments.live.command);
-    live = serve_live(cluster, options, run);
-    if (live.exit != kGood) return live.exit;
-    cluster.finish(asked.until.us == model::seconds(scenarios::kOpenEndSeconds).us ? sim::Time{} : asked.until);
-    scenario = cluster.saved();
-  }
-  return conclude_session(arguments, file, std::move(scenario), live.shown_until);
+  const scenarios::Value scenario = scenarios::tree_of_json(text);
+  arguments.live.edge.new_topics = wire::new_topics_of(scenario, run.settings, *run.served, run.edits, *plan.value);
+  if (asked.until.us != model::seconds(scenarios::kOpenEndSeconds).us) arguments.live.least_end = asked.until;
+  if (arguments.drill) return serve_drill(arguments, *plan.value, scenario);
+  return serve_session(arguments, *std::move(plan.value), scenario);
 }
 
 constexpr const char* kServeHelp = R"(
@@ -163,38 +187,143 @@ The default cluster is Kafka 3.9 with KRaft, 3 brokers and a topic t with 3 part
 replaces t. The application can create more topics, and a fault can name one before it exists. In a
 fault of the network, `application` names the real clients.
 
-The session fails if the command fails, if an expectation is not met, or if records are lost and no
-expectation allows that. It is vacuous if the application neither wrote nor read during a fault, or
-if the simulation fell a second behind the clock. run, why and report replay the saved session.
+The verdict lists checks on the application, each held, broken or not visible. The session fails if
+the command, --check or an expectation fails, or if records are lost. With --strict, every broken
+check fails it. An expectation such as 'records_duplicated <= 10' allows a harm. The session is
+vacuous if no fault met the application, or if the simulation fell a second behind the clock. run,
+why and report replay the saved session.
+
+--drill runs the command without a failure, and then strictly under each standard failure that
+applies: crash, zombie, no-reply, outage, exit, coordinator, kill-before-commit, kill-after-commit.
+A service gets SIGTERM once it has caught up, but not before --until. The command and --check share
+an empty folder in FENCEPOST_DIR, and FENCEPOST_FED names a file with the fed values for --check.
 
 Transactions, SASL, TLS and the new group protocol are refused, which makes the session vacuous.
 Calls that delete or alter topics and groups are refused too, but the session can still pass.
 docs/guide/applications.md has an example, the pytest fixture and the limits.
 
 Examples:
+  fencepost serve --drill --feed orders -- ./my-service
+  fencepost serve --feed t --fault 'crash application after commit' --check ./verify -- ./my-job
   fencepost serve --fault 'crash leader(t-0) at 5s for 20s' -- ./my-service
   fencepost serve --topic orders:6 --expect 'writes_stopped <= 2s' -- ./my-service {bootstrap}
   fencepost serve --port 9092)";
 
 const std::vector<std::string>& serve_formats() {
-  static const std::vector<std::string> kWords{"text", "json", "jsonl"};
+  static const std::vector<std::string> kWords{"text", "json", "jsonl", "junit"};
   return kWords;
 }
 
 void add_serve_options(Options& options, ServeArguments& arguments) {
   options.command = &arguments.live.command;
   add_one_run(options, arguments.run);
+  options.add({"--drill", &arguments.drill, "", "try the standard failures; --drill=ROW tries one"}).needs_equals =
+      true;
+  options.add(
+      {"--fault-duration", &arguments.fault_duration, "TIME", "how long a drill's failures last (default 12s)"});
+  add_jobs(options, "run N rows of a drill at once (default 1)");
+  options.add({"--strict", &arguments.is_strict, "", "fail if any check on the application is broken"});
+  options.add({"--feed", &arguments.feed, "TOPIC[=FILE]",
+               "write numbered records or the file's lines, over 15 s or at --rate"});
+  options.add({"--records", &arguments.records, "N", "how many numbered records --feed writes (default 300)"});
+  options.add(
+      {"--check", &arguments.live.check, "COMMAND", "run this shell command after the recovery; it must exit with 0"});
   options.add({"--topic", &arguments.topics, "NAME[:P[:R]]",
                "declare a topic with P partitions and R replicas; can be repeated"});
   options.add({"--port", &arguments.port, "N", "listen on the ports N, N+1, ... instead of free ones"});
-  options.add({"--out,-o", &arguments.out, "FILE", "save the session there (default session.json)", FileKind::any});
+  options.add({"--out,-o", &arguments.out, "FILE",
+               "save the session there (default session.json; for a drill, the folder drill)", FileKind::any});
   options.add({"--memory", &arguments.memory, "MB", "store at most so many megabytes of records (default 2000)"});
   add_expectations(options, arguments.run);
   add_invariants(options, arguments.run);
-  add_format(options, serve_formats(), "text for people, json for the result, jsonl for a program that types");
+  add_format(options, serve_formats(),
+             "text for people, json for the result, jsonl for a program that types, junit for a drill");
   add_colour(options);
   options.add(
       {"--verbose,-v", &arguments.run.verbose, "", "show every line, and the API versions that are not offered"});
+}
+
+Wrong read_fed_lines(const std::string& path, std::size_t most, std::vector<std::string>& lines) {
+  const scenarios::Result<std::string> text = scenarios::read_file(path, std::size_t{16} << 20U);
+  const std::string place = "--feed: " + reports::one_line(path);
+  if (!text.value) return place + ": " + scenarios::sentences_of(text.errors);
+  for (std::string_view rest = scenarios::without_mark(*text.value); !rest.empty() && lines.size() <= most;) {
+    std::string_view line = rest.substr(0, rest.find('\n'));
+    rest.remove_prefix(std::min(rest.size(), line.size() + 1));
+    if (line.ends_with('\r')) line.remove_suffix(1);
+    if (!line.empty()) lines.emplace_back(line);
+  }
+  if (lines.empty() || lines.size() > most)
+    return fmt::format("{} needs 1 to {} lines with text", place, reports::grouped(most));
+  return std::nullopt;
+}
+
+Wrong read_feed(ServeArguments& arguments, scenarios::ServedEdits& served) {
+  constexpr int kUsualRecords = 300, kRecordsMax = 100'000, kSeconds = 15;
+  const std::size_t equals = arguments.feed.find('=');
+  if (!arguments.records.empty() && (arguments.feed.empty() || equals != std::string::npos))
+    return "--records needs --feed without a file";
+  if (arguments.feed.empty()) return std::nullopt;
+  served.feed_topic = arguments.feed.substr(0, equals);
+  if (!scenarios::is_topic_name(served.feed_topic))
+    return "--feed takes TOPIC or TOPIC=FILE, as in orders=orders.jsonl";
+  served.feed_records = kUsualRecords;
+  Wrong wrong = read_count("--records", arguments.records, 1, kRecordsMax, served.feed_records);
+  if (equals != std::string::npos) {
+    wrong = read_fed_lines(arguments.feed.substr(equals + 1), kRecordsMax, arguments.live.edge.fed_lines);
+    served.feed_records = static_cast<int>(arguments.live.edge.fed_lines.size());
+  }
+  served.feed_rate = std::exchange(arguments.run.edits.rate, "");
+  if (served.feed_rate.empty()) served.feed_rate = fmt::format("{}/s", (served.feed_records + kSeconds - 1) / kSeconds);
+  return wrong;
+}
+
+Wrong take_application_faults(ServeArguments& arguments) {
+  std::vector<std::string>& faults = arguments.run.edits.faults;
+  if (faults.size() > scenarios::kFaultsMax)
+    return fmt::format("a session has at most {} faults", scenarios::kFaultsMax);
+  for (const std::string& words : faults) {
+    if (!is_application_fault(words)) continue;
+    if (arguments.live.command.empty()) return "a fault of the application needs a command after --";
+    const auto fault = read_application_fault(words);
+    if (const auto* mistake = std::get_if<std::string>(&fault)) return *mistake;
+    arguments.application_faults.push_back(std::get<sim::ApplicationFault>(fault));
+  }
+  std::erase_if(faults, is_application_fault);
+  return std::nullopt;
+}
+
+Wrong read_drill(const Texts& texts, ServeArguments& arguments) {
+  RunArguments& run = arguments.run;
+  const bool has_rows = arguments.drill && !arguments.live.command.empty();
+  if (!has_rows && (!texts.jobs.empty() || run.format == Format::junit))
+    return "--jobs and --format junit need --drill and a command after --";
+  if (!arguments.drill) return arguments.fault_duration.empty() ? Wrong() : "--fault-duration needs --drill";
+  wire::DrillSettings& settings = arguments.live.drill.emplace();
+  std::vector<std::string> names;
+  for (const wire::DrillRow& row : wire::kDrillRows) {
+    names.emplace_back(row.name);
+    if (row.name == *arguments.drill) settings.row = row;
+    const auto word = std::ranges::find(run.words, "--drill");
+    if (arguments.drill->empty() && run.words.end() - word > 1 && word[1] == row.name)
+      return fmt::format("write --drill={}", row.name);
+  }
+  if (!arguments.drill->empty() && settings.row.name.empty()) return choose("--drill", *arguments.drill, names);
+  if (!has_rows && (arguments.drill->empty() || settings.row.needs_command)) return "--drill needs a command after --";
+  if (!run.edits.faults.empty()) return "--drill brings its own failures; remove --fault";
+  if (run.jobs > 1 && !arguments.port.empty()) return "parallel rows cannot share --port; remove --jobs";
+  if (has_rows && run.format == Format::jsonl) return "a drill's --format is text, json or junit";
+  std::optional<model::Duration> duration, until;
+  if (auto wrong = read_length("--fault-duration", arguments.fault_duration, duration)) return wrong;
+  if (duration && (*duration < model::seconds(1) || *duration > model::seconds(3'600)))
+    return "--fault-duration is between 1s and 1h";
+  settings.fault_duration = duration.value_or(model::Duration{});
+  if (!has_rows) return std::nullopt;
+  if (arguments.out.empty() || arguments.out == "-") return "--out takes the name of a folder";
+  if (arguments.out == kSessionName) arguments.out = "drill";
+  Wrong wrong = read_length("--until", std::exchange(run.edits.until, ""), until);
+  settings.earliest_stop = {until.value_or(model::Duration{}).us};
+  return wrong;
 }
 
 Wrong read_serve(const Texts& texts, ServeArguments& arguments) {
@@ -202,19 +331,24 @@ Wrong read_serve(const Texts& texts, ServeArguments& arguments) {
   RunArguments& run = arguments.run;
   if (auto wrong = read_runs(texts, run)) return wrong;
   if (auto wrong = read_format(texts, serve_formats(), run.format)) return wrong;
+  scenarios::ServedEdits served{.topics = arguments.topics};
+  if (auto wrong = read_drill(texts, arguments)) return wrong;
+  if (auto wrong = read_feed(arguments, served)) return wrong;
+  if (auto wrong = take_application_faults(arguments)) return wrong;
   if (run.files.empty() && !run.has_cluster_files()) {
     run.files.emplace_back();
   } else if (auto wrong = choose_scenario(run)) {
     return wrong;
   }
   const Origin generated = run.has_cluster_files() ? Origin::real_cluster : Origin::default_cluster;
-  run.served = {run.files.front().empty() ? generated : Origin::file, arguments.topics};
+  served.origin = run.files.front().empty() ? generated : Origin::file;
+  run.served = served;
   if (auto wrong = read_count("--port", arguments.port, 1, UINT16_MAX, arguments.live.first_port)) return wrong;
   constexpr std::int64_t kMegabyte = 1'000'000;
   auto megabytes = static_cast<int>(arguments.live.edge.stored_bytes_max / kMegabyte);
   if (auto wrong = read_count("--memory", arguments.memory, 1, 16'000, megabytes)) return wrong;
   arguments.live.edge.stored_bytes_max = megabytes * kMegabyte;
-  return obstacle_to_saving(arguments.out);
+  return arguments.drill && !arguments.live.command.empty() ? Wrong() : obstacle_to_saving(arguments.out);
 }
 
 }  // namespace

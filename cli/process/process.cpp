@@ -83,7 +83,7 @@ int Process::start() {
   pid_ = fork();
   if (pid_ < 0) return errno;
   if (pid_ == 0) {
-    become_program(parent);
+    become_program(parent, failure);
     const auto error = static_cast<unsigned char>(errno);
     [[maybe_unused]] const ssize_t written = write(failure.writer(), &error, 1);
     _exit(EXIT_FAILURE);
@@ -94,7 +94,7 @@ int Process::start() {
   return error.empty() ? 0 : static_cast<unsigned char>(error.front());
 }
 
-void Process::become_program(pid_t parent) {
+void Process::become_program(pid_t parent, Pipe& failure) {
 #ifdef __linux__
   prctl(PR_SET_PDEATHSIG, SIGKILL);
 #endif
@@ -112,6 +112,10 @@ void Process::become_program(pid_t parent) {
   sigset_t none;
   sigemptyset(&none);
   sigprocmask(SIG_SETMASK, &none, nullptr);
+  if (options_.work) {
+    failure.close_writer();
+    _exit(options_.work());
+  }
   std::vector<char*> words(options_.words.size() + 1, nullptr);
   std::ranges::transform(options_.words, words.begin(), [](std::string& word) { return word.data(); });
   execvp(words.front(), words.data());

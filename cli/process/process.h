@@ -6,6 +6,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -30,6 +31,8 @@ struct ProcessOptions {
   bool has_own_group = true;
   // The program is killed this long after it was asked to stop. nullopt: it may take any time to clean up.
   std::optional<model::Duration> grace = model::Duration{};
+  // In place of `words`: a copy of this process calls the function, and exits with its result. No other thread may run.
+  std::function<int()> work{};
 };
 
 enum class ProcessEnd : std::uint8_t { succeeded, failed, interrupted, stopped_at_limit };
@@ -55,6 +58,7 @@ class Process {
   void interrupt(Signal signal);
   // Sends SIGTERM, unless the program is stopping already.
   void stop_at_limit();
+  void send(int signal) const;  // to its group too, if it has its own
   // Reads captured output, enforces the grace period and notices the end. Waits for output at most `longest`.
   void supervise(model::Duration longest);
 
@@ -81,9 +85,8 @@ class Process {
     int reader_ = -1, writer_ = -1;
   };
 
-  int start();                        // returns an errno, or 0
-  void become_program(pid_t parent);  // runs in the child, and returns only after a failure
-  void send(int signal) const;
+  int start();                                       // returns an errno, or 0
+  void become_program(pid_t parent, Pipe& failure);  // runs in the child, and returns only after a failure
 
   ProcessOptions options_;
   Pipe out_, err_;

@@ -9,9 +9,6 @@
 
 #include "scenarios/json/quantities.h"
 #include "scenarios/json/text_parts.h"
-#include "scenarios/json/value_tree.h"
-#include "scenarios/plan/faults.h"
-#include "scenarios/plan/names.h"
 #include "scenarios/plan/spoken.h"
 
 namespace cli {
@@ -66,30 +63,13 @@ std::optional<ConsoleReply> Console::carry_out(std::string_view line) {
   if (has_quit_ || line.empty() || line.starts_with('#')) return ConsoleReply{};
   if (line == "help") return ConsoleReply{.text = kConsoleHint};
   if (verb == "wait") return begin_wait(std::string(rest));
-  if (verb != "show") return add_fault(line);
+  if (verb != "show") {
+    const std::string obstacle = cluster_.add_spoken_fault(line);
+    return obstacle.empty() ? ConsoleReply{} : wrong_line(obstacle);
+  }
   const auto state = scenarios::spoken_state(rest, cluster_.plan());
   if (std::string obstacle = obstacle_to_watching(state); !obstacle.empty()) return wrong_line(obstacle);
   return ConsoleReply{.text = value_text(state.value.value(), cluster_.world().view())};
-}
-
-ConsoleReply Console::add_fault(std::string_view words) {
-  const sim::Time at = std::max(cluster_.world().now() + model::microseconds(1), sim::Time{0});
-  sim::Plan typed = cluster_.plan();
-  typed.session = {};
-  const scenarios::Result<std::string> json = scenarios::spoken_fault(words, at, typed);
-  if (!json.value) return wrong_line(scenarios::sentences_of(json.errors));
-  const scenarios::Value list = scenarios::tree_of_json("[" + *json.value + "]");
-  const scenarios::Source source("", "");
-  scenarios::Problems checked(source);
-  scenarios::read_faults(list, scenarios::Names(typed), typed, checked);
-  for (const sim::Fault& fault : typed.faults) {
-    if (!can_be_added(fault) || fault.kind == sim::FaultKind::create_topic)
-      return wrong_line("a throttle or a new topic must be known from the start; use --fault or --topic");
-  }
-  if (cluster_.plan().faults.size() + typed.faults.size() > scenarios::kFaultsMax)
-    return wrong_line(fmt::format("a session has at most {} faults", scenarios::kFaultsMax));
-  cluster_.add_fault(list.items.front(), typed.faults);
-  return {};
 }
 
 std::optional<ConsoleReply> Console::begin_wait(std::string words) {

@@ -43,7 +43,6 @@ class Console {
 
   void read_input();
   std::optional<ConsoleReply> carry_out(std::string_view line);
-  ConsoleReply add_fault(std::string_view words);
   std::optional<ConsoleReply> begin_wait(std::string words);
   std::optional<ConsoleReply> look(const Waiting& waiting) const;
 

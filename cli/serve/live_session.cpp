@@ -12,6 +12,8 @@
 #include "cli/output.h"
 #include "cli/process/process.h"
 #include "cli/serve/console.h"
+#include "cli/serve/served_command.h"
+#include "cli/serve/session_file.h"
 #include "cli/serve/sockets.h"
 #include "reports/run/text_run.h"
 #include "reports/text/escape.h"
@@ -32,6 +34,7 @@ constexpr model::Duration kLineDelay = model::milliseconds(300);
 constexpr model::Duration kDrainTime = model::milliseconds(500);
 // A command that does not end this long after it was asked to is killed.
 constexpr model::Duration kGracePeriod = model::seconds(10);
+constexpr model::Duration kCheckTime = model::seconds(120);
 
 ProcessOptions command_options(std::vector<std::string> words, const std::string& bootstrap, Format format) {
   constexpr std::string_view kPlaceholder = "{bootstrap}";
@@ -69,37 +72,89 @@ class LiveSession {
     text_.colour = is_coloured(arguments.colour);
     text_.columns = columns();
     text_.is_verbose = arguments.verbose;
+    if (options.drill) drill_.emplace(cluster, gateway_.activity(), *options.drill);
   }
 
   LiveResult run() {
+    follow_brokers();
+    const bool has_started = start();
+    if (!has_started) return {kUsage};
+    raise_file_limit();  // only now, so that the command keeps the user's limit
+    serve([&] {
+      look_at_signals();
+      look_at_application();
+      show_news();
+    });
+    gateway_.close_all();
+    if (command_) command_->note_end();
+    command_.reset();
+    drill_.reset();
+    cluster_.finish(options_.least_end);
+    LiveResult result{kGood, shown_until_, cluster_.saved()};
+    const sim::Session& session = cluster_.session();
+    if (session.has_check && session.limit.empty() && session.command_stop != sim::CommandStop::interrupted)
+      run_check(member_in(result.saved, "session"));
+    return result;
+  }
+
+ private:
+  // Serves the clients until `look` sets is_over_.
+  void serve(const std::function<void()>& look) {
     const SocketEvents events{
         [&](std::size_t port) { return caught_up().open(model::node_id(port + 1)); },
         [&](std::uint32_t connection, std::string_view bytes) { caught_up().receive(connection, bytes); },
         [&](std::uint32_t connection) { caught_up().close(connection); },
         [&](std::uint32_t connection) { return gateway_.wants_bytes(connection); },
         [&](std::uint32_t connection, std::size_t bytes) { gateway_.on_sent(connection, bytes); },
-        [&](const std::string& message) {
-          gateway_.on_socket_error("a connection could not be accepted: " + message);
-        }};
-    follow_brokers();
-    if (!start()) return {kUsage};
-    raise_file_limit();  // only now, so that the command keeps the user's limit
+        [&](const std::string& message) { gateway_.on_distortion("a connection could not be accepted: " + message); }};
+    is_over_ = false;
     for (model::Duration next_look; !is_over_;) {
       sockets_.wait(std::clamp(cluster_.next_event() - clock(), kShortestSleep, kLookInterval), events);
       caught_up();
       follow_brokers();
       if (cluster_.elapsed() < next_look) continue;
       next_look = cluster_.elapsed() + kLookInterval;
-      look_at_signals();
-      look_at_application();
-      show_news();
+      look();
     }
-    gateway_.close_all();
-    if (command_) note_end_of_command();
-    return {kGood, shown_until_};
   }
 
- private:
+  // The recovery has taken no real time, so the clock jumps.
+  void run_check(scenarios::Value& session) {
+    ProcessOptions check = process_options({"sh", "-c", options_.check});
+    check.reads_input = false;
+    check.has_own_group = true;
+    std::string fed;
+    const std::vector<std::string>& lines = options_.edge.fed_lines;
+    for (const std::int32_t number : cluster_.fed_numbers())
+      fed += (lines.empty() ? std::to_string(number) : lines.at(static_cast<std::size_t>(number))) + "\n";
+    check.variables["FENCEPOST_FED"] = folder_.path() + "/fed.txt";
+    const bool is_listed = !folder_.path().empty() && write_file(folder_.path() + "/fed.txt", fed);
+    if (!is_listed) return;
+    const model::Duration began = cluster_.elapsed();
+    opened_ = std::chrono::steady_clock::now() - std::chrono::microseconds(began.us);
+    follow_brokers();
+    Process process(check);
+    serve([&] {
+      const std::optional<Signal> signal = signals_.take();
+      if (signal) process.interrupt(*signal);
+      if (clock() - began >= kCheckTime) process.stop_at_limit();
+      process.supervise({});
+      is_over_ = process.has_ended();
+    });
+    if (process.result().end == ProcessEnd::interrupted)
+      member_in(session, "command_stop") = scenarios::tree_of_json(R"("interrupted")");
+    if (process.result().end == ProcessEnd::stopped_at_limit)
+      say("--check was stopped after " + reports::short_seconds(kCheckTime));
+    if (!process.is_stopping() && process.result().start_error == 0)
+      member_in(session, "check_exit") = scenarios::tree_of_json(std::to_string(process.result().exit_code));
+  }
+
+  ProcessOptions process_options(std::vector<std::string> words) const {
+    ProcessOptions options = command_options(std::move(words), bootstrap_, arguments_.format);
+    if (!folder_.path().empty()) options.variables["FENCEPOST_DIR"] = folder_.path() + "/own";
+    return options;
+  }
+
   model::Duration clock() const {
     return {std::chrono::duration_cast<std::chrono::microseconds>(std::chrono::steady_clock::now() - opened_).count()};
   }
@@ -113,9 +168,9 @@ class LiveSession {
     addresses.reserve(options_.edge.ports.size());
     for (const std::uint16_t port : options_.edge.ports)
       addresses.push_back(fmt::format("{}:{}", wire::kLoopback, port));
-    const std::string bootstrap = reports::joined(addresses, ",");
+    bootstrap_ = reports::joined(addresses, ",");
     if (arguments_.format == Format::jsonl) {
-      print(fmt::format("{{\"bootstrap_servers\":\"{}\"}}\n", bootstrap));
+      print(fmt::format("{{\"bootstrap_servers\":\"{}\"}}\n", bootstrap_));
     } else {
       say("listening on " + reports::joined(addresses, ", "));
       say(wire::sentence_of(options_.edge.new_topics));
@@ -125,34 +180,29 @@ class LiveSession {
       if (options_.command.empty()) say(kConsoleHint);
     }
     if (options_.command.empty()) return true;
-    command_.emplace(command_options(options_.command, bootstrap, arguments_.format));
-    const int error = command_->result().start_error;
+    command_.emplace(process_options(options_.command), cluster_, gateway_);
+    const int error = command_->start_error();
     if (error != 0)
       print_error(fmt::format("fencepost serve: cannot start {}: {}\n", reports::one_line(options_.command.front()),
                               std::strerror(error)));
     return error == 0;
   }
 
-  void note_end_of_command() {
-    constexpr int kTerminated = 128 + SIGTERM;  // a shell or a JVM exits with this code after SIGTERM
-    const ProcessResult& result = command_->result();
-    sim::Session& session = cluster_.session();
-    if (result.end == ProcessEnd::interrupted) {
-      session.command_stop = sim::CommandStop::interrupted;
-      return;
-    }
-    if (result.end == ProcessEnd::stopped_at_limit) {
-      session.command_stop = result.fatal_signal == SIGKILL ? sim::CommandStop::killed : sim::CommandStop::stopped;
-      if (result.exit_code == kTerminated) return;
-    }
-    session.command_exit = result.exit_code;
+  void strike() {
+    const std::string obstacle = drill_ ? drill_->strike(gateway_.has_connections()) : "";
+    if (!obstacle.empty()) gateway_.on_distortion("the failure does not suit this cluster: " + obstacle);
+    const std::string line = command_ ? command_->apply_faults() : "";
+    if (!line.empty()) say(line);
   }
 
   wire::Gateway& caught_up() {
     const model::Duration now = clock();
     if (cluster_.has_begun())
       cluster_.session().behind = std::max(cluster_.session().behind, now - cluster_.next_event());
-    for (wire::Output& output : gateway_.advance(now))
+    strike();
+    std::vector<wire::Output> outputs = gateway_.advance(now);
+    strike();
+    for (wire::Output& output : outputs)
       output.closes ? sockets_.close(output.connection) : sockets_.send(output.connection, std::move(output.bytes));
     return gateway_;
   }
@@ -166,7 +216,7 @@ class LiveSession {
       const std::string failure = sockets_.set_listening(
           i, !world.refuses_connections(broker) || world.is_cut(self, broker) || world.is_cut(broker, self));
       if (failure.empty()) continue;
-      gateway_.on_socket_error(
+      gateway_.on_distortion(
           fmt::format("the port of {} could not be reopened: {}", cluster_.plan().config.name_of(broker), failure));
     }
   }
@@ -207,14 +257,22 @@ class LiveSession {
   }
 
   void look_at_command(const std::string& limit) {
-    command_->supervise({});
+    command_->supervise();
     if (ended_at_) {
-      is_over_ = !gateway_.has_connections() || clock() - *ended_at_ > kDrainTime;
+      // A shell ends on SIGTERM at once, while its child may still flush and commit.
+      is_over_ =
+          !gateway_.has_connections() || clock() - *ended_at_ > (command_->is_stopping() ? kGracePeriod : kDrainTime);
     } else if (command_->has_ended()) {
       ended_at_ = clock();
     } else if (!limit.empty() && !command_->is_stopping()) {
       say("the session has reached " + limit + ", so the command gets SIGTERM");
-      command_->stop_at_limit();
+      command_->stop();
+    } else if (drill_ && !command_->is_stopping()) {
+      const wire::Drill::Progress progress = drill_->progress();
+      if (progress == wire::Drill::Progress::working) return;
+      cluster_.session().is_stuck = progress == wire::Drill::Progress::stuck;
+      say("the drill waits no longer, so the command gets SIGTERM");
+      command_->stop();
     }
   }
 
@@ -250,11 +308,14 @@ class LiveSession {
   Sockets& sockets_;
   const LiveOptions& options_;
   const RunArguments& arguments_;
-  const std::chrono::steady_clock::time_point opened_ = std::chrono::steady_clock::now();
+  std::chrono::steady_clock::time_point opened_ = std::chrono::steady_clock::now();
   wire::Gateway gateway_;
   Console console_;
   HeldSignals signals_;
-  std::optional<Process> command_;
+  SessionFolder folder_;
+  std::string bootstrap_;
+  std::optional<wire::Drill> drill_;
+  std::optional<ServedCommand> command_;
   reports::TextOptions text_;
   sim::Time shown_until_{-1};
   model::Duration next_lines_;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "cli/arguments.h"
+#include "tools/wire/drill.h"
 #include "tools/wire/edge.h"
 
 namespace cli {
@@ -10,15 +11,20 @@ struct LiveOptions {
   std::vector<std::string> command{};  // empty: faults are typed instead
   int first_port = 0;                  // 0: the system chooses the ports
   wire::EdgeSettings edge{};           // the session sets the ports and the time
+  std::string check{};                 // a command for the shell
+  std::optional<wire::DrillSettings> drill{};
+  sim::Time least_end{};  // of the finished cluster
 };
 
 struct LiveResult {
-  int exit = kGood;         // otherwise the session could not start, which has been printed
-  sim::Time shown_until{};  // of the timeline
+  int exit = kGood;          // otherwise the session could not start, which has been printed
+  sim::Time shown_until{};   // of the timeline
+  scenarios::Value saved{};  // the scenario with its finished session
 };
 
-// Opens the ports, runs the command, and prints the timeline meanwhile. Returns when the command has ended, at the
-// plan's end, at a limit, or after a signal or `quit`. The caller then finishes the cluster.
+// Opens the ports, runs the command, and prints the timeline meanwhile. The session ends with the command, at the
+// plan's end, at a limit, or after a signal or `quit`. The check then runs, but its requests are not part of the
+// session.
 LiveResult serve_live(wire::LiveCluster& cluster, const LiveOptions& options, const RunArguments& arguments);
 
 }  // namespace cli

@@ -5,9 +5,12 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+#include <cstdlib>
 #include <filesystem>
 
+#include "cli/load.h"
 #include "cli/output.h"
+#include "cli/targets.h"
 #include "reports/text/escape.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/write/writer.h"
@@ -44,6 +47,37 @@ bool SessionFile::save(std::string_view text) {
                                               asked.string(), path_)) +
                 "\n");
   return is_saved;
+}
+
+SessionFolder::SessionFolder() {
+  std::error_code error;
+  std::string pattern =
+      std::filesystem::absolute(std::filesystem::temp_directory_path(error) / "fencepost-XXXXXX", error).string();
+  const char* made = mkdtemp(pattern.data());
+  if (made == nullptr) {
+    print_error("fencepost serve: note: FENCEPOST_DIR and --check need a temporary folder; set TMPDIR\n");
+    return;
+  }
+  path_ = pattern;
+  std::filesystem::create_directory(path_ + "/own", error);
+}
+
+SessionFolder::~SessionFolder() {
+  std::error_code error;
+  if (!path_.empty()) std::filesystem::remove_all(path_, error);
+}
+
+scenarios::Result<sim::Plan> load_session(const std::string& name, const std::string& text) {
+  return scenarios::load_scenario(name, text, {.mode = "", .version = "", .takes_session = true});
+}
+
+std::optional<std::string> obstacle_to_saving(const std::string& path) {
+  if (path.empty() || path == "-") return "--out takes the name of a file";
+  if (const std::string obstacle = obstacle_to(path); !obstacle.empty())
+    return fmt::format("cannot write {}: {}", reports::one_line(path), obstacle);
+  std::error_code error;
+  if (std::filesystem::file_size(path, error) == 0 || error || holds_session(path)) return std::nullopt;
+  return reports::one_line(path) + " exists and is not a saved session; choose another file with --out";
 }
 
 scenarios::Value stored_result(std::string_view verdict, std::string_view text) {

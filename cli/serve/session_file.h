@@ -1,10 +1,12 @@
-// The file in which `serve` saves a session.
+// The file in which `serve` saves a session, and the folder that a session has while it runs.
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "scenarios/json/json_value.h"
+#include "scenarios/loader.h"
 
 namespace cli {
 
@@ -22,6 +24,24 @@ class SessionFile {
   std::string path_;
   std::int64_t written_;  // in ticks of the file clock
 };
+
+// A temporary folder with an empty folder "own" in it, where the command and the check can keep their state.
+class SessionFolder {
+ public:
+  SessionFolder();
+  ~SessionFolder();  // removes it
+  SessionFolder(const SessionFolder&) = delete;
+  SessionFolder& operator=(const SessionFolder&) = delete;
+
+  const std::string& path() const { return path_; }  // empty: it could not be made, which has been printed
+
+ private:
+  std::string path_;
+};
+
+// Returns why a session cannot be saved there. Many programs have a session.json, so only one of ours is replaced.
+std::optional<std::string> obstacle_to_saving(const std::string& path);
+scenarios::Result<sim::Plan> load_session(const std::string& name, const std::string& text);
 
 // Returns the member "result" of a session. A long text loses its middle.
 scenarios::Value stored_result(std::string_view verdict, std::string_view text);

@@ -134,24 +134,31 @@ struct FetchAnswered {
   std::int32_t client = 0;
   RecordsConsumed records{};
 };
-// The application has closed a working connection on which it had last fetched the partition.
+// The application has closed the partition's working connection, or has not asked again since its last answer.
 struct FetchesEnd {
   PartitionId partition{};
+  Duration ago{};
 };
 struct GroupUsed {
+  enum class Act : std::uint8_t { fetch_offsets, commit, join, sync, heartbeat, leave };
   std::int32_t client = 0;
   GroupId group{};
+  Act act{};
 };
 struct GroupCommitted {
   GroupId group{};
   CommittedOffset committed{};
+};
+// A request has failed or hung, or the cluster has broken a connection.
+struct ApplicationHindered {
+  std::optional<Duration> idle{};  // since the connection's last write, read or request of a group; empty: it had none
 };
 struct ApplicationEnds {};
 
 using ClientReport = std::variant<WritesBegin, RecordsDue, RecordsSent, BufferFull, GaveUp, ReadsBegin, LinkChanged,
                                   TimedOut, LeaderKnown, MetadataAsked, MetadataReceived, MetadataExpired, WritesSilent,
                                   AnsweredBy, FetchAsked, FetchAnswered, FetchesEnd, GroupUsed, GroupCommitted,
-                                  ApplicationEnds, PollIntervalExceeded, ErrorLogged, ServerWaits>;
+                                  ApplicationHindered, ApplicationEnds, PollIntervalExceeded, ErrorLogged, ServerWaits>;
 
 // The reports of one step.
 struct ClientReports {

@@ -59,7 +59,7 @@ std::vector<std::string> closing_lines(const sim::Plan& plan, const sim::Outcome
   if (!outcome.has_figures) return {};
   std::vector<std::string> lines = impact_lines(plan, outcome, with_details);
   const auto add = [&](const std::vector<std::string>& more) { lines.insert(lines.end(), more.begin(), more.end()); };
-  add(chart_lines(plan, outcome.impact, chart_columns));
+  if (with_details || !plan.config.has_application()) add(chart_lines(plan, outcome.impact, chart_columns));
   if (with_details) add(outage_lines(plan, outcome));
   add({new_disk_line(plan, outcome), groups_line(plan, outcome)});
   add(client_summaries(plan, outcome, with_details));

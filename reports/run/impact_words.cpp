@@ -234,6 +234,11 @@ std::string episode_sentence(const sim::Plan& plan, const sim::Outcome& outcome,
   const bool rebalances =
       plan.config.has_application() && episode.time_in(sim::PhaseKind::rebalance) * 2 > episode.length();
   const char* without_fault = rebalances ? ", during a rebalance" : " (cause unknown)";
+  const auto meets = [&](const sim::ApplicationFault& fault) {
+    return fault.at && *fault.at < episode.until && episode.from <= *fault.at + fault.lasts;
+  };
+  if (plan.config.has_application() && std::ranges::any_of(plan.session->application_faults, meets))
+    without_fault = ", after a fault of the application";
   std::string text = harm_clause(plan.config, named, true) +
                      (causes.empty() && episode.reasons.empty() ? without_fault : causes) + ".";
   if (episode.kind == EpisodeKind::metadata_lost) text += forgotten_sentences(plan, episode);
@@ -347,14 +352,10 @@ std::vector<std::string> impact_lines(const sim::Plan& plan, const sim::Outcome&
   if (!errors.empty()) lines.push_back(errors);
   for (std::string& line : server_wait_lines(plan.config, impact)) lines.push_back(std::move(line));
   std::string last = clients_sentence(plan, outcome);
-  if (!impact.producers.empty() &&
+  if (!impact.producers.empty() && !plan.config.has_application() &&
       !has_episode(impact, {EpisodeKind::metadata_lost, EpisodeKind::records_lost, EpisodeKind::records_duplicated})) {
-    const bool is_ambiguous =
-        plan.config.has_application() && std::ranges::any_of(plan.session->writers, &sim::SessionWriter::is_ambiguous);
-    last += fmt::format("{}No acknowledged record was lost{}{}{}.", last.empty() ? "" : " ",
-                        impact.harms[sim::harm_index("records_lost")].doubt == sim::Doubt::uncommitted ? " yet" : "",
-                        is_ambiguous ? "" : ", and no record was duplicated",
-                        plan.config.has_application() && !is_ambiguous ? " in the log" : "");
+    last += fmt::format("{}No acknowledged record was lost{}, and no record was duplicated.", last.empty() ? "" : " ",
+                        impact.harms[sim::harm_index("records_lost")].doubt == sim::Doubt::uncommitted ? " yet" : "");
   }
   if (!last.empty()) lines.push_back(last);
   return lines;

@@ -20,7 +20,7 @@ std::vector<ModelLimit> limits_of(const sim::Plan& plan, const sim::Outcome& out
 }
 
 std::vector<std::string> caveat_lines(const sim::Plan& plan, const sim::Outcome& outcome) {
-  std::vector<std::string> lines = session_caveats(plan);
+  std::vector<std::string> lines = session_caveats(plan, outcome);
   for (const ModelLimit& limit : limits_of(plan, outcome))
     lines.push_back(fmt::format("Model limit ({}): {}", limit.name, limit.text));
   if (!outcome.impact.imbalances.empty())

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 
+#include "reports/run/check_words.h"
 #include "reports/text/escape.h"
 #include "reports/text/words.h"
 #include "sim/kernel/session.h"
@@ -37,6 +38,47 @@ void append_created_topics(const sim::Plan& plan, std::vector<std::string>& line
     lines.push_back(fmt::format("The application created {} with {}.", first_few(names, "topics"), shape));
 }
 
+std::string untested_fault_text(const sim::Plan& plan, const sim::Outcome& outcome, const sim::Untested& untested) {
+  const sim::AppliedFault& applied = outcome.faults[untested.fault].applied;
+  const std::string fault = fmt::format(R"("{}" at {} s)", plan.faults[applied.row].text, seconds_text(applied.at.us));
+  if (untested.kind == sim::Untested::Kind::unrelated_fault)
+    return fault + " hit no broker that holds a partition of the application; name a role, such as leader(t-0)";
+  const sim::Time end = outcome.impact.application_end.value_or(plan.until);
+  return "the application neither wrote nor read during " + fault +
+         (end <= applied.at ? fmt::format(", because it had ended at {} s", seconds_text(end.us)) : "");
+}
+
+std::string untested_text(const sim::Plan& plan, const sim::Outcome& outcome, const sim::Untested& untested) {
+  using enum sim::Untested::Kind;
+  const sim::Session& session = *plan.session;
+  switch (untested.kind) {
+    case no_traffic:
+      return session.drill.empty() ? "the application neither wrote nor read"
+                                   : "the application neither wrote nor read; let it connect to "
+                                     "KAFKA_BOOTSTRAP_SERVERS, and give a reader --feed TOPIC";
+    case no_records:
+      return "the application found no record to read; add --feed TOPIC";
+    case feed_unread:
+      return "the application fetched no record of the feed; give --feed a topic that it reads";
+    case check_unfinished:
+      return "--check did not run to its end";
+    case row_not_struck:
+    case unfelt_fault:
+      return "the program never felt the failure; let it write or read for some seconds longer";
+    case not_struck:
+      return fmt::format(R"("{}" never happened; let the application work and commit for longer)",
+                         session.application_faults[untested.fault].text);
+    case not_resumed:
+      return fmt::format(
+          R"(the application neither wrote nor read after "{}"; let it wait longer than its session.timeout.ms)",
+          session.application_faults[untested.fault].text);
+    case idle_fault:
+    case unrelated_fault:
+      break;
+  }
+  return untested_fault_text(plan, outcome, untested);
+}
+
 }  // namespace
 
 std::string real_client_text(const sim::Plan& plan, model::NodeId client) {
@@ -64,7 +106,7 @@ std::string real_client_summary(const sim::Plan& plan, const sim::Outcome& outco
                         counted(figures.committed, "record"));
     append_figure(text, figures.read_then_lost, "of them later lost");
     if (figures.delivered > figures.read) append_figure(text, figures.delivered, "with the repeats");
-    append_figure(text, figures.skipped, "passed by the commit of a group that had not fetched them");
+    append_figure(text, figures.skipped, "passed by a group that had not fetched them");
     return text;
   }
   const model::ProducerConfig& writer = config.producer(client);
@@ -82,27 +124,21 @@ std::string real_client_summary(const sim::Plan& plan, const sim::Outcome& outco
   return text;
 }
 
-std::vector<std::string> session_caveats(const sim::Plan& plan) {
-  std::vector<std::string> lines, ambiguous;
+std::vector<std::string> session_caveats(const sim::Plan& plan, const sim::Outcome& outcome) {
+  std::vector<std::string> lines;
   if (!plan.config.has_application()) return lines;
   for (const sim::Refusal& refusal : plan.session->refusals)
     lines.push_back("Refused: " + one_line(refusal.sentence) + ".");
   append_created_topics(plan, lines);
-  lines.emplace_back(
-      "The wire does not show which records a client holds back, reorders or drops before it sends them, or whether "
-      "the application processes what it fetches.");
-  bool has_plain_writer = false;
-  for (std::size_t i = plan.config.modelled_producers(); i < plan.config.producers.size(); ++i) {
-    const sim::SessionWriter& writer = *real_writer(plan, plan.config.producer_id(i));
-    if (writer.is_ambiguous) ambiguous.push_back(plan.config.producers[i].name);
-    has_plain_writer = has_plain_writer || (!writer.is_idempotent && !writer.is_ambiguous);
+  for (const sim::ApplicationFault& fault : plan.session->application_faults) {
+    if (fault.at)
+      lines.push_back(fmt::format("The application was {} at {} s, and {} after {}.",
+                                  fault.is_pause ? "paused" : "killed", seconds_text(fault.at->us),
+                                  fault.is_pause ? "resumed" : "started again", short_seconds(fault.lasts)));
   }
-  if (has_plain_writer) lines.back() += " Without idempotence, a retry is recognised by its content.";
-  if (!ambiguous.empty())
-    lines.push_back(
-        fmt::format("Duplicates and order are unknown for {}, which sent equal records or shared a client.id "
-                    "without idempotence, or sent sequences out of order.",
-                    first_few(ambiguous, "writers")));
+  const std::string sent_again = sent_again_text(outcome);
+  if (!sent_again.empty()) lines.push_back("The wire shows " + sent_again + ".");
+  for (std::string& line : check_lines(plan, outcome)) lines.push_back(std::move(line));
   return lines;
 }
 
@@ -151,17 +187,8 @@ std::vector<std::string> session_problems(const sim::Plan& plan, const sim::Outc
     texts.push_back(
         fmt::format("the simulation fell {} behind the clock, so the clients' timeouts did not fit the cluster",
                     short_seconds(session.behind)));
-  if (std::ranges::none_of(session.inputs, sim::is_traffic)) {
-    texts.emplace_back("the application neither wrote nor read");
-    return texts;
-  }
-  for (const std::size_t fault : sim::faults_without_traffic(plan, outcome)) {
-    const sim::AppliedFault& applied = outcome.faults[fault].applied;
-    texts.push_back(fmt::format(R"(the application neither wrote nor read during "{}" at {} s)",
-                                plan.faults[applied.row].text, seconds_text(applied.at.us)));
-    if (const sim::Time end = outcome.impact.application_end.value_or(plan.until); end <= applied.at)
-      texts.back() += fmt::format(", because it had ended at {} s", seconds_text(end.us));
-  }
+  for (const sim::Untested& untested : sim::untested_in(plan, outcome))
+    texts.push_back(untested_text(plan, outcome, untested));
   return texts;
 }
 
@@ -178,6 +205,7 @@ std::string stored_result_text(const sim::Plan& plan, const sim::Outcome& outcom
 std::string command_stop_text(const sim::Plan& plan) {
   if (!plan.config.has_application() || plan.session->command_stop == sim::CommandStop::none) return "";
   if (plan.session->command_stop == sim::CommandStop::interrupted) return "the command was interrupted";
+  if (!plan.session->drill.empty()) return "the drill stopped the command";
   return plan.session->limit.empty() ? "the command was stopped at --until" : "the command was stopped at a limit";
 }
 
@@ -203,6 +231,11 @@ void write_session(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& 
     if (real_writer(plan, plan.config.producer_id(i))->is_ambiguous) ambiguous.push_back(plan.config.producers[i].name);
   }
   json.list("ambiguous_writers", ambiguous);
+  json.member("has_traffic", std::ranges::any_of(session.inputs, sim::is_traffic));
+  json.member("strict", session.is_strict);
+  json.member("sent_again", outcome.impact.application.sent_again);
+  json.key("checks");
+  write_checks(json, plan, outcome);
   json.end_object();
 }
 

@@ -14,8 +14,8 @@ namespace reports {
 std::string real_client_text(const sim::Plan& plan, model::NodeId client);
 // "my-service → t: 300 records on the wire, all acknowledged, 143 of them lost". Empty if the client did nothing.
 std::string real_client_summary(const sim::Plan& plan, const sim::Outcome& outcome, model::NodeId client);
-// The requests that were refused, and what the wire cannot show.
-std::vector<std::string> session_caveats(const sim::Plan& plan);
+// The requests that were refused, what else happened to the application, and the checks on it.
+std::vector<std::string> session_caveats(const sim::Plan& plan, const sim::Outcome& outcome);
 // "143 records that b1 had acknowledged to my-service, which writes with acks=1"
 std::string real_loss_text(const sim::Plan& plan, const sim::Outcome& outcome);
 // Why the session fails or is vacuous, apart from losses and from the reasons that any run can have.

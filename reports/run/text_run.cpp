@@ -7,6 +7,7 @@
 #include <span>
 #include <utility>
 
+#include "reports/run/check_words.h"
 #include "reports/run/closing.h"
 #include "reports/run/gaps.h"
 #include "reports/run/invariants.h"
@@ -304,7 +305,10 @@ std::string text_of_run(const sim::Plan& plan, const sim::Outcome& outcome, cons
     parts.push_back(counted(std::ssize(plan.session->refusals), "refusal"));
   if (const auto& dropped = plan.notes.dropped_expectations; !dropped.empty())
     parts.push_back(counted(std::ssize(dropped), "expectation") + " dropped");
-  parts.push_back(is_verbose ? invariants_text(plan, outcome) : invariants_in_brief(outcome));
+  const std::vector<std::string> checks = checks_in_brief(plan, outcome);
+  parts.insert(parts.end(), checks.begin(), checks.end());
+  if (checks.empty() || is_verbose || sim::ends_with_breach(plan, outcome))
+    parts.push_back(is_verbose ? invariants_text(plan, outcome) : invariants_in_brief(outcome));
   const std::int64_t named_loss =
       outcome.verdict == sim::Verdict::passed ? lost_with_reason(outcome) : outcome.failing_loss;
   for (std::string& harm : harms_in_brief(plan, outcome, named_loss)) parts.push_back(std::move(harm));

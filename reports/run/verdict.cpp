@@ -132,6 +132,9 @@ std::vector<std::string> findings_of(const sim::Outcome& outcome) {
 std::vector<std::string> harms_in_brief(const sim::Plan& plan, const sim::Outcome& outcome, std::int64_t named_loss) {
   std::vector<std::string> parts;
   for (const sim::Episode& harm : worst_harms(outcome.impact)) {
+    const bool has_check =
+        harm.kind == sim::EpisodeKind::records_duplicated || harm.kind == sim::EpisodeKind::records_skipped;
+    if (has_check && !harm.clients.empty() && plan.config.is_real(harm.clients.front())) continue;
     if (harm.kind != sim::EpisodeKind::records_lost || harm.records != named_loss)
       parts.push_back(harm_in_brief(plan.config, harm) + total_beside(outcome.impact, harm));
   }

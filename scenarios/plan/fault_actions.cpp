@@ -134,8 +134,9 @@ void check_who(const Member& verb, const Fault& fault, const FaultContext& conte
 void read_who(const Member& verb, Fault& fault, const FaultContext& context) {
   fault.who = read_targets(verb.value, context.names, context.problems);
   if (model::has_any(fault.who, [&](const sim::Target& target) { return context.plan.config.is_real(target.node); }))
-    return context.problems.error("bad-target", verb.value, "only faults of the network can hit the real application",
-                                  "write 'isolate application', or send a signal to its process");
+    return context.problems.error(
+        "bad-target", verb.value, "here, only faults of the network can hit the real application",
+        "write 'isolate application', or give `serve` a command and --fault 'crash application at 5s'");
   check_who(verb, fault, context);
   std::string what = verb.key;
   if (fault.kind == FaultKind::power_loss) what = "power loss of";

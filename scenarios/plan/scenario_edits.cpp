@@ -1,5 +1,6 @@
 #include "scenarios/plan/scenario_edits.h"
 
+#include <fmt/format.h>
 #include <algorithm>
 #include <optional>
 #include <utility>
@@ -12,6 +13,7 @@
 #include "scenarios/plan/rack_edits.h"
 #include "scenarios/plan/rolling_restart.h"
 #include "scenarios/plan/spoken.h"
+#include "sim/kernel/session.h"
 
 namespace scenarios {
 namespace {
@@ -271,6 +273,16 @@ void apply_served_edits(const ServedEdits& served, const ScenarioEdits& edits, V
   if (is_default && !served.topics.empty()) erase_member(cluster, "topics");
   for (const std::string& words : served.topics)
     declare_topic(words, edits, is_default, replicas, member_in(cluster, "topics"), problems);
+  if (served.feed_topic.empty()) return;
+  if (member_in(cluster, "topics").find(served.feed_topic) == nullptr)
+    declare_topic(served.feed_topic, edits, is_default, replicas, member_in(cluster, "topics"), problems);
+  // The late start lets a consumer find the end of all its partitions first. The feed never gives up a record.
+  Value feed = without_place(tree_of_json(fmt::format(
+      R"({{"producer": "{}", "topic": {}, "acks": "all", "start": "1s", "keys": 100, "count": {}, "version": "3.9", "config": )"
+      R"({{"enable.idempotence": true, "request.timeout.ms": 5000, "delivery.timeout.ms": 43200000}}}})",
+      sim::kFeedName, json_string(served.feed_topic), served.feed_records)));
+  member_in(feed, "rate") = typed_value(served.feed_rate);
+  list_in(root, "clients").items.push_back(std::move(feed));
 }
 
 void add_typed_faults(const ScenarioEdits& edits, Value& root, Problems& problems) {

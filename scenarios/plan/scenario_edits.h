@@ -52,6 +52,9 @@ struct ServedEdits {
   enum class Origin : std::uint8_t { file, real_cluster, default_cluster };
   Origin origin{};
   std::vector<std::string> topics{};  // NAME, NAME:PARTITIONS or NAME:PARTITIONS:REPLICAS
+  // A modelled producer writes so many records to this topic, which is declared if necessary. Empty: there is no feed.
+  std::string feed_topic{}, feed_rate{};
+  int feed_records = 0;
 };
 // A session without an end of its own ends after this many seconds.
 inline constexpr std::int64_t kOpenEndSeconds = 43'200;

@@ -6,6 +6,37 @@
 namespace sim {
 namespace {
 
+// A request has hung, or a reader has stopped asking, after this time.
+constexpr model::Duration kWirePause = model::seconds(1);
+
+std::optional<model::GroupUsed> group_use(const SessionInput& asked) {
+  using enum model::GroupUsed::Act;
+  const auto use = [&](const auto* request, model::GroupUsed::Act act) {
+    return model::GroupUsed{asked.client, request->from.group, act};
+  };
+  if (const auto* one = std::get_if<model::OffsetFetchRequest>(&asked.request)) return use(one, fetch_offsets);
+  if (const auto* one = std::get_if<model::OffsetCommitRequest>(&asked.request)) return use(one, commit);
+  if (const auto* one = std::get_if<model::JoinGroupRequest>(&asked.request)) return use(one, join);
+  if (const auto* one = std::get_if<model::SyncGroupRequest>(&asked.request)) return use(one, sync);
+  if (const auto* one = std::get_if<model::HeartbeatRequest>(&asked.request)) return use(one, heartbeat);
+  if (const auto* one = std::get_if<model::LeaveGroupRequest>(&asked.request)) return use(one, leave);
+  return std::nullopt;
+}
+
+bool has_hung(const SessionInput& asked, Time now) {
+  if (std::holds_alternative<model::JoinGroupRequest>(asked.request)) return false;  // it waits for the other members
+  const auto* fetch = std::get_if<model::FetchRequest>(&asked.request);
+  return now - asked.at > kWirePause + (fetch == nullptr ? model::Duration{} : fetch->max_wait);
+}
+
+bool refuses_records(const model::Body& answer) {
+  const auto has_error = [](const auto& row) { return row.error != model::ErrorCode::none; };
+  const auto* written = std::get_if<model::ProduceResponse>(&answer);
+  const auto* fetched = std::get_if<model::FetchResponse>(&answer);
+  return (written != nullptr && std::ranges::any_of(written->partitions, has_error)) ||
+         (fetched != nullptr && std::ranges::any_of(fetched->partitions, has_error));
+}
+
 void note_fetched(Engine& engine, const SessionInput& asked, model::NodeId broker, const model::FetchResponse& answer) {
   const model::NodeId self = engine.plan.config.application;
   for (const model::FetchData& data : answer.partitions) {
@@ -38,7 +69,13 @@ void pass_to_controller(Engine& engine, const SessionInput& input) {
   engine.controls.push_back({Control::What::input, 0, {}});
   for (std::size_t i = engine.plan.config.machine_count(); i < engine.processes.size(); ++i)
     engine.processes[i].running = true;
-  if (engine.observer != nullptr && engine.plan.session->fingerprint) writes_.emplace(*engine.plan.session);
+  if (engine.observer == nullptr || !engine.plan.session->fingerprint) return;
+  writes_.emplace(*engine.plan.session);
+  for (const SessionInput& input : engine.plan.session->inputs) {
+    const auto* commit = std::get_if<model::OffsetCommitRequest>(&input.request);
+    if (commit == nullptr) continue;
+    for (const model::CommittedOffset& offset : commit->offsets) committed_.insert(offset.partition);
+  }
 }
 
 [[gnu::noinline]] void Application::schedule(Engine& engine) {
@@ -57,6 +94,7 @@ void Application::on_fault(Time at) {
   const SessionInput& input = engine.plan.session->inputs[next_];
   const model::NodeId self = engine.plan.config.application;
   engine.begin_input();
+  end_idle_fetches(engine);
   // The broker may have closed the connection just before the application used it.
   const auto link = links_.find(input.connection);
   if (input.kind == SessionInput::Kind::open) {
@@ -85,6 +123,7 @@ void Application::on_fault(Time at) {
 }
 
 [[gnu::noinline]] void Application::on_delivery(Engine& engine, const model::Input& input) {
+  end_idle_fetches(engine);
   if (const auto* received = std::get_if<model::Received>(&input)) {
     note_answer(engine, links_.at(received->via.number), *received->body);
   } else if (const auto* closed = std::get_if<model::Disconnected>(&input)) {
@@ -99,20 +138,24 @@ void Application::note_request(Engine& engine, Link& link, std::size_t input) {
   const SessionInput& asked = engine.plan.session->inputs[input];
   const model::NodeId self = link.id.client;
   if (awaits_answer(asked.request)) link.unanswered.push_back(input);
+  const std::optional<model::GroupUsed> used = group_use(asked);
+  if (used || is_traffic(asked)) link.last_used = asked.at;
   if (std::holds_alternative<model::ProduceRequest>(asked.request)) {
     writes_->on_request(engine, input, link.id);
   } else if (const auto* fetch = std::get_if<model::FetchRequest>(&asked.request)) {
     for (const model::FetchPartition& wanted : fetch->partitions) {
-      if (std::exchange(fetched_via_[wanted.partition], link.id).server != link.id.server)
+      const LastFetch before = std::exchange(fetches_[wanted.partition], {link.id, input});
+      if (before.via.server != link.id.server)
         report_for(engine, self, model::LeaderKnown{wanted.partition, link.id.server});
       report_for(engine, self,
                  model::FetchAsked{asked.client, wanted.partition, wanted.fetch_offset,
                                    fetch->min_bytes > 1 ? fetch->max_wait : model::Duration{}});
     }
-  } else if (const auto* lookup = std::get_if<model::OffsetFetchRequest>(&asked.request)) {
-    report_for(engine, self, model::GroupUsed{asked.client, lookup->from.group});
-  } else if (const auto* commit = std::get_if<model::OffsetCommitRequest>(&asked.request)) {
-    report_for(engine, self, model::GroupUsed{asked.client, commit->from.group});
+  } else if (used) {
+    using enum model::GroupUsed::Act;
+    if (used->act == sync || used->act == heartbeat) members_.insert(asked.client);
+    if (used->act == leave) members_.erase(asked.client);
+    report_for(engine, self, *used);
   }
 }
 
@@ -121,6 +164,8 @@ void Application::note_answer(Engine& engine, Link& link, const model::Body& ans
   const std::size_t input = link.unanswered.front();
   link.unanswered.pop_front();
   const SessionInput& asked = engine.plan.session->inputs[input];
+  if (has_hung(asked, engine.now()) || refuses_records(answer))
+    report_for(engine, link.id.client, model::ApplicationHindered{model::Duration{}});
   const auto* commit = std::get_if<model::OffsetCommitRequest>(&asked.request);
   const auto* stored = std::get_if<model::OffsetCommitResponse>(&answer);
   if (const auto* produce = std::get_if<model::ProduceRequest>(&asked.request)) {
@@ -129,6 +174,10 @@ void Application::note_answer(Engine& engine, Link& link, const model::Body& ans
     writes_->on_outcome(engine, input, std::get_if<model::ProduceResponse>(&answer));
   } else if (const auto* fetched = std::get_if<model::FetchResponse>(&answer)) {
     note_fetched(engine, asked, link.id.server, *fetched);
+    for (const model::FetchData& data : fetched->partitions) {
+      if (data.error == model::ErrorCode::none && data.preferred_read_replica == model::kNoNode)
+        answered_.push_back({engine.now(), data.partition, input});
+    }
   } else if (commit != nullptr && stored != nullptr && stored->error == model::ErrorCode::none) {
     for (const model::CommittedOffset& offset : commit->offsets)
       report_for(engine, link.id.client, model::GroupCommitted{commit->from.group, offset});
@@ -137,16 +186,37 @@ void Application::note_answer(Engine& engine, Link& link, const model::Body& ans
 
 void Application::note_end(Engine& engine, const Link& link, bool is_broken) {
   if (!writes_) return;
-  bool has_hung = false;
+  bool has_fetch_hung = false;
   for (const std::size_t input : link.unanswered) {
     const SessionInput& asked = engine.plan.session->inputs[input];
-    if (std::holds_alternative<model::ProduceRequest>(asked.request)) writes_->on_outcome(engine, input, nullptr);
-    const auto* fetch = std::get_if<model::FetchRequest>(&asked.request);
-    has_hung = has_hung || (fetch != nullptr && engine.now() - asked.at > fetch->max_wait + model::seconds(1));
+    const bool is_write = std::holds_alternative<model::ProduceRequest>(asked.request);
+    if (is_write) writes_->on_outcome(engine, input, nullptr);
+    if (!is_write && !has_hung(asked, engine.now())) continue;
+    report_for(engine, link.id.client, model::ApplicationHindered{model::Duration{}});
+    has_fetch_hung |= std::holds_alternative<model::FetchRequest>(asked.request);
   }
-  if (is_broken) return writes_->on_broken(engine.now(), link.id);
-  for (const auto& [partition, via] : fetched_via_) {
-    if (via == link.id && !has_hung) report_for(engine, link.id.client, model::FetchesEnd{partition});
+  if (is_broken) {
+    model::ApplicationHindered hindered;
+    if (link.last_used) hindered.idle = engine.now() - *link.last_used;
+    report_for(engine, link.id.client, hindered);
+    std::erase_if(answered_, [&](const AnsweredFetch& one) { return fetches_[one.partition].via == link.id; });
+    return writes_->on_broken(engine.now(), link.id);
+  }
+  for (const auto& [partition, last] : fetches_) {
+    if (last.via == link.id && !has_fetch_hung) report_for(engine, link.id.client, model::FetchesEnd{partition});
+  }
+}
+
+// A group still owes the records of its partitions. A reader of a changelog may share the client.id of a member, but
+// commits nothing.
+void Application::end_idle_fetches(Engine& engine) {
+  for (; !answered_.empty() && engine.now() - answered_.front().at >= kWirePause; answered_.pop_front()) {
+    const AnsweredFetch& answered = answered_.front();
+    const bool is_owned = members_.contains(engine.plan.session->inputs[answered.input].client) &&
+                          (committed_.empty() || committed_.contains(answered.partition));
+    if (is_owned || fetches_[answered.partition].input != answered.input) continue;
+    report_for(engine, engine.plan.config.application,
+               model::FetchesEnd{answered.partition, engine.now() - answered.at});
   }
 }
 

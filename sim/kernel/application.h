@@ -6,6 +6,7 @@
 #include <deque>
 #include <map>
 #include <optional>
+#include <set>
 
 #include "sim/kernel/real_writes.h"
 
@@ -27,19 +28,33 @@ class Application {
   struct Link {
     model::ConnectionId id;
     std::deque<std::size_t> unanswered{};  // indexes into Session::inputs
+    std::optional<Time> last_used{};       // for records, or for a group
+  };
+  struct LastFetch {
+    model::ConnectionId via{};
+    std::size_t input = 0;
+  };
+  struct AnsweredFetch {
+    Time at;
+    model::PartitionId partition{};
+    std::size_t input = 0;
   };
 
   void note_request(Engine& engine, Link& link, std::size_t input);
   void note_answer(Engine& engine, Link& link, const model::Body& answer);
   void note_end(Engine& engine, const Link& link, bool is_broken);
+  void end_idle_fetches(Engine& engine);
   void finish_step(Engine& engine) const;
 
   std::uint32_t slot_;  // of its Control
   std::size_t next_ = 0;
   bool is_queued_ = false;
-  std::map<std::uint32_t, Link> links_;                            // the open ones, by their number
-  std::map<model::PartitionId, model::ConnectionId> fetched_via_;  // last
-  std::optional<RealWrites> writes_;                               // only in an observed replay
+  std::map<std::uint32_t, Link> links_;  // the open ones, by their number
+  std::map<model::PartitionId, LastFetch> fetches_;
+  std::deque<AnsweredFetch> answered_;      // in the last second, without an error
+  std::set<std::int32_t> members_;          // the clients that are in a group
+  std::set<model::PartitionId> committed_;  // at any time of the session
+  std::optional<RealWrites> writes_;        // only in an observed replay
 };
 
 }  // namespace sim

@@ -28,6 +28,13 @@ std::string_view explanation_of(Doubt doubt) {
              "the file that `new` saves";
     case Doubt::unreached_offsets:
       return "a part of __consumer_offsets was out of service, but no consumer had a group; add --consumers 1";
+    case Doubt::unseen_waits:
+      return "the application was silent during a part of the outage; let it write or read at least once a second";
+    case Doubt::new_timestamps:
+      return "equal records with new timestamps came from the program or from its library's retries; turn idempotence "
+             "on, or let the program set timestamps";
+    case Doubt::shared_client_id:
+      return "several groups read a partition under one client.id; give each group its own";
     case Doubt::idle_faults:
       return R"(no record was due during any fault; move a fault, or keep the clients at work with a higher "count" or rate)";
     case Doubt::inside_client:
@@ -37,7 +44,8 @@ std::string_view explanation_of(Doubt doubt) {
     case Doubt::plain_writer:
       return "a client without idempotence may reorder records before they reach the wire; let the command check them";
     case Doubt::ambiguous_writer:
-      return "a writer without idempotence sent equal records, or shared its client.id; make both unique";
+      return "a writer sent records with equal content and timestamps, or sequences out of order; make the records "
+             "unique";
     case Doubt::no_topic:
       return "the measure needs a topic; add one to the cluster";
     case Doubt::no_producer:
@@ -72,7 +80,7 @@ CheckState check_limit(Measure measure, std::int64_t least, std::int64_t most) {
   if (measure.doubt == Doubt::never_succeeded) measure.value = INT64_MAX;
   if (measure.value > most) return CheckState::broken;
   if (measure.is_exact()) return measure.value >= least ? CheckState::held : CheckState::broken;
-  return measure.value >= least && most == INT64_MAX ? CheckState::held : CheckState::undecided;
+  return measure.value >= least && measure.most <= most ? CheckState::held : CheckState::undecided;
 }
 
 Measure worst_of(const std::vector<Measure>& measures) {

@@ -21,12 +21,15 @@ enum class Doubt : std::uint8_t {
   other_seeds,      // a summary includes runs that did not measure it exactly
   unreached,        // a fault hit partitions of a real cluster that no client stands for
   unreached_offsets,
+  unseen_waits,    // a real client was silent while it could not have been served
+  new_timestamps,  // a library may have stamped its retries again
   // Likewise, but the value 0 says nothing at all.
   idle_faults,  // no record was due during any fault
   inside_client,
   inside_application,
   plain_writer,
   ambiguous_writer,
+  shared_client_id,
   // Nothing was measured.
   no_topic,
   no_producer,
@@ -44,6 +47,7 @@ struct Measure {
   enum class Kind : std::uint8_t { exact, lower_bound, unmeasured };
   std::int64_t value = 0;  // microseconds or a count; larger is worse
   Doubt doubt = Doubt::no_figures;
+  std::int64_t most = INT64_MAX;  // an upper bound, which some lower bounds of a session have
 
   Kind kind() const;
   bool is_exact() const { return doubt == Doubt::none; }
@@ -56,7 +60,8 @@ constexpr Measure lasting_if(std::int64_t value, bool lasts) { return {value, la
 
 enum class CheckState : std::uint8_t { undecided, held, broken };
 
-// Checks least <= measure <= most. A lower bound can break an upper limit, and can meet a lower limit.
+// Checks least <= measure <= most. A lower bound can break an upper limit, and can meet a lower limit. Only
+// Measure::most lets it meet an upper limit.
 CheckState check_limit(Measure measure, std::int64_t least, std::int64_t most);
 
 // Returns the largest, which is exact only if all are. The list is not empty.

@@ -22,6 +22,18 @@ void note_target(Engine& engine, const model::ProduceData& data, model::NodeId b
   report_for(engine, data.batch.producer, model::LeaderKnown{data.partition, broker});
 }
 
+std::int32_t value_of(Engine& engine, const model::ProduceData& data, std::int32_t record) {
+  return writer_node(engine, data.batch.producer)
+      .numbers.value_at(engine.plan.config.partitions[index(data.partition)].number, record);
+}
+
+void acknowledge(Engine& engine, const model::ProduceData& data, std::int32_t first, std::int32_t count,
+                 model::Offset offset) {
+  const std::int32_t value = value_of(engine, data, first);
+  engine.observer->on_fact(engine.now(), data.batch.producer,
+                           model::RecordsAcknowledged{data.partition, value, count, offset, {value - first}});
+}
+
 }  // namespace
 
 void report_for(Engine& engine, model::NodeId client, const model::ClientReport& report) {
@@ -37,8 +49,6 @@ RealWrites::RealWrites(const Session& session) {
       if (pieces.empty() || end_index(batch) > pieces.rbegin()->first) {
         if (pieces.empty()) last_successor_[partition] = input.at;
         writers_[batch.producer].last_new = input.at;
-        // The first records also wait for the client's start.
-        writers_[batch.producer].shows_waits |= !pieces.empty() && input.ages[i] >= kSteadyPauseMax;
       }
       // At first, `attempts` holds only the difference from the previous piece.
       ++pieces[first_index(batch)].attempts;
@@ -48,6 +58,16 @@ RealWrites::RealWrites(const Session& session) {
   for (auto& [key, stream] : streams_) {
     std::int32_t attempts = 0;
     for (auto& [first, piece] : stream.pieces) piece.attempts = attempts += piece.attempts;
+  }
+  for (const ApplicationFault& fault : session.application_faults) {
+    if (fault.at) on_fault(*fault.at);
+  }
+  if (!session.unacknowledged) return;
+  for (const UnacknowledgedRecords& records : *session.unacknowledged) {
+    if (records.sequel != Sequel::implied) continue;
+    auto& pieces = streams_[{records.writer, records.partition}].pieces;
+    const auto end = pieces.lower_bound(records.first + records.count);
+    for (auto piece = pieces.lower_bound(records.first); piece != end; ++piece) piece->second.is_implied = true;
   }
 }
 
@@ -59,8 +79,9 @@ void RealWrites::add_records(Engine& engine, const model::ProduceData& data, mod
   Stream& stream = streams_[{id, data.partition}];
   if (writer.records == 0)
     report_for(engine, id, model::WritesBegin{config.producer(id).topic, config.producer(id).acks});
-  if (!first_fault_) writer.usual_age = age;
-  const model::Duration late = std::clamp(age - writer.usual_age, model::Duration{}, now - first_fault_.value_or(now));
+  const Time first_fault = std::min(first_fault_.value_or(now), now);
+  if (first_fault == now) writer.usual_age = age;
+  const model::Duration late = std::clamp(age - writer.usual_age, model::Duration{}, now - first_fault);
   if (stream.sent == 0 || now - stream.last_new > kSteadyPauseMax) {
     stream.steady_since = stream.last_new = now;
     stream.longest_pause = {};
@@ -84,7 +105,7 @@ void RealWrites::on_request(Engine& engine, std::size_t input, const model::Conn
     Stream& stream = streams_[{data.batch.producer, data.partition}];
     if (end_index(data.batch) > stream.sent) add_records(engine, data, asked.ages[i]);
     if (std::exchange(stream.via, via).server != via.server) note_target(engine, data, via.server);
-    if (request.acks == model::Acks::none) decide(engine, data, {data.partition});
+    if (request.acks == model::Acks::none) decide(engine, asked.at, data, {data.partition});
   }
 }
 
@@ -92,7 +113,7 @@ void RealWrites::on_outcome(Engine& engine, std::size_t input, const model::Prod
   const auto& request = std::get<model::ProduceRequest>(engine.plan.session->inputs[input].request);
   for (std::size_t i = 0; i < request.partitions.size(); ++i) {
     const bool is_answered = answer != nullptr && i < answer->partitions.size();
-    decide(engine, request.partitions[i],
+    decide(engine, engine.plan.session->inputs[input].at, request.partitions[i],
            is_answered ? answer->partitions[i] : model::ProduceResult{{}, model::ErrorCode::network_exception});
   }
 }
@@ -102,31 +123,38 @@ void RealWrites::end_silences(Engine& engine, const model::ProduceData& written)
     const auto [id, partition] = silence.first;
     const bool is_replaced = id < written.batch.producer && writers_[id].last_new < engine.now();
     if (partition != written.partition || (id != written.batch.producer && !is_replaced)) return false;
-    if (!writers_[id].shows_waits)
-      report_for(engine, id, model::WritesSilent{partition, engine.now() - silence.second});
+
+    report_for(engine, id, model::WritesSilent{partition, engine.now() - silence.second});
     return true;
   });
 }
 
-void RealWrites::decide(Engine& engine, const model::ProduceData& data, const model::ProduceResult& result) {
+void RealWrites::decide(Engine& engine, Time sent, const model::ProduceData& data, const model::ProduceResult& result) {
   const auto& [partition, batch] = data;
   const bool is_written = result.error == model::ErrorCode::none;
   const bool is_too_large = result.error == model::ErrorCode::message_too_large;
-  if (is_written) end_silences(engine, data);
-  if (!is_written && !is_too_large) obstruct(engine.now(), {batch.producer, partition});
+  Stream& stream = streams_[{batch.producer, partition}];
+  if (is_written) {
+    end_silences(engine, data);
+    stream.last_written = engine.now();
+    for (const auto& [first, count] : std::exchange(stream.implied, {}))
+      acknowledge(engine, data, first, count, model::kUnknownOffset);
+  } else if (!is_too_large) {
+    obstruct(std::max(sent, stream.last_written), {batch.producer, partition});
+  }
   const bool goes_on = std::max(writers_[batch.producer].last_new, last_successor_[partition]) > engine.now();
-  auto piece = streams_[{batch.producer, partition}].pieces.find(first_index(batch));
+  auto piece = stream.pieces.find(first_index(batch));
   for (; piece->first < end_index(batch); ++piece) {
     const std::int32_t first = piece->first, count = std::next(piece)->first - first;
-    const bool is_given_up = --piece->second.attempts == 0 && (goes_on || is_too_large);
+    const bool is_given_up = --piece->second.attempts == 0 && (goes_on || is_too_large || piece->second.is_implied);
     if (!(is_written || is_given_up) || std::exchange(piece->second.is_decided, true)) continue;
-    const std::int32_t value = writer_node(engine, batch.producer)
-                                   .numbers.value_at(engine.plan.config.partitions[index(partition)].number, first);
     if (is_written) {
-      const model::Offset offset = result.base_offset + (result.base_offset < 0 ? 0 : first - first_index(batch));
-      engine.observer->on_fact(engine.now(), batch.producer,
-                               model::RecordsAcknowledged{partition, value, count, offset, {value - first}});
+      acknowledge(engine, data, first, count,
+                  result.base_offset + (result.base_offset < 0 ? 0 : first - first_index(batch)));
+    } else if (piece->second.is_implied) {
+      stream.implied.emplace_back(first, count);
     } else {
+      const std::int32_t value = value_of(engine, data, first);
       report_for(engine, batch.producer, model::GaveUp{partition, count, result.error});
       engine.observer->on_fact(
           engine.now(), batch.producer,

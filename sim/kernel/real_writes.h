@@ -26,33 +26,34 @@ class RealWrites {
   void on_request(Engine& engine, std::size_t input, const model::ConnectionId& via);
   void on_outcome(Engine& engine, std::size_t input, const model::ProduceResponse* answer);
   void on_broken(Time at, const model::ConnectionId& via);
-  void on_fault(Time at) { first_fault_ = first_fault_.value_or(at); }
+  void on_fault(Time at) { first_fault_ = std::min(first_fault_.value_or(at), at); }
   void on_application_end(Engine& engine);
 
  private:
   using StreamKey = std::pair<model::NodeId, model::PartitionId>;
   // Records that are together in every attempt. A piece ends where the next one begins.
   struct Piece {
-    std::int32_t attempts = 0;  // that have no outcome yet, including those to come
-    bool is_decided = false;
+    std::int32_t attempts = 0;                    // that have no outcome yet, including those to come
+    bool is_decided = false, is_implied = false;  // Sequel::implied
   };
   struct Stream {
     std::map<std::int32_t, Piece> pieces;  // by first index; the last one is empty
     std::int32_t sent = 0;                 // the end of the indexes that have appeared
     model::ConnectionId via;               // of the last attempt
+    Time last_written{INT64_MIN};
+    std::vector<std::pair<std::int32_t, std::int32_t>> implied;  // first indexes and counts, until the next success
     // The pace of new records. A pause of over two seconds begins a new steady period.
     Time steady_since, last_new;
     model::Duration longest_pause;
   };
   struct Writer {
     std::int32_t records = 0;   // that have appeared
-    bool shows_waits = false;   // its library stamps a record when the application sends it
     Time last_new;              // when its last new records will appear
     model::Duration usual_age;  // before the first fault, for example because of linger.ms
   };
 
   void add_records(Engine& engine, const model::ProduceData& data, model::Duration age);
-  void decide(Engine& engine, const model::ProduceData& data, const model::ProduceResult& result);
+  void decide(Engine& engine, Time sent, const model::ProduceData& data, const model::ProduceResult& result);
   void end_silences(Engine& engine, const model::ProduceData& written);
   void obstruct(Time at, const StreamKey& key);
 

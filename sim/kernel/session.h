@@ -15,6 +15,9 @@
 namespace sim {
 
 inline constexpr std::string_view kApplicationName = "application";  // of its machine
+inline constexpr std::string_view kFeedName = "feed";                // of the modelled producer of --feed
+inline constexpr std::string_view kHealthyRow = "healthy";           // the row of a drill that has no failure
+inline constexpr std::size_t kUnacknowledgedMax = 20'000;            // ranges
 inline constexpr std::size_t kWritersMax = 500, kGroupsMax = 1'000;
 // A live session boots this long before second 0, until its first write or read gives the true time.
 inline constexpr model::Duration kLeadInMax = model::seconds(43'200);
@@ -41,11 +44,39 @@ struct SessionWriter {
   model::TopicId topic{};
   model::Acks acks{};
   bool is_idempotent = false;
-  // Without sequences, only its content identifies a record. That fails if the writer sends equal records, and the
-  // order is unknown if several producers share the client.id. With sequences, it is unknown if they arrive out of
-  // order.
+  // Records with equal content and timestamps, or sequences out of order, have hidden which records are retries.
   bool is_ambiguous = false;
   std::int32_t record_bytes = 0;  // on average
+};
+
+// What followed on records that were on the wire and never got an acknowledgement. Only the live session can tell,
+// because a saved one has no contents. The numbers are part of the saved format.
+enum class Sequel : std::uint8_t {
+  nothing,
+  killed,      // Fencepost crashed their process
+  sent_again,  // by the program: equal content came as a new record
+  restamped,   // likewise, but the library may be one that gives each retry a new timestamp
+  retried,     // under a new producer id
+  unclear,     // equal content followed, but the program repeats that content anyway
+  implied,     // the leader had appended them, and then acknowledged a later sequence
+};
+struct UnacknowledgedRecords {
+  model::NodeId writer{};
+  model::PartitionId partition{};
+  std::int32_t first = 0, count = 0;  // indexes
+  Sequel sequel{};
+};
+
+// A crash or a pause of the command's processes. The simulation sees only its effect on the inputs.
+struct ApplicationFault {
+  enum class Trigger : std::uint8_t { time, before_commit, after_commit };
+  std::string text{};
+  bool is_pause = false;
+  model::Duration lasts{};   // then the command is started again, or resumed
+  std::optional<Time> at{};  // empty: it has not happened
+  // A saved session needs neither of these.
+  Trigger trigger{};
+  Time earliest{};
 };
 
 // Why a session ended before its command did.
@@ -76,7 +107,13 @@ struct Session {
   std::vector<SessionWriter> writers{};
   std::vector<Refusal> refusals{};            // each sentence once
   std::vector<std::string> awaited_topics{};  // faults or expectations name them, but nobody has created them
+  std::vector<ApplicationFault> application_faults{};
+  std::string drill{};  // the name of its row in a drill, or empty
+  bool is_strict = false, has_feed = false, has_check = false;
   // These are known when the session has ended.
+  std::optional<std::vector<UnacknowledgedRecords>> unacknowledged{};  // empty: an older file, or too many ranges
+  std::optional<std::int32_t> check_exit{};                            // empty: --check did not run to its end
+  bool is_stuck = false;                       // a drill stopped the command, which had work left and made no progress
   std::optional<std::uint64_t> fingerprint{};  // of the live run
   std::optional<std::int32_t> command_exit{};  // empty: there was no command, or it obeyed a signal
   CommandStop command_stop{};
@@ -107,6 +144,11 @@ inline Doubt doubt_of_wire(std::string_view name, const Session& session) {
       std::ranges::any_of(session.writers, &SessionWriter::is_ambiguous))
     return Doubt::ambiguous_writer;
   return Doubt::none;
+}
+
+inline bool is_feed(const Plan& plan, model::NodeId node) {
+  return plan.config.has_application() && plan.session->has_feed && plan.config.is_producer(node) &&
+         plan.config.producer(node).name == kFeedName;
 }
 
 // Null for a modelled producer.

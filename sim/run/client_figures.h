@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "model/time.h"
@@ -24,6 +25,7 @@ struct PartitionWrites {
 struct Waits {
   // In microseconds: a partition served none of its waiting records for at least kLate.
   Ranges stalls{};
+  Ranges unseen{};                // likewise: a real client could not be served, and may have waited without showing it
   Doubt cut_short = Doubt::none;  // why the end of a stop was not seen
   std::int64_t waiting = 0;       // records without an outcome at the end, including those in flight
   bool has_records = false;       // it had something to write or to read
@@ -74,6 +76,34 @@ struct ConsumerFigures {
   std::int64_t delivered = 0;           // to this consumer itself, counting repetitions
   Waits waits{};
   bool operator==(const ConsumerFigures&) const = default;
+};
+
+// What the wire shows about a real application as a whole. The counts are records.
+struct ApplicationFigures {
+  struct Hindrance {
+    Time at;
+    std::optional<model::Duration> idle;  // as in model::ApplicationHindered
+  };
+  std::vector<Hindrance> hindrances{};
+  std::vector<model::PartitionId> partitions{};  // that it wrote or read, and those of its groups' offsets
+
+  // Records that were never acknowledged, by their Sequel.
+  std::int64_t passed_over = 0;  // nothing followed, although their writer went on
+  std::int64_t left_at_end = 0;  // nothing followed before the application ended
+  std::int64_t unclear = 0, sent_again = 0;
+  std::int64_t stored_twice = 0;     // of `sent_again`: the first copy is in the log too
+  std::int64_t restamped_twice = 0;  // such copies that a library may have caused
+  std::int64_t maybe_retried = 0;    // of ProducerFigures::failed: the program may never have seen a failure
+  bool may_have_dropped = false;     // no record on the wire dates from a part of an outage
+
+  bool has_group = false;             // that has read
+  bool jumped_to_end = false;         // a group went on at the end of a log, past records that it had not fetched
+  std::int64_t left_uncommitted = 0;  // fetched, but not committed before such a jump
+  Doubt skips_doubt = Doubt::none;
+  CheckState commits_advance = CheckState::undecided;
+  std::int64_t behind_commit = 0;     // fetched by the groups whose commits stand still
+  std::int64_t vain_generations = 0;  // in which one of them fetched the same records
+  std::int64_t fed_and_fetched = 0;
 };
 
 }  // namespace sim

@@ -52,6 +52,7 @@ std::string amount_text(std::size_t harm, const Impact& impact) {
   if (!kHarmMeasures[harm].is_time()) return text + std::to_string(measure.value);
   text += measure.value > 0 && measure.value < 10'000 ? std::to_string(measure.value) + " µs"
                                                       : seconds_text({measure.value});
+  if (measure.most != INT64_MAX) text += " and at most " + seconds_text({measure.most});
   const model::Duration longest = longest_episode(impact.episodes, harm);
   if (longest.us > 0 && measure.value - longest.us >= kNoticed.us)
     text += " in total (the longest episode took " + seconds_text({longest.us}) + ")";

@@ -7,6 +7,7 @@
 #include "model/base/ensure.h"
 #include "model/rules/defect.h"
 #include "sim/kernel/fault_moment.h"
+#include "sim/kernel/session.h"
 #include "sim/run/checks.h"
 #include "sim/run/exit_codes.h"
 #include "sim/run/recorder.h"
@@ -111,7 +112,11 @@ void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& out
     recorder.take_sample();
   }
   recorder.expectations().run(world);
-  const std::vector<FaultEffect> effects = world.fault_effects();
+  std::vector<FaultEffect> effects = world.fault_effects();
+  // A drill asks whether the program felt its failure as a whole, of which a reset may have found no connection.
+  if (plan.config.has_application() && !plan.session->drill.empty()) {
+    for (FaultEffect& effect : effects) effect.acted = true;
+  }
   for (RecordedFault& fault : outcome.faults) fault.effect = effects[fault.applied.row];
   recorder.conclude();
 

@@ -81,7 +81,7 @@ ROOMS = {
     "cli/rehearse": ["model", "sim/kernel", "sim/replay", "tools/rehearse/compare", "scenarios/json", "scenarios",
                      "scenarios/recording", "tools/rehearse/script", "reports/text", "reports/conform",
                      "tools/rehearse/report", "cli", "cli/process"],
-    "cli/serve": ["model", "scenarios/json", "scenarios/plan", "scenarios/write",
+    "cli/serve": ["model", "scenarios/json", "scenarios/plan", "scenarios", "scenarios/write",
                   "reports/text", "reports/run", "tools/wire", "cli", "cli/process"],
     "cli/commands": ...,
     "cli/main.cpp": ["cli", "cli/process", "cli/commands"],

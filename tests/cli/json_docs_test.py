@@ -226,7 +226,7 @@ def rehearsed():
 
 def served():
     """The members that a session adds to a run, with a command and without one."""
-    endings = [[], ["--", "false"], ["--", "sh", "-c", "kill $PPID; exec sleep 60"]]
+    endings = [["--check", "true"], ["--", "false"], ["--", "sh", "-c", "kill $PPID; exec sleep 60"]]
     results = [PLACE.run("serve", "--format", "json", *more, commands="quit\n").out for more in endings]
     saved = json.loads(PLACE.read("session.json"))
     saved["session"]["fingerprint"] = "0123456789abcdef"

@@ -28,6 +28,13 @@ struct EdgeSettings {
   std::int64_t opened_ms = 0;          // when the ports opened, in milliseconds since 1970
   std::int64_t stored_bytes_max = 2'000'000'000;
   NewTopics new_topics{};
+  std::vector<std::string> fed_lines{};  // the values of the feed's records; empty: their numbers
+};
+
+// What a topic's settings ask of a record.
+struct RecordRules {
+  bool needs_keys = false, has_append_times = false;
+  std::int64_t after_max_ms = 0, before_max_ms = 0;
 };
 
 struct Caller {
@@ -62,6 +69,7 @@ struct Edge {
   std::map<model::TopicId, model::Duration> creating;  // until when a request keeps asking the controller
   std::map<std::string, bool> missing_topics;          // clients have asked for them; true: to write or read
   std::map<model::NodeId, ConfigRows> known_configs;
+  std::map<std::pair<model::NodeId, model::TopicId>, RecordRules> record_rules;
   Writers writers;
   BatchStore batches;
   GroupStrings strings;

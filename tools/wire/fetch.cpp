@@ -27,6 +27,12 @@ void append_records(const Edge& edge, model::PartitionId partition, const model:
             ? edge.node<model::Producer>(batch.producer)
                   .numbers.value_at(edge.config.partitions[index(partition)].number, first_index(batch) + i)
             : batch.base_offset + i;
+    if (batch.has_producer() && is_feed(edge.cluster.plan(), batch.producer)) {
+      const std::vector<std::string>&keys = edge.config.producer(batch.producer).keys, &lines = edge.settings.fed_lines;
+      const auto line = static_cast<std::size_t>(number);
+      records.push_back({keys[line % keys.size()], lines.empty() ? std::to_string(number) : lines.at(line)});
+      continue;
+    }
     records.push_back({std::nullopt, fmt::format("{:<{}}", number, std::clamp<std::int64_t>(size, 1, kFetchBytesMax))});
   }
   append_batch(answer, build_batch(records, edge.settings.opened_ms), batch.base_offset, batch.epoch);

@@ -31,6 +31,7 @@ std::optional<std::uint32_t> Gateway::open(model::NodeId broker) {
 void Gateway::receive(std::uint32_t connection, std::string_view bytes) {
   const auto known = connections_.find(connection);
   if (known == connections_.end() || known->second.is_refused) return;
+  activity_.last_request = edge_.cluster.world().now();
   known->second.received += bytes;
   make_progress(connection);
 }
@@ -69,6 +70,13 @@ bool Gateway::Connection::has_room_for(ApiKey api) const {
 void Gateway::close_all() {
   while (!connections_.empty()) drop(connections_.begin()->first, true);
   name_missing_topics(edge_);
+  edge_.cluster.session().unacknowledged = edge_.writers.unacknowledged();
+}
+
+void Gateway::on_kill() {
+  edge_.writers.on_kill();
+  note_kill(activity_);
+  has_withheld_commit_ = false;
 }
 
 std::vector<Output> Gateway::advance(model::Duration until) {
@@ -93,6 +101,7 @@ void Gateway::take(Delivery& delivery) {
     ENSURE(!connection.awaiting.empty());
     OpenRequest& open = *connection.awaiting.front();
     connection.awaiting.pop_front();
+    note_answer(activity_, edge_.cluster.world().now(), open.exchange.requests[open.answers.size()], delivery.answer);
     open.answers.push_back(std::move(delivery.answer));
     if (open.answers.size() < open.exchange.requests.size()) return;
     if (open.is_fetch && is_at_limit()) return drop(delivery.connection, true);
@@ -109,10 +118,14 @@ void Gateway::send(std::uint32_t number, Connection& connection, OpenRequest& op
     return;
   }
   if (exchange.then && exchange.requests.empty()) exchange.requests.emplace_back(model::ApiVersionsRequest{});
-  for (model::Body& request : exchange.requests) {
+  for (const model::Body& request : exchange.requests) {
+    if (withholds_commits_ && advances_commit(activity_, request)) {
+      has_withheld_commit_ = true;
+      return;
+    }
     if (exchange.then) connection.awaiting.push_back(&open);
-    edge_.cluster.add_input(
-        {sim::SessionInput::Kind::request, {}, number, {}, open.client, std::move(request), exchange.ages});
+    edge_.cluster.add_input({sim::SessionInput::Kind::request, {}, number, {}, open.client, request, exchange.ages});
+    note_request(activity_, edge_.cluster.world().now(), request);
   }
   connection.is_refused |= exchange.closes;
 }

@@ -5,6 +5,7 @@
 #include <deque>
 #include <list>
 
+#include "tools/wire/activity.h"
 #include "tools/wire/edge.h"
 
 namespace wire {
@@ -34,7 +35,14 @@ class Gateway {
   bool wants_bytes(std::uint32_t connection) const;
   bool has_connections() const { return !connections_.empty(); }
   void close_all();  // at the end of the session
-  void on_socket_error(const std::string& sentence) { edge_.refuse(sentence); }
+  // Something outside the model has distorted the session, which becomes vacuous.
+  void on_distortion(const std::string& sentence) { edge_.refuse(sentence); }
+
+  const Activity& activity() const { return activity_; }
+  // While this is set, a commit that would advance never reaches its broker. The caller must then kill the command.
+  void withhold_commits(bool withholds) { withholds_commits_ = withholds; }
+  bool has_withheld_commit() const { return has_withheld_commit_; }
+  void on_kill();  // of the command, before its next process starts
 
   // Runs the cluster up to that time since the opening of the ports. Returns what the clients get.
   std::vector<Output> advance(model::Duration until);
@@ -68,6 +76,8 @@ class Gateway {
   bool is_at_limit();
 
   Edge edge_;
+  Activity activity_;
+  bool withholds_commits_ = false, has_withheld_commit_ = false;
   std::map<std::uint32_t, Connection> connections_;
   std::map<std::string, std::int32_t> clients_;
   std::multimap<model::Duration, std::pair<std::uint32_t, OpenRequest*>> paused_;  // by the end of the pause

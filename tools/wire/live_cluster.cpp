@@ -1,15 +1,28 @@
 #include "tools/wire/live_cluster.h"
 
+#include <fmt/format.h>
 #include <algorithm>
 #include <utility>
 
+#include "model/node.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/loader.h"
+#include "scenarios/plan/faults.h"
+#include "scenarios/plan/names.h"
 #include "scenarios/plan/plan_reader.h"
 #include "scenarios/plan/session.h"
+#include "scenarios/plan/spoken.h"
 #include "sim/run/ledger/ledger.h"
 
 namespace wire {
+
+model::Duration time_to_notice(const model::ClusterConfig& config) {
+  model::Duration notice = config.quorum.broker_session_timeout;
+  for (const model::BrokerSettings& broker : config.brokers) {
+    if (!config.is_kraft()) notice = std::max(notice, broker.zookeeper_session_timeout);
+  }
+  return notice;
+}
 
 LiveCluster::LiveCluster(sim::Plan plan, scenarios::Value scenario)
     : plan_(std::move(plan)), scenario_(std::move(scenario)) {
@@ -18,6 +31,8 @@ LiveCluster::LiveCluster(sim::Plan plan, scenarios::Value scenario)
 
 void LiveCluster::boot() {
   story_ = {};
+  modelled_ = {};
+  for (const model::ProducerConfig& producer : plan_.config.producers) modelled_.open += producer.count;
   story_facts_ = std::make_unique<sim::StoryFacts>(plan_);
   world_ = std::make_unique<sim::World>(plan_, static_cast<sim::Observer*>(this));
   world_->run_past_end({-plan_.session->lead_in.us});
@@ -70,6 +85,38 @@ void LiveCluster::add_fault(const scenarios::Value& written, const std::vector<s
   member_in(scenario_, "faults").items.push_back(written);
 }
 
+std::string LiveCluster::add_spoken_fault(std::string_view words) {
+  const sim::Time at = std::max(world().now() + model::microseconds(1), sim::Time{0});
+  sim::Plan typed = plan();
+  typed.session = {};
+  const scenarios::Result<std::string> json = scenarios::spoken_fault(words, at, typed);
+  if (!json.value) return scenarios::sentences_of(json.errors);
+  const scenarios::Value list = scenarios::tree_of_json("[" + *json.value + "]");
+  const scenarios::Source source("", "");
+  scenarios::Problems checked(source);
+  scenarios::read_faults(list, scenarios::Names(typed), typed, checked);
+  for (const sim::Fault& fault : typed.faults) {
+    if (!can_be_added(fault) || fault.kind == sim::FaultKind::create_topic)
+      return "a throttle or a new topic must be known from the start; use --fault or --topic";
+  }
+  if (plan().faults.size() + typed.faults.size() > scenarios::kFaultsMax)
+    return fmt::format("a session has at most {} faults", scenarios::kFaultsMax);
+  add_fault(list.items.front(), typed.faults);
+  return "";
+}
+
+std::vector<std::int32_t> LiveCluster::fed_numbers() const {
+  std::vector<std::int32_t> numbers;
+  for (const auto& [partition, count] : modelled_.fed) {
+    const model::NodeId feed = scenarios::Names(plan_).node(sim::kFeedName).value();
+    const auto& producer = std::get<model::Producer>(world_->nodes()[static_cast<std::size_t>(feed)]);
+    for (std::int32_t i = 0; i < count; ++i)
+      numbers.push_back(producer.numbers.value_at(plan_.config.partitions[index(partition)].number, i));
+  }
+  std::ranges::sort(numbers);
+  return numbers;
+}
+
 std::string LiveCluster::add_topics(const scenarios::Value& topics) {
   scenarios::Value scenario = scenario_;
   merge_patch(member_in(member_in(scenario, "session"), "topics"), topics);
@@ -114,10 +161,7 @@ void LiveCluster::finish(sim::Time least) {
   begin();
   add_input({sim::SessionInput::Kind::end});
   const model::ClusterConfig& config = plan_.config;
-  model::Duration notice = config.quorum.broker_session_timeout;
-  for (const model::BrokerSettings& broker : config.brokers) {
-    if (!config.is_kraft()) notice = std::max(notice, broker.zookeeper_session_timeout);
-  }
+  const model::Duration notice = time_to_notice(config);
   constexpr model::Duration kRecovery = model::seconds(20), kSecond = model::seconds(1);
   sim::Time end = std::max(least, world_->now() + sim::kStillOnTheWay + kSecond);
   const auto outlast = [&](sim::Time at, const sim::Fault& fault) {
@@ -126,6 +170,11 @@ void LiveCluster::finish(sim::Time least) {
   for (const sim::Fault& fault : plan_.faults) outlast(fault.at, fault);
   for (const sim::RecordedFault& past : story_.faults) {
     if (!past.applied.undo) outlast(past.applied.at, plan_.faults[past.applied.row]);
+  }
+  for (std::size_t i = 0; i < config.producers.size(); ++i) {
+    const model::ProducerConfig& producer = config.producers[i];
+    if (is_feed(plan_, config.producer_id(i)))
+      end = std::max(end, sim::Time{0} + producer.due_after(producer.count) + sim::kWarmUp);
   }
   plan_.until.us = std::min((end.us + kSecond.us - 1) / kSecond.us * kSecond.us, 2 * scenarios::kUntilMax.us);
   world_->run();
@@ -138,6 +187,12 @@ void LiveCluster::on_event(const sim::EventView& event) {
 }
 
 void LiveCluster::on_fact(sim::Time at, model::NodeId node, const model::Fact& fact) {
+  if (const auto* failed = std::get_if<model::RecordsFailed>(&fact)) modelled_.open -= failed->count;
+  if (const auto* written = std::get_if<model::RecordsAcknowledged>(&fact)) {
+    modelled_.open -= written->count;
+    if (written->base_offset >= 0) modelled_.ends[written->partition] = written->base_offset + written->count;
+    if (is_feed(plan_, node)) modelled_.fed[written->partition] += written->count;
+  }
   // This fact may name a writer, which only the replay knows.
   if (!std::holds_alternative<model::RecordsConsumed>(fact)) story_facts_->take({at, node, fact}, story_.facts);
 }

@@ -2,6 +2,7 @@
 // checks no invariant and counts no record: the verdict on a session comes from its replay.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <vector>
 
@@ -19,6 +20,16 @@ struct Delivery {
   model::Body answer{};
 };
 
+// What modelled producers, such as the feed, have written so far.
+struct ModelledWrites {
+  std::int64_t open = 0;                               // records that have no outcome yet
+  std::map<model::PartitionId, model::Offset> ends{};  // of the acknowledged records
+  std::map<model::PartitionId, std::int32_t> fed{};    // how many of the feed's records are acknowledged
+};
+
+// How long the controller may need to notice that a broker is gone.
+model::Duration time_to_notice(const model::ClusterConfig& config);
+
 class LiveCluster final : private sim::Observer {
  public:
   // Boots the cluster of a session that has not begun. The plan was loaded from the scenario.
@@ -31,6 +42,8 @@ class LiveCluster final : private sim::Observer {
   const sim::World& world() const { return *world_; }
   const sim::Outcome& story() const { return story_; }  // the facts, faults and impairments so far
   const scenarios::SessionInputWriter& inputs() const { return inputs_; }
+  const ModelledWrites& modelled_writes() const { return modelled_; }
+  std::vector<std::int32_t> fed_numbers() const;  // of the acknowledged records, ascending
   bool has_begun() const { return has_begun_; }
 
   // These times count from the opening of the ports.
@@ -45,12 +58,15 @@ class LiveCluster final : private sim::Observer {
   void add_input(sim::SessionInput input);
   // Begins the session. The faults were read from `written`, and must suit World::take_added_fault.
   void add_fault(const scenarios::Value& written, const std::vector<sim::Fault>& faults);
+  // Likewise for the words of --fault without a time. Returns why that fault cannot happen now, or "".
+  std::string add_spoken_fault(std::string_view words);
   // Adds topics to the plan, which an input can then create. `topics` is like "cluster.topics". The model sizes its
   // arrays once, so this boots again and repeats the session. Returns why the plan cannot have the topics, or "".
   std::string add_topics(const scenarios::Value& topics);
   model::GroupId add_group(model::RealGroup group);
   // The application has ended. A record that a deposed leader holds is lost only later, so the cluster runs on until
   // the faults are over and have been noticed, and at least until `least`. That time becomes Plan::until.
+  // The cluster still takes inputs afterwards, which only a text that saved() has returned before leaves out.
   void finish(sim::Time least);
 
  private:
@@ -68,6 +84,7 @@ class LiveCluster final : private sim::Observer {
   std::unique_ptr<sim::World> world_;
   std::unique_ptr<sim::StoryFacts> story_facts_;
   sim::Outcome story_;
+  ModelledWrites modelled_;
   scenarios::SessionInputWriter inputs_;
   std::vector<Delivery> deliveries_;
   bool has_begun_ = false, is_repeating_ = false;

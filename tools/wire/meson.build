@@ -3,10 +3,12 @@ subdir('protocol')
 wire_lib = static_library(
   'wire',
   files(
+    'activity.cpp',
     'batch_store.cpp',
     'configs.cpp',
     'controller_requests.cpp',
     'descriptions.cpp',
+    'drill.cpp',
     'edge.cpp',
     'fetch.cpp',
     'gateway.cpp',
@@ -16,6 +18,7 @@ wire_lib = static_library(
     'live_cluster.cpp',
     'new_topics.cpp',
     'produce.cpp',
+    'sequels.cpp',
     'writers.cpp',
   ),
   include_directories: root,

@@ -8,48 +8,55 @@ namespace wire {
 namespace {
 
 constexpr std::int16_t kProduceWithZstd = 7;  // a version
+constexpr const char *kAfterMax = "message.timestamp.after.max.ms", *kBeforeMax = "message.timestamp.before.max.ms";
 
-// An application may stamp its records with the times of older events, which say nothing about a wait.
+// An application may stamp its records with the times of older events, which say nothing about a wait. Modelled
+// records have the time of the opening, and a stream processor passes that time on.
 model::Duration age_of(Edge& edge, const model::ProduceData& data, std::int64_t timestamp) {
   const std::int64_t now_ms = edge.now_ms();
-  const bool is_plausible = edge.settings.opened_ms <= timestamp && timestamp <= now_ms &&
+  const bool is_plausible = edge.settings.opened_ms < timestamp && timestamp <= now_ms &&
                             edge.writers.advances_timestamp(data.batch.producer, data.partition, timestamp);
   return model::milliseconds(is_plausible ? now_ms - timestamp : 0);
 }
 
-// For the settings that a topic inherits from the broker's "log." and the same key.
-std::string topic_setting(Edge& edge, model::NodeId broker, const std::string& topic, const std::string& key) {
-  const Configs& own = edge.own_configs[topic];
-  if (own.contains(key)) return own.at(key);
-  const ConfigRows& inherited = edge.configs_of_broker(broker);
-  const auto row = inherited.find("log." + key);
-  return row == inherited.end() ? "" : row->second.value.value_or("");
-}
-
-bool has_append_times(Edge& edge, model::NodeId broker, const std::string& topic) {
-  return topic_setting(edge, broker, topic, "message.timestamp.type") == "LogAppendTime";
+const RecordRules& record_rules(Edge& edge, model::NodeId broker, model::PartitionId partition) {
+  const auto [known, is_new] = edge.record_rules.try_emplace({broker, edge.config.partitions[index(partition)].topic});
+  if (!is_new) return known->second;
+  // A topic inherits these settings from the broker's "log." and the same key.
+  const auto setting = [&](const std::string& key) {
+    const Configs& own = edge.own_configs[edge.config.topic_of(partition).name];
+    if (own.contains(key)) return own.at(key);
+    const ConfigRows& inherited = edge.configs_of_broker(broker);
+    const auto row = inherited.find("log." + key);
+    return row == inherited.end() ? "" : row->second.value.value_or("");
+  };
+  const auto limit = [&](const char* key) {
+    return scenarios::whole_number<std::int64_t>(setting(key)).value_or(INT64_MAX);
+  };
+  known->second = {setting("cleanup.policy").find("compact") != std::string::npos,
+                   setting("message.timestamp.type") == "LogAppendTime", limit(kAfterMax), limit(kBeforeMax)};
+  return known->second;
 }
 
 // LogValidator.validateRecord. Both limits on timestamps exist since Kafka 3.6.
-std::optional<BatchFailure> check_records(Edge& edge, model::NodeId broker, const std::string& topic,
+std::optional<BatchFailure> check_records(Edge& edge, const RecordRules& rules, const std::string& topic,
                                           const ValidBatch& batch) {
   constexpr ErrorCode kInvalidTimestamp{32};
-  const auto setting = [&](const std::string& key) { return topic_setting(edge, broker, topic, key); };
-  if (batch.first_without_key && setting("cleanup.policy").find("compact") != std::string::npos)
+  if (batch.first_without_key && rules.needs_keys)
     return BatchFailure{kInvalidRecord, edge.refuse("the compacted topic " + topic + " takes no record without a key"),
                         batch.first_without_key};
-  if (has_append_times(edge, broker, topic)) return std::nullopt;
+  if (rules.has_append_times) return std::nullopt;
   const std::int64_t now_ms = edge.now_ms();
   for (const bool is_ahead : {true, false}) {
-    const std::string key = is_ahead ? "message.timestamp.after.max.ms" : "message.timestamp.before.max.ms";
-    const std::int64_t limit = scenarios::whole_number<std::int64_t>(setting(key)).value_or(INT64_MAX);
+    const std::int64_t limit = is_ahead ? rules.after_max_ms : rules.before_max_ms;
     const auto wrong = std::ranges::find_if(batch.records, [&](const RecordSummary& record) {
       return record.timestamp >= 0 && (is_ahead ? record.timestamp - now_ms : now_ms - record.timestamp) > limit;
     });
     if (wrong != batch.records.end())
-      return BatchFailure{kInvalidTimestamp,
-                          edge.refuse(fmt::format("a timestamp in {} breaks {}={}", topic, key, limit)),
-                          static_cast<std::int32_t>(wrong - batch.records.begin())};
+      return BatchFailure{
+          kInvalidTimestamp,
+          edge.refuse(fmt::format("a timestamp in {} breaks {}={}", topic, is_ahead ? kAfterMax : kBeforeMax, limit)),
+          static_cast<std::int32_t>(wrong - batch.records.begin())};
   }
   return std::nullopt;
 }
@@ -70,8 +77,8 @@ std::optional<BatchFailure> add_batch(Edge& edge, const Caller& caller, model::P
   if (batch.is_transactional || batch.is_control) return BatchFailure{kInvalidRecord, edge.refuse(kNoTransactions)};
   if (batch.compression == Compression::zstd && caller.header.api_version < kProduceWithZstd)
     return BatchFailure{kUnsupportedCompressionType, edge.refuse("zstd needs version 7 of Produce")};
-  std::optional<BatchFailure> forbidden =
-      check_records(edge, caller.broker, edge.config.topic_of(partition).name, batch);
+  const RecordRules& rules = record_rules(edge, caller.broker, partition);
+  std::optional<BatchFailure> forbidden = check_records(edge, rules, edge.config.topic_of(partition).name, batch);
   if (forbidden) return forbidden;
   correct_max_timestamp(bytes, batch);
   std::vector<model::Batch> parts = edge.writers.identify(
@@ -82,14 +89,14 @@ std::optional<BatchFailure> add_batch(Edge& edge, const Caller& caller, model::P
     return BatchFailure{ErrorCode::unknown_server_error, "Fencepost: too many writers"};
   }
   std::optional<ValidBatch> stamped;  // the client's own timestamps still tell how long the records have waited
-  if (has_append_times(edge, caller.broker, edge.config.topic_of(partition).name)) {
+  if (rules.has_append_times) {
     row.log_append_time_ms = edge.now_ms();
     stamp_batch(bytes, stamped.emplace(batch), edge.now_ms());
   }
   // A compressed record can be smaller than the memory that identifies it.
   const std::size_t size = bytes.size();
   const bool is_new = edge.batches.add(std::move(bytes), stamped ? *stamped : batch, parts);
-  edge.count_stored(std::max(is_new ? size : 0, batch.records.size() * sizeof(RecordSummary)));
+  edge.count_stored(std::max(is_new ? size : 0, batch.records.size() * Writers::kBytesPerRecord));
   std::size_t position = 0;
   for (const model::Batch& part : parts) {
     writing.request.partitions.push_back({partition, part});
@@ -102,14 +109,14 @@ std::optional<BatchFailure> add_batch(Edge& edge, const Caller& caller, model::P
 // `ends` has one entry for each partition of the response: the end of its parts among the results.
 void fill_results(Edge& edge, const Caller& caller, const model::ProduceResponse& answer,
                   const std::vector<std::size_t>& ends, ProduceResponse& response) {
-  std::set<model::PartitionId> failed;
+  std::map<model::PartitionId, ErrorCode> failed;
   std::size_t part = 0;
   auto end = ends.begin();
   for (ProduceResponse::Topic& topic : response.responses) {
     for (ProduceResponse::Partition& row : topic.partition_responses) {
       for (const std::size_t first = part, last = *end++; part < last; ++part) {
         const model::ProduceResult& result = answer.partitions[part];
-        if (result.error != ErrorCode::none) failed.insert(result.partition);
+        if (result.error != ErrorCode::none) failed[result.partition] = result.error;
         if (part > first && result.error == ErrorCode::none) continue;
         row.error_code = result.error;
         if (result.error != ErrorCode::none) row.log_append_time_ms = -1;

@@ -3,55 +3,80 @@
 #include <algorithm>
 
 namespace wire {
+namespace {
 
-std::int32_t Writers::by_sequence(Stream& stream, const ValidBatch& batch) {
-  constexpr std::size_t kRemembered = 64;  // clients have five batches in flight at most
-  model::Hasher content, timestamps;
-  for (const RecordSummary& record : batch.records) {
-    content.add(record.hash);
-    timestamps.add(static_cast<std::uint64_t>(record.timestamp));
-  }
-  const Sequenced next{batch.producer_epoch, batch.base_sequence, stream.next, content.value(), timestamps.value()};
-  for (Sequenced& known : stream.batches) {
-    // With a new epoch, a client gives its unanswered batches new sequences (KIP-360).
-    const bool is_same = known.producer_epoch == next.producer_epoch ? known.base_sequence == next.base_sequence
-                                                                     : known.timestamps == next.timestamps;
-    if (!is_same || known.content != next.content) continue;
-    known.producer_epoch = next.producer_epoch;
-    known.base_sequence = next.base_sequence;
-    return known.first;
-  }
-  if (stream.batches.size() == kRemembered) stream.batches.erase(stream.batches.begin());
-  stream.batches.push_back(next);
-  stream.next += batch.count;
-  return next.first;
+std::uint64_t key_of(const RecordSummary& record) {
+  model::Hasher key;
+  key.add(record.hash);
+  key.add(static_cast<std::uint64_t>(record.timestamp));
+  return key.value();
 }
 
-std::vector<Writers::Record> Writers::by_content(std::size_t writer, const WriteAttempt& attempt,
-                                                 const ValidBatch& batch) {
+}  // namespace
+
+Writers::Indexes Writers::by_sequence(std::size_t writer, const WriteAttempt& attempt, const ValidBatch& batch) {
+  constexpr std::size_t kRemembered = 64;  // clients have five batches in flight at most
+  Stream& stream = writers_[writer].streams[attempt.partition];
+  model::Hasher content;
+  for (const RecordSummary& record : batch.records) content.add(record.hash);
+  for (const Sequenced& known : stream.batches) {
+    if (known.producer_epoch != batch.producer_epoch || known.base_sequence != batch.base_sequence ||
+        known.content != content.value())
+      continue;
+    for (const std::int32_t record : known.indexes)
+      stream.doubtful.erase({key_of(stream.records[static_cast<std::size_t>(record)].summary), record});
+    return known.indexes;
+  }
+  // With a new epoch, a client gives its unanswered records new sequences (KIP-360).
+  if (batch.producer_epoch > stream.end.first) {
+    stream.has_new_epoch = true;
+    stream.appended.clear();
+    for (auto& [request, open] : unanswered_) {
+      if (open.writer == writer && open.attempt.partition == attempt.partition) doubt(open);
+    }
+  }
+  const bool goes_back = batch.producer_epoch == stream.end.first && batch.base_sequence < stream.end.second;
+  stream.end = std::max(stream.end, {batch.producer_epoch, std::int64_t{batch.base_sequence} + batch.count});
+  const std::size_t known = stream.records.size();
+  if (stream.batches.size() == kRemembered) stream.batches.erase(stream.batches.begin());
+  stream.batches.push_back({batch.producer_epoch, batch.base_sequence, content.value(),
+                            by_content(writer, attempt, batch, goes_back || stream.has_new_epoch)});
+  if (stream.records.size() > known) {
+    stream.has_new_epoch = false;
+    // Records are numbered as they arrive, which is not their order if a new batch fills a gap in the sequences.
+    listed_[writer].is_ambiguous |= goes_back;
+  }
+  return stream.batches.back().indexes;
+}
+
+Writers::Indexes Writers::by_content(std::size_t writer, const WriteAttempt& attempt, const ValidBatch& batch,
+                                     bool may_be_retry) {
   constexpr std::size_t kRecentMax = 1U << 16U;
-  bool& is_ambiguous = listed_[writer].is_ambiguous;
-  is_ambiguous |=
-      writers_[writer].connections.try_emplace(attempt.broker, attempt.connection).first->second != attempt.connection;
+  sim::SessionWriter& listed = listed_[writer];
   for (auto& [request, open] : unanswered_) {
-    if (is_ambiguous || attempt.at - open.attempt.at < model::seconds(1)) break;
+    if (listed.is_ambiguous || attempt.at - open.attempt.at < model::seconds(1)) break;
     if (open.writer == writer && open.attempt.partition == attempt.partition &&
         open.attempt.connection != attempt.connection)
       doubt(open);
   }
   Stream& stream = writers_[writer].streams[attempt.partition];
   if (stream.recent.size() > kRecentMax) stream.recent.clear();
-  std::vector<Record> records;
+  Indexes indexes;
   for (const RecordSummary& record : batch.records) {
-    const auto earlier = stream.doubtful.lower_bound({record.hash, 0});
-    if (earlier != stream.doubtful.end() && earlier->first == record.hash) {
-      records.push_back(stream.doubtful.extract(earlier).value());
-    } else {
-      is_ambiguous = is_ambiguous || !stream.recent.insert(record.hash).second;
-      records.emplace_back(record.hash, stream.next++);
+    const std::uint64_t key = key_of(record);
+    const auto earlier = stream.doubtful.lower_bound({key, 0});
+    if (may_be_retry && earlier != stream.doubtful.end() && earlier->first == key) {
+      indexes.push_back(stream.doubtful.extract(earlier).value().second);
+      writers_[writer].keeps_timestamps = true;
+      continue;
     }
+    const auto [seen, is_new] = stream.recent.try_emplace(key, batch.producer_epoch);
+    listed.is_ambiguous |= !is_new && may_be_retry && (!listed.is_idempotent || seen->second != batch.producer_epoch);
+    indexes.push_back(static_cast<std::int32_t>(stream.records.size()));
+    stream.records.push_back(
+        {record, arrivals_++, listed.acks == model::Acks::none ? Answer::acknowledged : Answer::none});
   }
-  return records;
+  return indexes;
 }
 
 std::vector<model::Batch> Writers::identify(const std::string& client_id, model::Acks acks, const WriteAttempt& attempt,
@@ -71,41 +96,67 @@ std::vector<model::Batch> Writers::identify(const std::string& client_id, model:
   writer.records += batch.count;
   listed_[number].record_bytes = static_cast<std::int32_t>(writer.bytes / writer.records);
   const model::NodeId id = model::node_id(config_.machine_count() + number);
-  if (is_idempotent) {
-    // Records are numbered as they arrive, which is not their order if a new batch fills a gap in the sequences.
-    Stream& stream = writer.streams[attempt.partition];
-    const bool goes_back = !stream.batches.empty() && stream.batches.back().producer_epoch == batch.producer_epoch &&
-                           stream.batches.back().base_sequence > batch.base_sequence;
-    const std::int32_t next = stream.next, first = by_sequence(stream, batch);
-    listed_[number].is_ambiguous |= goes_back && first == next;
-    return {{.count = batch.count,
-             .first_value = first,
-             .first_sequence = batch.base_sequence,
-             .producer_epoch = std::max<std::int16_t>(batch.producer_epoch, -1),
-             .producer = id}};
-  }
-  Unanswered open{attempt, number, by_content(number, attempt, batch)};
+  Unanswered open{attempt, number,
+                  is_idempotent ? by_sequence(number, attempt, batch) : by_content(number, attempt, batch, true)};
   std::vector<model::Batch> parts;
-  for (const Record& record : open.records) {
-    if (parts.empty() || end_index(parts.back()) != record.second)
-      parts.push_back({.first_value = record.second, .producer = id});
+  std::int64_t sequence = batch.base_sequence;
+  for (const std::int32_t record : open.indexes) {
+    if (parts.empty() || end_index(parts.back()) != record) {
+      parts.push_back({.first_value = record, .producer = id});
+      if (is_idempotent) {
+        parts.back().first_sequence = static_cast<std::int32_t>(sequence % (std::int64_t{INT32_MAX} + 1));
+        parts.back().producer_epoch = std::max<std::int16_t>(batch.producer_epoch, -1);
+      }
+    }
     ++parts.back().count;
+    ++sequence;
   }
   if (acks != model::Acks::none) unanswered_.emplace(attempt.request, std::move(open));
   return parts;
 }
 
 void Writers::doubt(Unanswered& open) {
-  writers_[open.writer].streams[open.attempt.partition].doubtful.insert(open.records.begin(), open.records.end());
-  open.records.clear();
+  if (open.is_doubtful) return;
+  open.is_doubtful = true;
+  Stream& stream = writers_[open.writer].streams[open.attempt.partition];
+  for (const std::int32_t record : open.indexes)
+    stream.doubtful.emplace(key_of(stream.records[static_cast<std::size_t>(record)].summary), record);
 }
 
-void Writers::on_answer(std::uint64_t request, const std::set<model::PartitionId>& failed) {
-  for (auto open = unanswered_.lower_bound(request); open != unanswered_.end() && open->first == request;) {
-    const bool may_repeat = !failed.empty() && !listed_[open->second.writer].is_ambiguous;
-    if (may_repeat || failed.contains(open->second.attempt.partition)) doubt(open->second);
-    open = unanswered_.erase(open);
+// librdkafka reports an appended record as delivered once a later sequence has succeeded (rd_kafka_dr_implicit_ack).
+void Writers::acknowledge(const Unanswered& open, Answer answer) {
+  Stream& stream = writers_[open.writer].streams[open.attempt.partition];
+  for (const auto& [connection, indexes] : std::exchange(stream.appended, {})) {
+    for (const std::int32_t earlier : indexes) {
+      Answer& own = stream.records[static_cast<std::size_t>(earlier)].answer;
+      if (own == Answer::none && connection == open.attempt.connection && earlier < open.indexes.front())
+        own = Answer::implied;
+    }
   }
+  for (const std::int32_t record : open.indexes) stream.records[static_cast<std::size_t>(record)].answer = answer;
+}
+
+void Writers::on_answer(std::uint64_t request, const std::map<model::PartitionId, ErrorCode>& failed) {
+  const auto [first, end] = unanswered_.equal_range(request);
+  for (auto entry = first; entry != end; ++entry) {
+    Unanswered& open = entry->second;
+    const sim::SessionWriter& listed = listed_[open.writer];
+    const bool may_repeat = !failed.empty() && !listed.is_ambiguous && !listed.is_idempotent;
+    const auto error = failed.find(open.attempt.partition);
+    if (may_repeat || error != failed.end()) doubt(open);
+    if (error == failed.end()) {
+      acknowledge(open, may_repeat ? Answer::repeatable : Answer::acknowledged);
+    } else if (listed.is_idempotent && (error->second == ErrorCode::request_timed_out ||
+                                        error->second == ErrorCode::not_enough_replicas_after_append)) {
+      writers_[open.writer].streams[error->first].appended.emplace_back(open.attempt.connection, open.indexes);
+    }
+  }
+  unanswered_.erase(first, end);
+}
+
+void Writers::on_kill() {
+  numbers_.clear();
+  killed_ = writers_.size();
 }
 
 void Writers::on_closed(std::uint32_t connection) {
@@ -113,8 +164,6 @@ void Writers::on_closed(std::uint32_t connection) {
     if (open.attempt.connection == connection) doubt(open);
   }
   std::erase_if(unanswered_, [&](const auto& open) { return open.second.attempt.connection == connection; });
-  for (Writer& writer : writers_)
-    std::erase_if(writer.connections, [&](const auto& used) { return used.second == connection; });
 }
 
 bool Writers::advances_timestamp(model::NodeId writer, model::PartitionId partition, std::int64_t timestamp) {

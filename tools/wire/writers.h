@@ -1,14 +1,14 @@
 // Gives real records the identity that modelled records have: a producer, and an index within the partition
 // (model/data/record_numbers.h). A retry gets the indexes of the first attempt.
 //
-// An idempotent producer repeats a batch with its sequences. Any other producer may regroup and stamp its records
-// again, so a record counts as a retry if its content equals that of a record whose attempt has failed or hangs.
+// A record is a retry if it repeats the sequences of an idempotent producer, or if its content and timestamp equal
+// those of a record whose attempt has failed or hangs. A library may regroup records, also under a new producer epoch.
 #pragma once
 
 #include <map>
 #include <set>
 #include <tuple>
-#include <unordered_set>
+#include <unordered_map>
 #include <vector>
 
 #include "sim/kernel/session.h"
@@ -26,6 +26,8 @@ struct WriteAttempt {
 
 class Writers {
  public:
+  static constexpr std::size_t kBytesPerRecord = 24;  // that identify it until the end
+
   // Both outlive it. New writers are added to `listed`.
   Writers(const model::ClusterConfig& config, std::vector<sim::SessionWriter>& listed)
       : config_(config), listed_(listed) {}
@@ -34,45 +36,76 @@ class Writers {
   std::vector<model::Batch> identify(const std::string& client_id, model::Acks acks, const WriteAttempt& attempt,
                                      const ValidBatch& batch, std::size_t bytes);
   // Some libraries repeat a whole request if one partition has failed.
-  void on_answer(std::uint64_t request, const std::set<model::PartitionId>& failed);
+  void on_answer(std::uint64_t request, const std::map<model::PartitionId, ErrorCode>& failed);
   void on_closed(std::uint32_t connection);
+  // The command has been killed. Its next process has other writers, so the records that it repeats are no retries.
+  void on_kill();
+  // Returns nullopt if there are more than sim::kUnacknowledgedMax ranges.
+  std::optional<std::vector<sim::UnacknowledgedRecords>> unacknowledged() const;
   // Whether the timestamp is later than all of that writer's earlier ones in the partition, as a time of sending is.
   bool advances_timestamp(model::NodeId writer, model::PartitionId partition, std::int64_t timestamp);
 
  private:
-  using Record = std::pair<std::uint64_t, std::int32_t>;  // the hash of its content, and its index
+  // `repeatable`: acknowledged, but in a request that failed for another partition.
+  enum class Answer : std::uint8_t { none, acknowledged, repeatable, implied };
+  struct Record {
+    RecordSummary summary;
+    std::uint32_t arrival = 0;  // counts the records of all writers
+    Answer answer{};
+  };
+  static_assert(sizeof(Record) == kBytesPerRecord);
+  using Indexes = std::vector<std::int32_t>;
   struct Sequenced {
     std::int16_t producer_epoch = 0;
-    std::int32_t base_sequence = 0, first = 0;
-    std::uint64_t content = 0, timestamps = 0;
+    std::int32_t base_sequence = 0;
+    std::uint64_t content = 0;
+    Indexes indexes{};
   };
   struct Stream {
-    std::int32_t next = 0;
+    std::vector<Record> records;  // by index
     std::int64_t timestamp = 0;
-    std::set<Record> doubtful;
-    std::unordered_set<std::uint64_t> recent;
-    std::vector<Sequenced> batches;  // the recent ones of an idempotent writer
+    // The keys are hashes of content and timestamp.
+    std::set<std::pair<std::uint64_t, std::int32_t>> doubtful;  // with the index
+    std::unordered_map<std::uint64_t, std::int16_t> recent;     // with the producer epoch
+    // The rest concerns an idempotent writer.
+    std::vector<Sequenced> batches;                           // the recent ones
+    std::pair<std::int16_t, std::int64_t> end{-1, 0};         // its highest producer epoch and sequence
+    bool has_new_epoch = false;                               // and has sent no new record in it yet
+    std::vector<std::pair<std::uint32_t, Indexes>> appended;  // by connection: in the leader's log, despite an error
   };
   struct Writer {
     std::map<model::PartitionId, Stream> streams;
-    std::map<model::NodeId, std::uint32_t> connections;  // the open ones on which it has written, by broker
     std::int64_t bytes = 0, records = 0;
+    bool keeps_timestamps = false;  // in a retry
   };
   struct Unanswered {
     WriteAttempt attempt;
     std::size_t writer = 0;
-    std::vector<Record> records{};  // emptied once they are doubtful
+    Indexes indexes{};
+    bool is_doubtful = false;
+  };
+  struct Copy {
+    const Record* record = nullptr;
+    std::size_t writer = 0;
+    model::PartitionId partition{};
+    std::int32_t index = 0;
   };
 
-  static std::int32_t by_sequence(Stream& stream, const ValidBatch& batch);
-  std::vector<Record> by_content(std::size_t writer, const WriteAttempt& attempt, const ValidBatch& batch);
+  Indexes by_sequence(std::size_t writer, const WriteAttempt& attempt, const ValidBatch& batch);
+  Indexes by_content(std::size_t writer, const WriteAttempt& attempt, const ValidBatch& batch, bool may_be_retry);
   void doubt(Unanswered& open);
+  void acknowledge(const Unanswered& open, Answer answer);
+  // sequels.cpp
+  std::vector<std::vector<Copy>> copies_of_open_records() const;
+  sim::Sequel sequel_of(const Copy& copy, const Copy* next, bool repeats_anyway) const;
 
   const model::ClusterConfig& config_;
   std::vector<sim::SessionWriter>& listed_;
   std::map<std::tuple<std::string, std::int64_t, model::TopicId, model::Acks>, std::size_t> numbers_;
   std::vector<Writer> writers_;
   std::multimap<std::uint64_t, Unanswered> unanswered_;  // by request
+  std::size_t killed_ = 0;                               // so many writers belong to killed processes
+  std::uint32_t arrivals_ = 0;
 };
 
 }  // namespace wire

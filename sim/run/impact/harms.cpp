@@ -16,7 +16,7 @@ static_assert(harm_index("partitions_harmed") == kEpisodeKinds);
 
 // The waits of all producers, or of all consumers. The times are microseconds.
 struct Traffic {
-  Ranges stopped, slow, growing;
+  Ranges stopped, slow, growing, unseen;
   model::Duration longest_wait;
   std::vector<Measure> medians, p99s;
   std::int64_t stuck = 0;
@@ -55,8 +55,9 @@ class HarmMeter {
     const model::ClusterConfig& config = plan_.config;
     for (std::vector<Harmed>& group : grouped_periods(evidence_.harmed))
       groups_[group.front().node].push_back(std::move(group));
-    for (std::size_t i = 0; i < impact_.producers.size(); ++i)
-      add_client(config.producer_id(i), impact_.producers[i], writes_);
+    for (std::size_t i = 0; i < impact_.producers.size(); ++i) {
+      if (!is_feed(plan_, config.producer_id(i))) add_client(config.producer_id(i), impact_.producers[i], writes_);
+    }
     for (std::size_t i = 0; i < impact_.consumers.size(); ++i)
       add_client(config.consumer_id(i), impact_.consumers[i], reads_);
     if (!writes_.has_records)
@@ -106,6 +107,7 @@ class HarmMeter {
       if (is_stall(group)) traffic.cut_short = Doubt::ongoing;
     }
     traffic.stopped.add(stopped);
+    traffic.unseen.add(client.waits.unseen);
     traffic.has_records |= client.waits.has_records;
     traffic.meets_fault |= client.waits.meets_fault;
     if (traffic.cut_short != Doubt::ongoing) traffic.cut_short = first_doubt(client.waits.cut_short, traffic.cut_short);
@@ -222,7 +224,20 @@ class HarmMeter {
     }
   }
 
+  // The true value may be larger by up to `more`.
+  void widen(std::size_t harm, Doubt doubt, std::int64_t more) {
+    Measure& measure = harms_[harm];
+    if (measure.is_exact() && more > 0) measure = {measure.value, doubt, measure.value + more};
+  }
+  void doubt(std::size_t harm, Doubt doubt) { harms_[harm].doubt = first_doubt(harms_[harm].doubt, doubt); }
+  static std::int64_t unseen_time(Ranges unseen, const Ranges& seen) {
+    for (const auto& [from, until] : seen.all()) unseen.remove(from, until);
+    return unseen.count() >= kLate.us ? unseen.count() : 0;
+  }
+
   void limit_to_wire() {
+    const ApplicationFigures& application = impact_.application;
+    harms_[harm_index("records_failed")].value -= application.maybe_retried;
     for (std::size_t i = 0; i < harms_.size(); ++i) {
       if (harms_[i].is_measured())
         harms_[i].doubt = first_doubt(doubt_of_wire(kHarmMeasures[i].name(), *plan_.session), harms_[i].doubt);
@@ -232,7 +247,21 @@ class HarmMeter {
              std::holds_alternative<model::OffsetCommitRequest>(input.request);
     });
     Measure& skipped = harms_[harm_index("records_skipped")];
-    if (!commits && plan_.config.consumers.size() == 1) skipped.doubt = first_doubt(reads_.missing, Doubt::no_commit);
+    if (!commits && skipped.value == 0 && plan_.config.consumers.size() == 1)
+      skipped.doubt = first_doubt(reads_.missing, Doubt::no_commit);
+    if (!application.jumped_to_end) doubt(harm_index("records_skipped"), application.skips_doubt);
+    widen(harm_index("records_skipped"), Doubt::inside_application, application.left_uncommitted);
+    widen(harm_index("records_duplicated"), Doubt::new_timestamps, application.restamped_twice);
+    const std::int64_t of_writes = unseen_time(writes_.unseen, writes_.stopped),
+                       of_reads = unseen_time(reads_.unseen, reads_.stopped);
+    for (const std::size_t harm : {harm_index("writes_stopped_us"), harm_index("writes_slow_us")})
+      widen(harm, Doubt::unseen_waits, of_writes);
+    for (const std::size_t harm : {harm_index("reads_stopped_us"), harm_index("reads_slow_us")})
+      widen(harm, Doubt::unseen_waits, of_reads);
+    widen(harm_index("longest_wait_us"), Doubt::unseen_waits, std::max(of_writes, of_reads));
+    if (!application.may_have_dropped) return;
+    for (const std::size_t harm : {harm_index("write_median_us"), harm_index("write_p99_us")})
+      doubt(harm, Doubt::inside_client);
   }
 
   const Plan& plan_;
@@ -260,6 +289,13 @@ std::vector<FaultPeriod> fault_periods(const Plan& plan, const Outcome& outcome)
     const bool stays = kind == FaultKind::alter_config || kind == FaultKind::reassign || kind == FaultKind::throttle ||
                        kind == FaultKind::add_voter || kind == FaultKind::remove_voter;
     periods.push_back({applied.at, stays ? kNoEnd : std::max(applied.at + kLate, ends[applied.number])});
+    const model::NodeId application = plan.config.application;
+    periods.back().cuts_application = kind == FaultKind::cut && (model::is_among(applied.from, application) ||
+                                                                 model::is_among(applied.to, application));
+  }
+  if (!plan.config.has_application()) return periods;
+  for (const ApplicationFault& fault : plan.session->application_faults) {
+    if (fault.at) periods.push_back({*fault.at, *fault.at + fault.lasts});
   }
   return periods;
 }

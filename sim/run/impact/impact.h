@@ -135,6 +135,7 @@ struct Impact {
   Ending ending;
   bool has_lost_metadata = false;
   std::optional<Time> application_end;  // a real application has ended, and its waits with it
+  ApplicationFigures application;
   // Totals of the ledger that do not add up, although no invariant is broken. Each shows a bug of this program.
   std::vector<std::string> imbalances;
 

@@ -1,7 +1,7 @@
-// The Ledger's account of what a real application fetches and commits. A fetch names no group, so the client.id
-// connects the two.
+// The Ledger's account of what a real application fetches.
 #include <algorithm>
 
+#include "sim/kernel/session.h"
 #include "sim/run/ledger/ledger.h"
 
 namespace sim {
@@ -13,17 +13,13 @@ void Ledger::on_real_report(Time at, model::NodeId client, const model::ClientRe
   } else if (const auto* answer = std::get_if<model::FetchAnswered>(&report)) {
     note_fetched(at, *answer);
   } else if (const auto* ends = std::get_if<model::FetchesEnd>(&report)) {
-    end_fetches(at, ends->partition);
+    end_fetches(at - ends->ago, ends->partition);
   } else if (const auto* used = std::get_if<model::GroupUsed>(&report)) {
-    groups_of_client_[used->client].insert(used->group);
-    for (auto& [partition, fetching] : fetchings_)
-      fetching.has_group_returned |= fetching.left && fetching.groups.contains(used->group);
+    note_group_use(at, *used);
   } else if (const auto* stored = std::get_if<model::GroupCommitted>(&report)) {
-    const model::Offset offset = stored->committed.offset;
-    auto& [first, commits] = fetchings_[stored->committed.partition].groups[stored->group];
-    if (first < 0) first = offset;
-    while (!commits.empty() && commits.back().second > offset) commits.pop_back();
-    if (commits.empty() || commits.back().second < offset) commits.emplace_back(at, offset);
+    note_group_commit(at, *stored);
+  } else if (const auto* hindered = std::get_if<model::ApplicationHindered>(&report)) {
+    application_.hindrances.push_back({at, hindered->idle});
   } else if (const auto* source = std::get_if<model::AnsweredBy>(&report)) {
     writer(client).answered_by = source->broker;
   } else if (const auto* silent = std::get_if<model::WritesSilent>(&report)) {
@@ -45,16 +41,22 @@ void Ledger::note_fetch(Time at, const model::FetchAsked& asked) {
   // A group that replaces a member has waited all the time.
   if (std::exchange(fetching.has_group_returned, false))
     fetching.backlog_since = std::exchange(fetching.left, std::nullopt);
+  if (fetching.left) fetching.away.add(fetching.left->us, at.us);
   // Some libraries cancel a fetch by closing its connection, and then ask again at once.
   if (!fetching.since || at - std::exchange(fetching.left, std::nullopt).value_or(at) >= kLate) fetching.since = at;
   const model::Offset offset = std::clamp<model::Offset>(asked.offset, 0, past(asked.partition).committed.end());
   fetching.position = std::max(fetching.position, offset);
   update_fetch_lag(at, asked.partition);
+  const auto is_new_crash = [&](const ApplicationFault& fault) {
+    return !fault.is_pause && fault.at && fetching.starts.back().first < *fault.at + fault.lasts &&
+           *fault.at + fault.lasts <= at;
+  };
+  if (fetching.starts.empty() || std::ranges::any_of(plan_.session->application_faults, is_new_crash))
+    fetching.starts.emplace_back(at, offset);
   fetching.gathering = asked.gathering;
   fetching.by_client.try_emplace(asked.client);
-  for (const model::GroupId group : groups_of_client_[asked.client]) {
-    if (model::Offset& first = fetching.groups[group].first; first < 0) first = offset;
-  }
+  for (const model::GroupId group : groups_of_client_[asked.client])
+    note_group_fetch(at, progress_of(group, asked.partition), asked.partition, offset);
 }
 
 void Ledger::note_fetch_wait(Time at, model::PartitionId partition, const RecordRange& records) {
@@ -78,6 +80,8 @@ void Ledger::note_fetched(Time at, const model::FetchAnswered& answer) {
   const std::int64_t fresh = answer.records.count - fetching.fetched.count(records);
   application.figures.delivered += answer.records.count;
   fetching.by_client[answer.client].add(records);
+  for (const model::GroupId group : groups_of_client_[answer.client]) note_group_delivery(at, group, answer.records);
+  if (is_feed(plan_, records.producer)) application_.fed_and_fetched += fresh;
   // The application has not waited for records that it had passed.
   const model::Offset next =
       std::min(answer.records.base_offset + answer.records.count, past(partition).committed.end());
@@ -120,34 +124,6 @@ void Ledger::end_fetches(Time at, model::PartitionId partition) {
   update_fetch_lag(at, partition);
 }
 
-// A consumer may still go back for records that its commit has passed, so only the last commit decides.
-void Ledger::count_passed(model::PartitionId partition, model::GroupId group) {
-  Fetching& fetching = fetchings_[partition];
-  std::optional<RecordSet> own;
-  for (const auto& [client, records] : fetching.by_client) {
-    if (groups_of_client_[client].contains(group)) (own ? *own : own.emplace()).add(records);
-  }
-  // Some frameworks commit through another client than the one that fetches.
-  const RecordSet& fetched = own ? *own : fetching.fetched;
-  const model::Log& committed = past(partition).committed;
-  model::Offset from = std::max<model::Offset>(fetching.groups[group].first, 0);
-  for (const auto& [at, to] : fetching.groups[group].commits) {
-    for (std::size_t i = model::first_batch_at(committed, from);
-         from < to && i < committed.batches.size() && committed.batches[i].base_offset < to; ++i) {
-      const RecordRange records = records_of(committed.batches[i], from, to);
-      const std::int64_t passed = records.end - records.first - fetched.count(records);
-      reader(config_.application).figures.skipped += passed;
-      if (passed == 0 || evidence_ == nullptr) continue;
-      const std::span<const Entry> entries = entries_of(partition, records);
-      const Time due = entries.empty() ? at : entries.front().due;
-      evidence_
-          ->add({EpisodeKind::records_skipped, config_.application, partition, due, std::max(due, at), true, passed})
-          .follows_truncation = past(partition).lowest_cut <= committed.batches[i].base_offset;
-    }
-    from = std::max(from, to);
-  }
-}
-
 void Ledger::balance_fetches() {
   for (const auto& [partition, fetching] : fetchings_) {
     ConsumerFigures& figures = reader(config_.application).figures;
@@ -155,7 +131,14 @@ void Ledger::balance_fetches() {
     for (const model::Batch& batch : past(partition).committed.batches) readable.add(records_of(batch));
     figures.committed += readable.count_outside({});
     figures.read_then_lost += fetching.fetched.count_outside(partitions_[index(partition)].stored);
-    for (const auto& group : fetching.groups) count_passed(partition, group.first);
+    application_.partitions.push_back(partition);
+    // A reader that came back may have wanted to ask earlier.
+    const Ranges outages = outages_of(partition);
+    for (const auto& [from, until] : fetching.away.all()) {
+      for (const Ranges::Range& outage : outages.all()) {
+        if (outage.first < until && from < outage.second) figures.waits.unseen.add(std::max(from, outage.first), until);
+      }
+    }
   }
 }
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/kernel/session.h"
+
 namespace sim {
 namespace {
 
@@ -25,6 +27,7 @@ Ledger::Ledger(const Plan& plan, const model::History& history, Evidence* eviden
     readers_[i].id = config_.consumer_id(i);
     readers_[i].account = config_.members_with(readers_[i].id).front();
   }
+  if (config_.has_application()) mark_possible_retries();
 }
 
 void Ledger::on_report(Time at, model::NodeId client, const model::ClientReport& report) {
@@ -92,6 +95,7 @@ void Ledger::note_wait(Harmed wait, Time served, Patience patience) {
   wait.from = wait.from + patience.gathering;
   wait.stall_from = std::max(wait.from, served);
   if (wait.until - wait.from < kLate + patience.linger) return;
+  if (is_feed(plan_, wait.node)) return;
   Waits& waits = is_write ? writer(wait.node).figures.waits : reader(wait.node).figures.waits;
   waits.has_records = true;
   if (wait.stall() >= kLate + patience.linger) waits.stalls.add(wait.stall_from.us, wait.until.us);
@@ -134,6 +138,7 @@ void Ledger::on_last_log(model::PartitionId partition, const model::Log& log, bo
 void Ledger::conclude(Time end, Impact& impact, std::vector<FaultPeriod> faults) {
   faults_ = std::move(faults);
   note_cuts(end);
+  if (config_.has_application()) balance_real_writes();
   for (std::size_t i = 0; i < writers_.size(); ++i) {
     end_writes(end, config_.producer_id(i), true);
     balance_writes(end, config_.producer_id(i));
@@ -141,6 +146,7 @@ void Ledger::conclude(Time end, Impact& impact, std::vector<FaultPeriod> faults)
     impact.producers.push_back(writers_[i].figures);
   }
   balance_fetches();
+  balance_groups();
   for (Reader& one : readers_) {
     end_hold(end, one);
     for (std::int32_t number = 0; number < std::ssize(one.readings); ++number) {
@@ -151,6 +157,7 @@ void Ledger::conclude(Time end, Impact& impact, std::vector<FaultPeriod> faults)
     impact.consumers.push_back(one.figures);
   }
   impact.application_end = application_end_;
+  impact.application = application_;
   impact.imbalances = imbalances_;
 }
 

@@ -3,7 +3,8 @@
 //
 // The ledger learns what clients did from their facts and reports (model/client/reports.h). The invariant checker's
 // history says who leads and what is committed. writes.cpp has the producers' side, reads.cpp the modelled
-// consumers', and fetches.cpp that of a real application. open_records.cpp accounts for what has not succeeded.
+// consumers', and fetches.cpp, real_groups.cpp and unacknowledged.cpp that of a real application. open_records.cpp
+// accounts for what has not succeeded.
 #pragma once
 
 #include <deque>
@@ -21,6 +22,8 @@
 
 namespace sim {
 
+struct UnacknowledgedRecords;
+
 // Records that are sent this shortly before the end of a run may still be on their way.
 inline constexpr model::Duration kStillOnTheWay = model::seconds(2);
 
@@ -33,6 +36,7 @@ struct Latencies {
 // A time in which a fault was in force.
 struct FaultPeriod {
   Time from, until;
+  bool cuts_application = false;
 };
 
 class Ledger {
@@ -120,12 +124,32 @@ class Ledger {
   };
   struct Partition {
     RecordSet lost, removed, stored;  // `removed`: from the committed log; `stored`: at the end
+    RecordSet maybe_retried;          // by a real library, as other records
   };
 
   // A real application may drop fetched records and fetch them again, so only its commits show what it has passed.
   struct GroupProgress {
     model::Offset first = model::kUnknownOffset;          // where the group began; a cut of the log lowers it
     std::vector<std::pair<Time, model::Offset>> commits;  // ascending in both; a lower commit replaces the higher ones
+    std::pair<Time, model::Offset> asked{};               // its last fetch
+    model::Offset next = model::kUnknownOffset;           // the end of what it has fetched
+    std::int64_t left_uncommitted = 0;
+    bool jumped_to_end = false;
+    // A tool may read the log under the same client.id after the group has gone.
+    std::optional<RecordSet> fetched_at_leave;
+    // The generations that fetched the record at its present commit: when they did, and when they ended.
+    std::vector<std::pair<Time, std::optional<Time>>> generations;
+
+    model::Offset committed() const { return commits.empty() ? first : commits.back().second; }
+  };
+  struct GroupCommits {  // of all its partitions
+    std::set<model::PartitionId> partitions;
+    std::vector<Time> deliveries;  // since its commits last advanced
+    std::int64_t attempts = 0;     // to commit since the first of these
+    std::optional<Time> advanced;
+    model::Duration longest_delay;            // from a delivery to the next advance
+    std::int64_t step = 0, largest_step = 0;  // records that one advance has passed
+    bool is_joining = false;
   };
   struct Fetching {  // of one partition by a real application
     RecordSet fetched;
@@ -134,7 +158,9 @@ class Ledger {
     model::Offset position = 0;  // the highest offset that it has asked for
     std::int64_t lag = 0;
     std::optional<Time> since, left;  // no record has waited before `since`; `left`: it no longer wants records
-    bool has_group_returned = false;  // since `left`
+    std::vector<std::pair<Time, model::Offset>> starts;  // the first fetch of each of the command's processes
+    Ranges away;                                         // the microseconds between leaving and asking again
+    bool has_group_returned = false;                     // since `left`
     std::optional<Time> backlog_since;
     std::optional<Time> silent_since;  // the writer of the next record has waited since then
     Time advanced;
@@ -202,8 +228,27 @@ class Ledger {
   void note_fetch_wait(Time at, model::PartitionId partition, const RecordRange& records);
   void update_fetch_lag(Time at, model::PartitionId partition);
   void end_fetches(Time at, model::PartitionId partition);
-  void count_passed(model::PartitionId partition, model::GroupId group);
   void balance_fetches();
+
+  // real_groups.cpp
+  GroupProgress& progress_of(model::GroupId group, model::PartitionId partition);
+  void note_group_use(Time at, const model::GroupUsed& used);
+  void note_group_commit(Time at, const model::GroupCommitted& stored);
+  void note_group_fetch(Time at, GroupProgress& progress, model::PartitionId partition, model::Offset offset);
+  void note_group_delivery(Time at, model::GroupId group, const model::RecordsConsumed& records);
+  RecordSet fetched_by(model::GroupId group, model::PartitionId partition);
+  void count_passed(model::PartitionId partition, model::GroupId group);
+  void doubt_skips(const Fetching& fetching);
+  CheckState check_commits(model::GroupId group);
+  void balance_groups();
+
+  // unacknowledged.cpp
+  void mark_possible_retries();
+  // The microseconds in which the partition had no leader, or the application was cut off.
+  Ranges outages_of(model::PartitionId partition) const;
+  Ranges unseen_waits(const Stream& stream) const;
+  void count_unacknowledged(const UnacknowledgedRecords& records);
+  void balance_real_writes();
 
   // open_records.cpp
   Time end_for(model::NodeId client, Time end) const;  // a real application ends before its run
@@ -229,6 +274,9 @@ class Ledger {
   std::vector<Partition> partitions_;
   std::map<model::PartitionId, Fetching> fetchings_;
   std::map<std::int32_t, std::set<model::GroupId>> groups_of_client_;
+  std::map<model::GroupId, GroupCommits> real_groups_;
+  std::set<model::PartitionId> written_;  // by the application; known at the end
+  ApplicationFigures application_;
   std::optional<Time> application_end_;
   std::vector<FaultPeriod> faults_;  // known at the end
   std::size_t cuts_seen_ = 0;

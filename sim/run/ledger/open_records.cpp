@@ -88,8 +88,10 @@ void Ledger::add_open_writes(Time end, model::NodeId producer, const Stream& str
       open.add_waiting(aged, aged.took >= kLate + sender.terms.linger);
       is_waiting = true;
     } else if (entry.fate == Fate::failed) {
-      open.failed.push_back(aged);
-      is_failing = true;
+      const bool may_succeed =
+          partitions_[index(partition)].maybe_retried.count({producer, entry.first, entry.first + 1}) > 0;
+      (may_succeed ? open.late : open.failed).push_back(aged);
+      is_failing = !may_succeed;
     } else if (entry.fate == Fate::lost && sender.terms.acks == model::Acks::none) {
       is_failing = true;
     } else if (entry.fate == Fate::unanswered && entry.first >= committed) {
@@ -206,6 +208,7 @@ void Ledger::measure_reads(Time end, Reader& group) {
   for (const Writer& sender : writers_) {
     if (!topics.contains(sender.terms.topic)) continue;
     waits.cut_short = first_doubt(waits.cut_short, sender.figures.waits.cut_short);
+    waits.unseen.add(sender.figures.waits.unseen);
     for (const Entry& entry : sender.unsent) {
       if (entry.due <= end) open.add_waiting({end - entry.due, entry.count}, end - entry.due >= kLate);
     }

@@ -71,7 +71,10 @@ void Ledger::note_outcome(Time at, model::PartitionId partition, const RecordRan
     stream.failures = {from, at, waited, is_writable ? std::nullopt : std::optional(past(partition).stored_epoch)};
     stream.totals.failed += count;
     sender.figures.failed += count;
-    if (evidence_ != nullptr) evidence_->add({EpisodeKind::records_failed, producer, partition, from, at, true, count});
+    const std::int64_t retried = partitions_[index(partition)].maybe_retried.count(records);
+    application_.maybe_retried += retried;
+    if (evidence_ != nullptr && count > retried)
+      evidence_->add({EpisodeKind::records_failed, producer, partition, from, at, true, count - retried});
     return;
   }
   stream.served = at;

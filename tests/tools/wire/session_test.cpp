@@ -48,12 +48,12 @@ TEST_CASE("an expectation allows a loss up to its limit") {
   }
 }
 
-TEST_CASE("a regrouped retry is recognised by its content") {
+TEST_CASE("a regrouped retry is recognised by its content and timestamp") {
   ServedCluster served(kPause);
   served.write(1, batch_with({"a"}));
   served.pass(1'100);
   CHECK(served.write(1, batch_with({"b", "c"})).error_code == ErrorCode::request_timed_out);
-  CHECK(served.write(1, batch_with({"d", "c", "e"}, 5)).base_offset == 3);
+  CHECK(served.write(1, batch_with({"d", "c", "e"})).base_offset == 3);
   CHECK(contents_of(served.read(1, 0).records) == contents_of(batch_with({"a", "b", "c", "d", "c", "e"})));
   served.finish();
   const sim::ProducerFigures& figures = served.outcome.impact.producers.at(0);
@@ -145,10 +145,11 @@ TEST_CASE("the total of a reader includes the records before its first fetch") {
   CHECK(text.find("4 of 10 records fetched, 6 with the repeats") != std::string::npos);
 }
 
-TEST_CASE("reads wait only while the application keeps its connection") {
+TEST_CASE("a refused reader waits only while it keeps its connection") {
   for (const bool stays : {false, true}) {
     ServedCluster served;
-    served.read(2, 0);
+    served.fetch_version = 10;
+    REQUIRE(served.read(2, 0).error_code == ErrorCode::not_leader_or_follower);
     served.pass(6'000);  // a wait in the first seconds would count as the client's start
     if (!stays) served.gateway.close(served.link(2));
     write_steadily(served, 31, -1);

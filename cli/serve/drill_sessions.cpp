@@ -1,0 +1,186 @@
+#include "cli/serve/drill_sessions.h"
+
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+#include <cerrno>
+#include <filesystem>
+#include <map>
+
+#include "cli/load.h"
+#include "cli/output.h"
+#include "cli/process/process.h"
+#include "cli/progress.h"
+#include "cli/serve/session_file.h"
+#include "reports/run/drill_report.h"
+#include "reports/text/escape.h"
+#include "reports/text/words.h"
+#include "scenarios/json/text_file.h"
+
+namespace cli {
+namespace {
+
+constexpr std::size_t kDrillFileBytesMax = std::size_t{64} << 20U;
+
+// A parallel drill has locked its folder, so this one takes FOLDER-2. The lock lasts as long as the process, and is on
+// a file because SessionFile locks the folder itself.
+std::string claim_folder(const std::string& asked) {
+  for (int number = 1;; ++number) {
+    std::string folder =
+        asked.substr(0, asked.find_last_not_of('/') + 1) + (number == 1 ? "" : fmt::format("-{}", number));
+    std::error_code error;
+    std::filesystem::create_directories(folder, error);
+    const int descriptor = open((folder + "/.lock").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666);
+    const int status = flock(descriptor, LOCK_EX | LOCK_NB);
+    if (status == 0 || errno != EWOULDBLOCK) return folder;
+    close(descriptor);
+  }
+}
+
+std::string command_for_row(const RunArguments& arguments, std::string_view name) {
+  std::string text = shell_word(arguments.program);
+  bool is_replaced = false;
+  for (const std::string& word : arguments.words) {
+    const bool is_option = !is_replaced && (word == "--drill" || word.starts_with("--drill="));
+    text += " " + (is_option ? fmt::format("--drill={}", name) : shell_word(word));
+    is_replaced |= is_option;
+  }
+  return text;
+}
+
+class DrillSessions {
+ public:
+  DrillSessions(const DrillOptions& options, const RunArguments& arguments)
+      : options_(options),
+        arguments_(arguments),
+        folder_(claim_folder(options.folder)),
+        settings_(options.settings),
+        report_{.fault_duration = options.settings.fault_duration, .has_check = options.has_check} {}
+
+  int run() {
+    for (const wire::DrillRow& row : wire::kDrillRows) {
+      const std::optional<std::string> obstacle = obstacle_in_folder(row);
+      if (!obstacle) continue;
+      print_error("fencepost serve: " + *obstacle + "\n");
+      return kUsage;
+    }
+    run_rows({wire::kDrillRows.front()});
+    if (exit_ == kUsage) return kUsage;
+    std::vector<wire::DrillRow> rows;
+    for (const wire::DrillRow& row : std::span(wire::kDrillRows).subspan(1)) {
+      if (!options_.only.empty() && options_.only != row.name) continue;
+      const std::string_view obstacle = report_.rows.front().verdict == sim::Verdict::passed
+                                            ? obstacle_to(row.failure, settings_.habits)
+                                            : "the first row did not pass";
+      if (obstacle.empty()) rows.push_back(row);
+      if (!obstacle.empty()) report_.left_out.emplace_back(row.name, obstacle);
+    }
+    run_rows(rows);
+    const int exit = exit_.value_or(sim::exit_code(verdict_of(report_)));
+    const bool is_printed = print(arguments_.format == Format::json ? json_of_drill(report_, exit)
+                                  : arguments_.format == Format::junit
+                                      ? junit_of_drill(report_)
+                                      : text_after_rows(report_, is_coloured(arguments_.colour), columns()));
+    return is_printed ? exit : kUsage;
+  }
+
+ private:
+  std::string path_of(const wire::DrillRow& row, std::string_view extension) const {
+    return fmt::format("{}/{}.{}", folder_, row.name, extension);
+  }
+
+  std::optional<std::string> obstacle_in_folder(const wire::DrillRow& row) const {
+    std::error_code error;
+    if (std::filesystem::exists(path_of(row, "log"), error) && !std::filesystem::exists(path_of(row, "json"), error))
+      return reports::one_line(path_of(row, "log")) + " is not from a drill; choose another folder with --out";
+    return obstacle_to_saving(path_of(row, "json"));
+  }
+
+  ProcessOptions session_process(const wire::DrillRow& row) {
+    settings_.row = row;
+    const auto work = [this] {
+      // An earlier drill's session must not be taken for this one.
+      const bool is_cleared = write_file(path_of(settings_.row, "json"), "");
+      const int log =
+          open(path_of(settings_.row, "log").c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_APPEND | O_CLOEXEC, 0666);
+      if (!is_cleared || log < 0) return int{kUsage};
+      dup2(log, STDOUT_FILENO);
+      dup2(log, STDERR_FILENO);
+      return options_.serve(settings_, path_of(settings_.row, "json"));
+    };
+    return {.err = ProcessOutput::to_error, .grace = std::nullopt, .work = work};
+  }
+
+  void judge(const wire::DrillRow& drilled, const ProcessResult& result, reports::DrilledRow& row) {
+    const std::optional<std::string> text = scenarios::read_file(row.session, kDrillFileBytesMax).value;
+    const std::optional<sim::Plan> plan = text ? load_session(row.session, *text).value : std::nullopt;
+    if (!plan || result.start_error != 0 || result.fatal_signal != 0 || result.exit_code == kUsage) {
+      row.text = "the session ended without a result";
+      if (drilled.failure != wire::Failure::none || result.exit_code != kUsage) return;
+      progress_.clear();
+      print_error(scenarios::read_file(row.log, kDrillFileBytesMax).value.value_or(""));
+      exit_ = kUsage;
+      return;
+    }
+    const sim::Outcome outcome = sim::run(*plan, {.keep_facts = true, .decides_liveness = true});
+    judge_row(*plan, outcome, row);
+    if (drilled.failure == wire::Failure::none) settings_.habits = wire::habits_of(*plan, outcome);
+  }
+
+  // Rows appear in their order. With JSON or JUnit, they are the progress on standard error.
+  void show_rows(std::size_t end) {
+    for (; shown_ < end && exit_ != kUsage; ++shown_) {
+      progress_.clear();
+      const bool is_text = arguments_.format == Format::text;
+      const std::string text = text_of_row(report_.rows[shown_], is_text && is_coloured(arguments_.colour), columns());
+      is_text ? void(print(text)) : print_error(text);
+    }
+  }
+
+  void run_rows(const std::vector<wire::DrillRow>& rows) {
+    const std::size_t first = report_.rows.size();
+    for (const wire::DrillRow& row : rows) {
+      report_.rows.push_back({std::string(row.name), std::string(row.title), path_of(row, "json"), path_of(row, "log"),
+                              command_for_row(arguments_, row.name), sim::Verdict::vacuous,
+                              "the drill was interrupted"});
+    }
+    std::map<std::size_t, Process> running;
+    for (std::size_t next = 0; !running.empty() || (next < rows.size() && !exit_);) {
+      for (; next < rows.size() && std::ssize(running) < arguments_.jobs && !exit_; ++next)
+        running.try_emplace(next, session_process(rows[next]));
+      const std::optional<Signal> signal = signals_.take();
+      if (signal) exit_ = kInterrupted;
+      for (auto& [number, process] : running) {
+        if (signal) process.send(signal->number);
+        process.supervise(model::milliseconds(20));
+        if (process.has_ended()) judge(rows[number], process.result(), report_.rows[first + number]);
+      }
+      std::erase_if(running, [](const auto& entry) { return entry.second.has_ended(); });
+      show_rows(first + (running.empty() ? next : running.begin()->first));
+      if (!running.empty())
+        progress_.tell(
+            fmt::format("{} ({} running, {} waiting)", report_.rows[shown_].title, running.size(), rows.size() - next));
+    }
+    show_rows(report_.rows.size());
+  }
+
+  const DrillOptions& options_;
+  const RunArguments& arguments_;
+  std::string folder_;
+  wire::DrillSettings settings_;
+  reports::DrillReport report_;
+  HeldSignals signals_;
+  Progress progress_{0};
+  std::size_t shown_ = 0;
+  std::optional<int> exit_;  // the drill cannot go on
+};
+
+}  // namespace
+
+int run_drill(const DrillOptions& options, const RunArguments& arguments) {
+  return DrillSessions(options, arguments).run();
+}
+
+}  // namespace cli

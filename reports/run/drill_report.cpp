@@ -1,0 +1,199 @@
+#include "reports/run/drill_report.h"
+
+#include <fmt/format.h>
+
+#include <map>
+
+#include "reports/run/check_words.h"
+#include "reports/run/invariants.h"
+#include "reports/run/text_run.h"
+#include "reports/run/verdict.h"
+#include "reports/text/escape.h"
+#include "reports/text/words.h"
+#include "reports/text/wrap.h"
+#include "sim/kernel/session.h"
+#include "sim/run/checks.h"
+
+namespace reports {
+namespace {
+
+std::string_view result_of(const DrilledRow& row) {
+  if (row.verdict == sim::Verdict::passed) return "ok";
+  return row.verdict == sim::Verdict::vacuous ? "undecided" : "failed";
+}
+
+std::vector<std::string> remarks_on_passed_row(const sim::Plan& plan, const sim::Outcome& outcome) {
+  std::vector<std::string> parts;
+  for (const auto& [what, harm] : {std::pair("writes", sim::harm_index("writes_stopped_us")),
+                                   std::pair("reads", sim::harm_index("reads_stopped_us"))}) {
+    const sim::Measure stop = outcome.impact.harms[harm];
+    if (stop.value > 0)
+      parts.push_back(
+          fmt::format("{} stopped for {}{}", what, stop.is_exact() ? "" : "at least ", rounded({stop.value})));
+  }
+  parts.push_back(sent_again_text(outcome));
+  for (std::size_t i = 0; i < plan.config.modelled_producers(); ++i) {
+    const std::int64_t unread = plan.config.producers[i].count - outcome.impact.application.fed_and_fetched;
+    if (is_feed(plan, plan.config.producer_id(i)) && unread > 0)
+      parts.push_back(counted(unread, "fed record") + " left unread");
+  }
+  if (plan.session->drill == sim::kHealthyRow && plan.session->command_stop != sim::CommandStop::none)
+    parts.push_back("stopped as a service after " +
+                    rounded(outcome.impact.application_end.value_or(plan.until) - sim::Time{0}));
+  std::erase(parts, "");
+  return parts;
+}
+
+const DrilledRow& worst_row(const DrillReport& report) {
+  return *std::ranges::max_element(report.rows, {},
+                                   [](const DrilledRow& row) { return sim::severity_of(row.verdict); });
+}
+
+}  // namespace
+
+void judge_row(const sim::Plan& plan, const sim::Outcome& outcome, DrilledRow& row) {
+  const sim::Session& session = *plan.session;
+  const bool has_passed = outcome.verdict == sim::Verdict::passed;
+  row.verdict = outcome.verdict;
+  std::vector<std::string> parts;
+  for (const sim::ApplicationCheck& check : sim::application_checks(plan, outcome)) {
+    if (check.state == sim::CheckState::broken)
+      parts.push_back(check_text(plan, outcome, check) + (check.is_allowed ? " (allowed)" : ""));
+    if (check.state != sim::CheckState::undecided || !has_passed) continue;
+    row.invisible.emplace_back(claim_of(check.kind));
+    row.needs_check |=
+        check.kind == sim::ApplicationCheck::Kind::skipped && !session.application_faults.empty() && !session.has_check;
+  }
+  if (sim::ends_with_breach(plan, outcome)) parts.push_back(invariants_in_brief(outcome));
+  for (std::string& more :
+       has_passed ? remarks_on_passed_row(plan, outcome) : complaints_of(plan, outcome, row.session))
+    parts.push_back(std::move(more));
+  row.text = row.needs_check ? "not visible on the wire; add --check" : one_line(joined(parts, " · "));
+  row.checks.clear();
+  JsonWriter json(row.checks);
+  write_checks(json, plan, outcome);
+  for (const sim::Fault& fault : plan.faults)
+    row.fault_duration = std::max(row.fault_duration, fault.lasts.value_or(model::Duration{}));
+  for (const sim::ApplicationFault& fault : session.application_faults) row.fault_duration = fault.lasts;
+}
+
+sim::Verdict verdict_of(const DrillReport& report) {
+  const sim::Verdict worst = worst_row(report).verdict;
+  return worst == sim::Verdict::passed && report.rows.size() == 1 && !report.left_out.empty() ? sim::Verdict::vacuous
+                                                                                              : worst;
+}
+
+std::string text_of_row(const DrilledRow& row, bool colour, std::size_t columns) {
+  constexpr std::size_t kTitleWidth = 32, kResultWidth = 10;
+  std::string text = padded(row.title, kTitleWidth);
+  if (row.needs_check) return text + paint(row.text, Ink::yellow, colour) + "\n";
+  const std::string_view result = result_of(row) == "failed" ? "FAILED" : result_of(row);
+  text += paint(result, ink_of_word(word_of(row.verdict, 0, false)), colour);
+  if (row.text.empty()) return text + "\n";
+  text.append(kResultWidth - result.size(), ' ');
+  append_wrapped(text, row.text, kTitleWidth + kResultWidth, columns);
+  return text;
+}
+
+std::string text_after_rows(const DrillReport& report, bool colour, std::size_t columns) {
+  std::map<std::string, std::vector<std::string>> invisible, left_out;
+  for (const DrilledRow& row : report.rows) {
+    for (const std::string& claim : row.invisible) invisible[claim].push_back(row.name);
+  }
+  for (const auto& [name, reason] : report.left_out) left_out[reason].push_back(name);
+  std::string text = "\n";
+  for (const auto& [claim, names] : invisible)
+    text += fmt::format("Not visible in {}: {}{}.\n", listed(names), claim, report.has_check ? "" : "; add --check");
+  for (const auto& [reason, names] : left_out)
+    text += fmt::format("Left out, because {}: {}.\n", reason, listed(names));
+  if (report.rows.size() > 1)
+    text += fmt::format(
+        "Failures of the cluster lasted {}. To reach the longer timeouts of a client, raise --fault-duration.\n",
+        short_seconds(report.fault_duration));
+  const DrilledRow& worst = worst_row(report);
+  if (worst.verdict != sim::Verdict::passed)
+    text += fmt::format("The program's output is in {}.\n", one_line(worst.log));
+  const std::string_view word = word_of(verdict_of(report), 0, false);
+  text = with_broken_lines(text, columns) + paint(word, ink_of_word(word), colour);
+  if (verdict_of(report) != worst.verdict) return text + "  no failure was tried\n";
+  const auto blind = std::ranges::count(report.rows, true, &DrilledRow::needs_check);
+  const auto alike = std::ranges::count(report.rows, result_of(worst), result_of);
+  if (worst.verdict != sim::Verdict::passed)
+    return text + fmt::format("  {} of {} · again: {}\n", alike, report.rows.size(), one_line(worst.again));
+  return text + fmt::format("  {} of {}{}\n", alike - blind, report.rows.size(),
+                            blind == 0 ? "" : fmt::format(" · {} not visible", blind));
+}
+
+std::string json_of_drill(const DrillReport& report, int exit) {
+  std::string text;
+  JsonWriter json(text, 3);
+  json.begin_object();
+  json.member("format", 1);
+  json.member("verdict", name_of(verdict_of(report)));
+  json.member("exit", exit);
+  json.member("fault_duration_us", report.fault_duration.us);
+  json.key("rows");
+  json.begin_array();
+  for (const DrilledRow& row : report.rows) {
+    json.begin_object();
+    json.member("name", row.name);
+    json.member("title", row.title);
+    json.member("result", result_of(row));
+    json.member("text", row.text);
+    json.member("fault_duration_us", row.fault_duration.us);
+    json.key("checks");
+    json.raw(row.checks);
+    json.member("session", row.session);
+    json.member("log", row.log);
+    json.member("again", row.again);
+    json.end_object();
+  }
+  json.end_array();
+  json.key("left_out");
+  json.begin_array();
+  for (const auto& [name, reason] : report.left_out) {
+    json.begin_object();
+    json.member("name", name);
+    json.member("reason", reason);
+    json.end_object();
+  }
+  json.end_array();
+  json.end_object();
+  return text + "\n";
+}
+
+std::string junit_of_drill(const DrillReport& report) {
+  std::string cases;
+  std::size_t failures = 0;
+  const auto add = [&](std::string_view name, std::string_view file, const std::string& body) {
+    cases += fmt::format(
+        "    <testcase classname=\"drill\" name=\"{}\" file=\"{}\" line=\"1\">\n      {}\n    </testcase>\n", name,
+        xml_attribute(file), body);
+  };
+  const auto failure = [&](sim::Verdict verdict, const std::string& message, const std::string& text) {
+    ++failures;
+    return fmt::format(R"(<failure type="{}" message="{}">{}</failure>)",
+                       verdict == sim::Verdict::vacuous ? "vacuous" : "check", xml_attribute(message), xml_text(text));
+  };
+  for (const DrilledRow& row : report.rows) {
+    std::string text = row.title + ": " + (row.text.empty() ? "ok" : row.text);
+    for (const std::string& claim : row.invisible) text += "\nnot visible: " + claim;
+    add(row.name, row.session,
+        row.verdict == sim::Verdict::passed
+            ? "<system-out>" + xml_text(text) + "</system-out>"
+            : failure(row.verdict, row.text, fmt::format("{}\nlog: {}\nagain: {}", text, row.log, row.again)));
+  }
+  const bool is_untried = verdict_of(report) != worst_row(report).verdict;
+  for (const auto& [name, reason] : report.left_out)
+    add(name, report.rows.front().session,
+        is_untried ? failure(sim::Verdict::vacuous, reason, reason)
+                   : fmt::format(R"(<skipped message="{}"/>)", xml_attribute(reason)));
+  return fmt::format(
+      "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"fencepost\" {0}>\n  <testsuite name=\"drill\" "
+      "{0}>\n{1}  </testsuite>\n</testsuites>\n",
+      fmt::format(R"(tests="{}" failures="{}" errors="0" skipped="{}")", report.rows.size() + report.left_out.size(),
+                  failures, is_untried ? 0 : report.left_out.size()),
+      cases);
+}
+
+}  // namespace reports

@@ -1,0 +1,239 @@
+#include "sim/run/application_checks.h"
+
+#include <doctest/doctest.h>
+#include <fmt/format.h>
+
+#include "reports/run/drill_report.h"
+#include "tests/support/golden.h"
+#include "tests/support/tools/wire/served_cluster.h"
+#include "tools/wire/drill.h"
+
+namespace application_checks_test {
+
+using model::ErrorCode, sim::CheckState, sim::harm_index, sim::Verdict;
+using tests::batch_with, tests::ServedCluster;
+using Kind = sim::ApplicationCheck::Kind;
+
+constexpr const char* kPause = R"("faults": [{"at": "1s", "pause": "b2", "for": "4s"}])";
+
+sim::ApplicationCheck check_of(const ServedCluster& served, Kind kind) {
+  const std::vector<sim::ApplicationCheck> checks = sim::application_checks(served.plan, served.outcome);
+  const auto found = std::ranges::find(checks, kind, &sim::ApplicationCheck::kind);
+  REQUIRE(found != checks.end());
+  return *found;
+}
+
+void write_numbers(ServedCluster& served, int records, std::int64_t gap_ms = 100) {
+  for (int i = 0; i < records; ++i) {
+    REQUIRE(served.write(1, batch_with({std::to_string(served.requests)}, served.now_ms())).error_code ==
+            ErrorCode::none);
+    served.pass(gap_ms);
+  }
+}
+
+// The leader appends a, b and c with the timestamp 5, but answers with an error.
+void time_out(ServedCluster& served, int sequence) {
+  served.cluster.session().is_strict = true;
+  served.read(1, 0);
+  served.pass(1'100);
+  REQUIRE(served.write(1, batch_with({"a", "b", "c"}, 5, sequence)).error_code == ErrorCode::request_timed_out);
+}
+
+TEST_CASE("single records are recognised in the regrouped batches of a new producer epoch") {
+  ServedCluster served(kPause);
+  time_out(served, 0);
+  served.write(1, batch_with({"b"}, 5, 0, 1));
+  served.write(1, batch_with({"c", "d"}, 5, 1, 1));
+  served.finish();
+  CHECK(served.harms[harm_index("records_duplicated")] == sim::exactly(2));
+  CHECK(served.outcome.impact.producers.at(0).sent == 4);
+  CHECK(check_of(served, Kind::abandoned).records == 1);
+}
+
+TEST_CASE("a retry under a new producer id is a duplicate, but the output of a restarted process is not") {
+  for (const bool is_killed : {false, true}) {
+    ServedCluster served(kPause);
+    time_out(served, 0);
+    if (is_killed) served.gateway.on_kill();
+    wire::Bytes batch = batch_with({"a", "b", "c"}, 5, 0);
+    wire::overwrite_integer(batch, 43, 8, 8);
+    wire::seal_batch(batch);
+    served.write(1, batch);
+    served.finish();
+    CHECK(check_of(served, Kind::duplicated).records == (is_killed ? 0 : 3));
+    CHECK(check_of(served, Kind::abandoned).records == 0);
+  }
+}
+
+TEST_CASE("a record with a new timestamp is only named, and without idempotence the wire cannot tell who sent it") {
+  for (const int sequence : {0, -1}) {
+    ServedCluster served(kPause);
+    time_out(served, sequence);
+    served.write(1, batch_with({"a", "b", "c"}, 6, sequence, 1));
+    served.finish();
+    CHECK(served.outcome.verdict == Verdict::passed);
+    CHECK(served.outcome.impact.application.stored_twice == 3);
+    CHECK(check_of(served, Kind::duplicated).state == (sequence == 0 ? CheckState::held : CheckState::undecided));
+  }
+}
+
+TEST_CASE("a later sequence acknowledges the records that the leader had appended") {
+  ServedCluster served(kPause);
+  time_out(served, 0);
+  served.write(1, batch_with({"d"}, 5, 3));
+  served.finish();
+  CHECK(served.outcome.impact.producers.at(0).acknowledged == 4);
+  CHECK(served.outcome.verdict == Verdict::passed);
+}
+
+TEST_CASE("a broken check fails only a strict session, and only beyond what an expectation allows") {
+  const auto verdict = [](bool is_strict, int most) {
+    ServedCluster served(
+        kPause +
+        (most == 0 ? "" : fmt::format(R"(, "expect": [{{"harm": "records_duplicated", "at_most": {}}}])", most)));
+    time_out(served, -1);
+    served.write(1, batch_with({"a", "b", "c"}, 5));
+    served.cluster.session().is_strict = is_strict;
+    served.finish();
+    return served.outcome.verdict;
+  };
+  CHECK(verdict(false, 0) == Verdict::passed);
+  CHECK(verdict(true, 0) == Verdict::not_met);
+  CHECK(verdict(true, 2) == Verdict::not_met);
+  CHECK(verdict(true, 3) == Verdict::passed);
+}
+
+TEST_CASE("only a command that reports success abandons its last records") {
+  for (const bool succeeds : {false, true}) {
+    ServedCluster served(kPause);
+    time_out(served, 0);
+    served.cluster.session().name = "job";
+    served.cluster.session().command_stop = sim::CommandStop::stopped;
+    if (succeeds) served.cluster.session().command_exit = 0;
+    served.finish();
+    CHECK(check_of(served, Kind::abandoned).state == (succeeds ? CheckState::broken : CheckState::undecided));
+  }
+}
+
+TEST_CASE("a short delivery timeout does not shorten a stall, and a slow writer's stall has two bounds") {
+  for (const bool is_steady : {true, false}) {
+    ServedCluster served(R"("faults": [{"at": "2.05s", "crash": "b1"}])");
+    write_numbers(served, is_steady ? 21 : 1, is_steady ? 98 : 2'100);
+    served.pass(12'000);
+    served.write(2, batch_with({"late"}, served.now_ms() - 3'000));
+    served.finish();
+    const sim::Measure stall = served.harms[harm_index("writes_stopped_us")];
+    CHECK(stall.is_exact() == is_steady);
+    CHECK(check_limit(stall, 0, 6'000'000) == (is_steady ? CheckState::broken : CheckState::undecided));
+    CHECK(check_limit(stall, 0, 15'000'000) == CheckState::held);
+    CHECK(check_of(served, Kind::abandoned).state == CheckState::undecided);
+  }
+}
+
+TEST_CASE("a reader that has stopped asking waits only as a member of a group") {
+  for (const bool is_member : {false, true}) {
+    ServedCluster served;
+    if (is_member) served.try_to_ask(3, wire::HeartbeatRequest{"g"}, 3);
+    served.read(1, 0);
+    write_numbers(served, 80);
+    served.finish();
+    CHECK((served.harms[harm_index("reads_stopped_us")].value > 0) == is_member);
+  }
+}
+
+TEST_CASE("a group that begins again at the end skips records although its commit stands still") {
+  ServedCluster served;
+  write_numbers(served, 2);
+  served.commits("g");
+  served.read(1, 0);
+  write_numbers(served, 8);
+  served.commit("g", 0);
+  served.read(1, 10);
+  served.try_to_ask(3, wire::LeaveGroupRequest{"g", {{"m"}}}, 3);
+  served.read(1, 0);  // a tool with the same client.id
+  served.finish();
+  CHECK(served.harms[harm_index("records_skipped")] == sim::Measure{8, sim::Doubt::inside_application, 10});
+  CHECK(served.outcome.impact.application.jumped_to_end);
+}
+
+TEST_CASE("commits stand still if generations fetch the same records, or if they end with a fault") {
+  for (const bool rejoins : {false, true}) {
+    for (const bool recovers : {false, true}) {
+      ServedCluster served(kPause);
+      write_numbers(served, 1);
+      served.commits("g");
+      served.read(1, 0);
+      served.commit("g", 1);
+      served.pass(6'000);
+      write_numbers(served, 5);
+      for (int generation = 0; generation < 2; ++generation) {
+        served.commits("g");
+        served.read(1, 1);
+        served.pass(rejoins ? 3'000 : 6'000);
+        if (rejoins) served.try_to_ask(3, wire::LeaveGroupRequest{"g", {{"m"}}}, 3);
+      }
+      if (recovers) served.commit("g", 6);
+      served.finish();
+      CHECK(check_of(served, Kind::commits).state == (recovers ? CheckState::held : CheckState::broken));
+    }
+  }
+}
+
+TEST_CASE("a fault of a broker without the application's partitions tests nothing") {
+  for (const int broker : {2, 3}) {
+    ServedCluster served(fmt::format(R"("cluster": {{"topics": {{"t": {{"partitions": [[1, 2]]}}}}}},
+        "faults": [{{"at": "1s", "pause": "b{}", "for": "2s"}}])",
+                                     broker));
+    write_numbers(served, 30);
+    served.finish();
+    CHECK(served.outcome.verdict == (broker == 2 ? Verdict::passed : Verdict::vacuous));
+  }
+}
+
+// Writes with acks=1 and without idempotence, and repeats a record at the next broker.
+reports::DrilledRow drill_writer(const wire::DrillRow& row, wire::Habits& habits, int records) {
+  ServedCluster served;
+  wire::Drill drill(served.cluster, served.gateway.activity(), {row, habits, model::seconds(12)});
+  served.patience_ms = 1'100;
+  for (int number = 0, broker = 1; number < records; served.pass(100)) {
+    const bool is_written = served.write(broker, batch_with({std::to_string(number)}), 1).error_code == ErrorCode::none;
+    number += is_written ? 1 : 0;
+    broker = is_written ? broker : broker % 3 + 1;
+    REQUIRE(drill.strike(false) == "");
+  }
+  served.finish();
+  if (row.failure == wire::Failure::none) habits = wire::habits_of(served.plan, served.outcome);
+  reports::DrilledRow drilled{std::string(row.name), std::string(row.title), "row.json", "row.log", "the command"};
+  judge_row(served.plan, served.outcome, drilled);
+  return drilled;
+}
+
+TEST_CASE("a drill finds the loss of acks=1 and the duplicates of plain retries, and needs each failure to be felt") {
+  wire::Habits habits;
+  reports::DrillReport report{.fault_duration = model::seconds(12)};
+  for (const wire::DrillRow& row : wire::kDrillRows) {
+    const std::string_view obstacle = obstacle_to(row.failure, habits);
+    if (obstacle.empty()) report.rows.push_back(drill_writer(row, habits, 40));
+    if (!obstacle.empty()) report.left_out.emplace_back(row.name, obstacle);
+  }
+  report.rows.push_back(drill_writer(wire::kDrillRows[3], habits, 11));
+  CHECK(report.rows.back().verdict == Verdict::vacuous);
+  std::string text;
+  for (const reports::DrilledRow& row : report.rows) text += text_of_row(row, false, 100);
+  tests::check_golden("drill.txt", text + text_after_rows(report, false, 100));
+}
+
+TEST_CASE("a drill stops a service that has caught up, and gives up on one that reads no more") {
+  using Progress = wire::Drill::Progress;
+  for (const bool catches_up : {false, true}) {
+    ServedCluster served(R"("clients": [{"producer": "p1", "topic": "t", "count": 40}])");
+    wire::Drill drill(served.cluster, served.gateway.activity(), {wire::kDrillRows.front()});
+    served.read(1, 0);
+    served.pass(3'000);
+    if (catches_up) served.read(1, 0);
+    while (drill.progress() == Progress::working && served.cluster.elapsed() < model::seconds(200)) served.pass(1'000);
+    CHECK(drill.progress() == (catches_up ? Progress::done : Progress::stuck));
+  }
+}
+
+}  // namespace application_checks_test
