@@ -7,6 +7,7 @@ interpreter.install_sources(
   'fencepost/__main__.py',
   'fencepost/_compat.py',
   'fencepost/audits.py',
+  'fencepost/late_failures.py',
   'fencepost/options.py',
   'fencepost/program.py',
   'fencepost/py.typed',

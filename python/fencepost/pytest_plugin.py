@@ -10,13 +10,14 @@ import re
 import textwrap
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Optional
+from typing import Any, Optional
 
 import pytest
 
+from fencepost.late_failures import CallPhase, run_and_report_afterwards
 from fencepost.program import GOOD, Answer, FencepostError, ScenarioWarning, as_argument, call
 from fencepost.scenario_file import is_scenario
-from fencepost.sessions import Session, serve
+from fencepost.sessions import DRILLS, Session, failure_text, is_idle, serve
 
 # Of `fencepost test`, which judges their values: what is changed in each scenario.
 CHANGES = {
@@ -55,21 +56,71 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 def pytest_configure(config: pytest.Config) -> None:
     config.addinivalue_line("markers", "fencepost: a Fencepost scenario")
     config.addinivalue_line("markers", "fencepost_cluster(scenario, **options): the arguments of fencepost.serve()")
+    config.addinivalue_line(
+        "markers", f"fencepost_drill(*failures, fault_duration): run the test under each failure: {', '.join(DRILLS)}"
+    )
+
+
+def pytest_generate_tests(metafunc: pytest.Metafunc) -> None:
+    drill = metafunc.definition.get_closest_marker("fencepost_drill")
+    if drill is None:
+        return
+    if wrong := [row for row in drill.args if row not in DRILLS] + sorted(drill.kwargs.keys() - {"fault_duration"}):
+        known = f"{', '.join(map(repr, DRILLS))} and fault_duration="
+        pytest.fail(f"{metafunc.definition.name}: fencepost_drill takes {known}, not {wrong[0]!r}", pytrace=False)
+    _require_cluster(metafunc.fixturenames)
+    metafunc.parametrize("fencepost_cluster", drill.args or DRILLS, indirect=True)
+
+
+def _require_cluster(fixtures: list[str]) -> None:
+    if "fencepost_cluster" not in fixtures:
+        fixtures.insert(0, "fencepost_cluster")  # first, because other fixtures may read KAFKA_BOOTSTRAP_SERVERS
+
+
+def _has_drill_row(test: pytest.Function) -> bool:
+    return hasattr(test, "callspec") and "fencepost_cluster" in test.callspec.params
+
+
+def pytest_itemcollected(item: pytest.Item) -> None:
+    # After pytest_generate_tests, pytest drops the fixtures that the test does not name.
+    if isinstance(item, pytest.Function) and _has_drill_row(item):
+        _require_cluster(item.fixturenames)
+
+
+def pytest_runtest_setup(item: pytest.Item) -> None:
+    if isinstance(item, pytest.Function) and item.get_closest_marker("fencepost_drill") and not _has_drill_row(item):
+        pytest.fail(
+            "fencepost_drill cannot repeat a unittest.TestCase or a single parameter; "
+            'use the fixture fencepost_cluster with the marker fencepost_cluster(drill="crash")',
+            pytrace=False,
+        )
+
+
+def pytest_runtest_protocol(item: pytest.Item, nextitem: Optional[pytest.Item]) -> Optional[bool]:
+    if "fencepost_cluster" in getattr(item, "fixturenames", ()) or item.get_closest_marker("fencepost_cluster"):
+        run_and_report_afterwards(item, nextitem, pytest_runtest_protocol)
+        return True
+    return None
 
 
 @pytest.fixture
 def fencepost_cluster(
     request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory, monkeypatch: pytest.MonkeyPatch
 ) -> Iterator[Session]:
-    """A running cluster, whose addresses are also in KAFKA_BOOTSTRAP_SERVERS. If the test does not ask for result(),
-    the session has to pass."""
+    """A running cluster, whose addresses are also in KAFKA_BOOTSTRAP_SERVERS. If the test passes without asking for
+    result(), the session has to pass too, unless it had no traffic, faults, expectations or blocking refusals."""
     marker = request.node.get_closest_marker("fencepost_cluster") or pytest.mark.fencepost_cluster
-    out = tmp_path_factory.mktemp("fencepost") / "session.json"
-    with serve(*marker.args, **{"out": out, **marker.kwargs}) as session:
+    options: dict[str, Any] = {"out": tmp_path_factory.mktemp("fencepost") / "session.json", **marker.kwargs}
+    if drill := request.node.get_closest_marker("fencepost_drill"):
+        options.update(drill.kwargs, drill=request.param)
+    call = CallPhase(request.node)
+    with serve(*marker.args, **options) as session:
         monkeypatch.setenv("KAFKA_BOOTSTRAP_SERVERS", session.bootstrap_servers)
         yield session
-        if not session.has_given_result and not session.result():
-            pytest.fail(session.result().text(), pytrace=False)
+        must_pass = call.has_passed and not session.has_given_result
+        result = session.result()
+    if must_pass and not result.ok and (options.get("drill") or not is_idle(result)):
+        call.fail(failure_text(result))
 
 
 def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> Optional[ScenarioFile]:

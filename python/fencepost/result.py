@@ -88,6 +88,12 @@ class Run(dict[str, Any]):
         """For each of `harms`: "exact", "lower_bound" or "unmeasured". Only an exact value proves an upper limit."""
         return dict(self["impact"]["harm_kinds"])
 
+    @property
+    def checks(self) -> dict[str, dict[str, Any]]:
+        """A session's checks on the application, by name, such as "lost". Each has a "state" ("held", "broken" or
+        "not_visible"), "records", "allowed" and "text". A check that does not apply is absent."""
+        return {check["name"]: dict(check) for check in self.get("session", {}).get("checks", ())}
+
     def text(self) -> str:
         """The run as `fencepost run` tells it, line by line, with the command that repeats it."""
         return self._again("run", "--color", "never")
@@ -140,7 +146,7 @@ class Run(dict[str, Any]):
 
     def __repr__(self) -> str:
         lost = f", {self.lost:,} acknowledged records lost" if self.lost else ""
-        reason = next(_reasons(self), "")
+        reason = next(reasons(self), "")
         return f"<Run {self._name()}, seed {self.seed}: {self.verdict}{lost}{reason and '; '}{reason}>"
 
     def _repr_html_(self) -> str:
@@ -263,9 +269,12 @@ def _warn(answer: Answer) -> None:
         warnings.warn(ScenarioWarning(answer.err.strip()), stacklevel=3)
 
 
-def _reasons(run: Run) -> Iterator[str]:
+def reasons(run: Run) -> Iterator[str]:
     """Why it did not pass, as far as a line has room. Run.text() has all of it."""
     yield from run.get("session", {}).get("problems", ())
+    for row in run.checks.values():
+        if run["session"]["strict"] and row["state"] == "broken" and not row["allowed"]:
+            yield row["text"]
     for row in run["invariants"]:
         if not row["held"] and row["promised"]:
             yield f"{row['name']}: {row['what']}"

@@ -11,6 +11,7 @@ import tempfile
 import threading
 import warnings
 from collections.abc import Iterable, Mapping
+from pathlib import Path
 from typing import Any, Optional, Union
 
 from fencepost._compat import Unpack
@@ -25,7 +26,10 @@ from fencepost.program import (
     called,
     find,
 )
-from fencepost.result import Asked, Run, Scenario
+from fencepost.result import Asked, Run, Scenario, reasons
+
+# The rows of `serve --drill` that need no command.
+DRILLS = ("crash", "zombie", "no-reply", "outage")
 
 
 class Session:
@@ -35,6 +39,9 @@ class Session:
         self._out = os.path.abspath(out)
         self._result: Optional[Run] = None
         self.has_given_result = False
+        given = {argument.partition("=")[0] for argument in arguments}
+        self._is_strict = bool(given & {"--strict", "--drill"})
+        self._has_expectations = "--expect" in given
         self._lock = threading.Lock()
         self._errors = tempfile.TemporaryFile("a+", encoding="utf-8", errors="replace")  # noqa: SIM115
         path = find()
@@ -75,8 +82,16 @@ class Session:
     def __enter__(self) -> Session:
         return self
 
-    def __exit__(self, *_: object) -> None:
-        self.result()
+    def __exit__(self, raised: Optional[type[BaseException]] = None, *_: object) -> None:
+        __tracebackhide__ = True
+        if raised is not None:
+            with contextlib.suppress(FencepostError, OSError, ValueError):
+                self.result()
+        elif not self.has_given_result:
+            result = self.result()
+            are_met = all(row["decided"] and row["met"] for row in result["expectations"])
+            if (self._is_strict and not result.ok) or (self._has_expectations and not are_met):
+                raise AssertionError(failure_text(result))
 
     def _ask(self, line: str) -> str:
         with self._lock:
@@ -105,12 +120,37 @@ class Session:
         if not members:
             kind = ScenarioError if self._process.returncode in (WRONG_USAGE, BAD_SCENARIO) else FencepostError
             raise kind(remarks or f"fencepost exited with {self._process.returncode} and printed nothing")
-        self._result = Run(members, Asked((self._out,), None, (), os.getcwd()))
+        # The file has another name than `out` if a parallel session uses that one.
+        self._result = Run(members, Asked((members["file"],), None, (), os.getcwd()))
         return members
 
     def _remarks(self) -> str:
         self._errors.seek(0)
         return self._errors.read().strip()
+
+
+def failure_text(result: Run) -> str:
+    """Returns a line with the first reason, followed by the whole session if its file can be replayed."""
+    headline = f"the session did not pass ({result.verdict}): {next(reasons(result), 'see below')}"
+    try:
+        return f"{headline}\n\n{result.text()}"
+    except FencepostError as error:
+        return f"{headline}\n\n{error}"
+
+
+def is_idle(result: Run) -> bool:
+    """Returns whether a session is vacuous without any traffic, fault, expectation or blocking refusal."""
+    session = result["session"]
+    # The lack of traffic is one problem, and a refusal that blocks is another.
+    is_blocked = session["refusals"] and len(session["problems"]) > 1
+    if result.verdict != "vacuous" or session["has_traffic"] or result["expectations"] or is_blocked:
+        return False
+    # The result lacks the faults that never began.
+    try:
+        saved = json.loads(Path(result["file"]).read_bytes())
+    except (OSError, ValueError):
+        return False
+    return not saved.get("faults") and not saved.get("exposes")
 
 
 def serve(
@@ -120,14 +160,29 @@ def serve(
     port: Optional[int] = None,
     seed: Optional[int] = None,
     out: File = "session.json",
+    strict: bool = False,
+    feed: Union[str, Iterable[str]] = (),
+    records: Optional[int] = None,
+    drill: Optional[str] = None,
+    fault_duration: Optional[str] = None,
     **options: Unpack[Options],
 ) -> Session:
     """Starts a cluster. `scenario` and the options are those of run(). `topic` declares topics, such as "orders:6".
 
-    Raises ScenarioError if an argument is wrong.
+    With `strict`, a broken check fails the session. `feed` writes `records` numbered records to "TOPIC", or the lines
+    of a file with "TOPIC=FILE". `drill` makes the session strict, and names one of DRILLS. That failure begins at the
+    first written or fetched record, and lasts for `fault_duration`, such as "30s".
+
+    Raises ScenarioError if an argument is wrong. A `with` block that has not called result() raises AssertionError if
+    `expect` is given and an expectation is unmet or undecided, or if a strict session does not pass.
     """
-    arguments = [*arguments_of(options), *(f"--topic={one}" for one in ([topic] if isinstance(topic, str) else topic))]
-    arguments += [f"--{name}={operator.index(n)}" for name, n in (("port", port), ("seed", seed)) if n is not None]
+    arguments = [*arguments_of(options), *(["--strict"] if strict else [])]
+    for name, texts in (("topic", topic), ("feed", feed)):
+        arguments += [f"--{name}={one}" for one in ([texts] if isinstance(texts, str) else texts)]
+    for name, number in (("port", port), ("seed", seed), ("records", records)):
+        arguments += [] if number is None else [f"--{name}={operator.index(number)}"]
+    for name, text in (("drill", drill), ("fault-duration", fault_duration)):
+        arguments += [] if text is None else [f"--{name}={text}"]
     if not isinstance(scenario, Mapping):
         return Session([*([] if scenario is None else [as_argument(os.fspath(scenario))]), *arguments], out)
     # Standard input carries the faults, so the scenario needs a file.
