@@ -1,3 +1,9 @@
+// To add a target, a state or an expectation:
+// - Add a target to `Target::Form` in sim/kernel/plan.h. Resolve it in sim/kernel/roles.cpp, parse it in
+//   scenarios/plan/names.cpp, and describe it in reports/describe/targets_table.cpp.
+// - Add a state to scenarios/plan/state_words.h and the schema, and evaluate it in sim/kernel/condition.cpp.
+// - Parse an expectation in scenarios/plan/expectations.cpp, and check it in sim/run/expect.cpp. Test one run that
+//   meets it and one that does not.
 #include "scenarios/plan/expectations.h"
 
 #include <algorithm>

@@ -1,4 +1,14 @@
 // Kafka's keys that the model implements, with the member that each sets.
+//
+// To add a Kafka setting:
+// Add the setting to model/config.h, scenarios/plan/setting_tables.cpp and scenarios/write/random_cluster.cpp. In
+// model/rules/changes.cpp, record which releases introduced it or changed its default. If it affects how long an
+// election takes, add it to `times_of` in tools/cluster_files/stories/cluster_sketch.cpp and to
+// from_cluster_runs_test.
+// defaults_oracle_test compares the defaults with Kafka's configuration classes. With ACCEPT=1, it regenerates the
+// lists of ignored keys. Add a key that those classes lack to scenarios/plan/unmodelled_keys.cpp, so that it is not
+// taken for a misspelling. If an ignored key concerns replication, add it to `kReplicationKeys` in
+// tools/cluster_files/readers/node_file.cpp, so that `new --from` warns.
 #include <algorithm>
 #include <limits>
 #include <type_traits>

@@ -1,3 +1,13 @@
+// To add a fault:
+// 1. In sim/kernel, add the `FaultKind` (fault_kind.h) and its row (fault_kind.cpp). The loader's keys,
+//    `describe faults` and the playground's menu come from that row.
+// 2. Start and end the fault in sim/kernel/faults.cpp. A fault without effect must make the run vacuous. If it leaves a
+//    new kind of state behind, publish that state (impairments.h, publication.cpp).
+// 3. Read its value in scenarios/plan/fault_actions.cpp, and add it to scenarios/scenario.schema.json and
+//    scenarios/write/writer.cpp.
+// 4. Word its beginning and its end in reports/story/fault_words.cpp and plain_faults.cpp.
+// 5. Make `rehearse` play or refuse it (tools/rehearse/script, python/fencepost/rehearse/refusals.py).
+// 6. To let searches use the fault, generate it in sim/search/failures.cpp and fitting_fault.cpp.
 #include "sim/kernel/fault_kind.h"
 
 #include <algorithm>

@@ -5,6 +5,12 @@
                                         what tests/checks/library_awake.json plants or changes turns it red with each of them
   check_library.py --complete NAME...   the names are the folder's and the table's, and no title stands twice
   check_library.py --self-test PROGRAM  plants an offence of each kind and fails unless it is found
+
+To add a scenario:
+1. Write the file in `scenarios/library/`, with a title, a story of two to eight short sentences, and expectations that
+   hold for every seed. In `exposes`, list two to five invariants that the run exercises.
+2. Add its name to `tests/library/meson.build` and `reports/describe/library_chapters.cpp`.
+3. In `tests/checks/library_awake.json`, name a defect, setting or version that makes the scenario fail.
 """
 
 import json

@@ -4,6 +4,7 @@
 - The first session on each of TRANSCRIPT_PAGES is the whole output. ACCEPT=1 rewrites it.
 - Every other session in README.md or docs/ is an excerpt: the program prints each of its lines, in the same order.
 - README.md shows a run that passes, and then a run that fails.
+- Each of the twenty questions of the guide has one such session.
 - Every complete scenario in README.md or docs/ passes with twenty seeds.
 """
 import os
@@ -16,7 +17,7 @@ import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PAGES = ['README.md', *sorted(str(page.relative_to(ROOT)) for page in (ROOT / 'docs').rglob('*.md'))]
-TRANSCRIPT_PAGES = ['docs/guide/reading-a-run.md', 'docs/guide/scenarios.md', 'docs/guide/search.md']
+TRANSCRIPT_PAGES = ['docs/guide/reading-a-run.md']
 # A code block whose first line is a prompt with a command. The other lines are the command's output.
 SESSION = re.compile(r'^```\n\$ (?P<name>(?:\./)?fencepost) (?P<arguments>[^\n]*)\n(?P<output>.*?)^```$', re.M | re.S)
 SEEDS = '1:20'
@@ -42,9 +43,17 @@ def excerpts_of(page):
 
 def does_readme_show_both_verdicts():
     shown = [re.findall(r'^(PASS|FAIL) ', session['output'], re.M) for session in excerpts_of('README.md')]
-    if shown[:2] == [['PASS'], ['FAIL']]:
+    if [verdicts for verdicts in shown if verdicts][:2] == [['PASS'], ['FAIL']]:
         return True
     print('README.md must show a run that passes, and then a run that fails')
+    return False
+
+
+def has_each_question_a_session():
+    questions = re.split(r'^\*\*\d+\. ', (ROOT / 'docs/guide/questions.md').read_text(), flags=re.M)[1:]
+    if [len(SESSION.findall(question)) for question in questions] == [1] * 20:
+        return True
+    print('docs/guide/questions.md must have twenty questions, each with one command and its answer')
     return False
 
 
@@ -101,7 +110,7 @@ def do_scenarios_pass(program):
 
 def main():
     program = os.path.abspath(sys.argv[1])
-    results = [does_readme_show_both_verdicts(), do_scenarios_pass(program)]
+    results = [does_readme_show_both_verdicts(), has_each_question_a_session(), do_scenarios_pass(program)]
     results += [is_excerpt_real(program, page, session) for page in PAGES for session in excerpts_of(page)]
     results += [is_transcript_real(program, page) for page in TRANSCRIPT_PAGES]
     return 0 if all(results) else 1

@@ -22,6 +22,7 @@ TESTED_ELSEWHERE = {
     "docs/guide/applications.md": "python/tests/test_sessions.py runs its examples with a real client",
     "docs/guide/ci.md": "ci_docs_test.py runs its jobs and commands as printed",
     "docs/guide/live-cluster.md": "collect_test.py runs its commands with stand-ins for Kafka's tools",
+    "docs/guide/questions.md": "check_readme.py runs its commands, which read no file, and checks their answers",
 }
 VERDICTS = {0, 10, 11, 12, 14}  # Any other exit code means that the command could not do its work.
 REHEARSE = "fencepost rehearse "  # needs a real Kafka, and so has a test of its own

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
-"""No link or path in the docs or in the program's texts is dead. `docs_links_test.py`; speaks TAP."""
+"""No link or path in the docs or in the program's texts is dead, and the manual stays short.
+
+`docs_links_test.py`; speaks TAP."""
 
 import os
 import re
@@ -37,7 +39,7 @@ def anchors_of(page):
 
 
 def dead_links(page, text):
-    for link in re.findall(r"\]\((?!https?:)([^)\s]+)\)", without_code(text)):
+    for link in re.findall(r'(?:\]\(|<img src=")(?!https?:)([^)"\s]+)[)"]', without_code(text)):
         name, _, anchor = link.partition("#")
         target = page.parent / name if name else page
         if not target.exists() or (anchor and anchor not in anchors_of(target)):
@@ -70,6 +72,13 @@ def test_paths_in_sources():
     sources = files_below(PRODUCT, (".cpp", ".h", ".inc", ".json", ".py", ".ts", ".tsx"))
     sources = [file for file in sources if "tests" not in file.relative_to(TOP).parts]
     same([(file.name, path) for file in sources for path in dead_paths(file.read_text())], [])
+
+
+def test_length():
+    """The manual has at most 42,000 words"""
+    manual = [*TOP.glob("*.md"), *files_below(["docs"], ".md")]
+    words = {str(page.relative_to(TOP)): len(page.read_text(encoding="utf-8").split()) for page in manual}
+    assert sum(words.values()) <= 42_000, f"{sum(words.values()):,} words: {words}"
 
 
 def test_notices():

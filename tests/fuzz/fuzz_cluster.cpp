@@ -1,4 +1,4 @@
-// libFuzzer's entry: any bytes as the files of a cluster. CONTRIBUTING.md says how to run it.
+// libFuzzer's entry: any bytes as the files of a cluster. meson.build says how to run it.
 #include <cstddef>
 #include <cstdint>
 #include <cstdio>

@@ -1,4 +1,4 @@
-// libFuzzer's entry: any bytes as a scenario. CONTRIBUTING.md says how to run it.
+// libFuzzer's entry: any bytes as a scenario. meson.build says how to run it.
 #include <cstddef>
 #include <cstdint>
 #include <cstdio>

@@ -1,4 +1,4 @@
-// libFuzzer's entry: any bytes as a request and as a record batch. CONTRIBUTING.md says how to run it.
+// libFuzzer's entry: any bytes as a request and as a record batch. meson.build says how to run it.
 #include <cstddef>
 #include <cstdint>
 #include <string_view>

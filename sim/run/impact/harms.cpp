@@ -1,3 +1,12 @@
+// To extend what a result says about harms:
+// - Count a new harm in sim/run/ledger, measure it in sim/run/impact/harms.cpp, word it in
+//   reports/run/impact_words.cpp, and give it a run in tests/cli/measures_test.py. Its row in
+//   sim/kernel/harm_measures.h brings it to expectations, to `compare` and to the JSON output. `find` and the audit's
+//   search read the ledger's totals and longest waits, but no episodes.
+// - List a phase or reason in sim/run/impact/mechanisms.h, and word it in reports/run/mechanism_words.cpp. A deviation
+//   from Kafka that can decide a result needs a condition in reports/fidelity and a case in limits_test.py.
+// - Add a remedy with its price to tools/remedies/changes.cpp, and a run that it cures to remedies_test.py.
+// - Add a timeout to `is_time_out` in sim/why/hindrance.cpp, so that `why` traces it to the unresponsive node.
 #include "sim/run/impact/harms.h"
 
 #include <algorithm>

@@ -1,3 +1,9 @@
+// To read more of a cluster's files:
+// - A kind of cluster file needs an `InputKind` in tools/cluster_files/readers/file_kinds.h, a reader that fills
+//   `ClusterInput`, a sample with a fake password in tests/cluster_files/outputs, and a row in
+//   docs/reference/cluster-inputs.md.
+// - Add a column of kafka-topics.sh to `kLabels` in tools/cluster_files/readers/topic_description.cpp, and test it with
+//   Kafka's real output.
 #include "tools/cluster_files/readers/file_kinds.h"
 
 #include <algorithm>
