@@ -40,6 +40,8 @@ class Case:
     large: Cluster
 
 
+HEADING = """| command | brokers / partitions | time | memory | baseline | ratio to the baseline |
+|---|---:|---:|---:|---:|---:|"""
 CASES = {
     "report": Case("report", "partition", Cluster(5, 3_500), Cluster(5, 35_000)),
     "brokers": Case("run", "event", Cluster(50, 3_500), Cluster(500, 35_000)),
@@ -97,6 +99,10 @@ def row(program: str, case: Case) -> str:
     )
 
 
+def table(program: str) -> str:
+    return "\n".join([HEADING, *(row(program, case) for case in CASES.values())])
+
+
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("program", help="an optimised build of fencepost")
@@ -105,8 +111,7 @@ def main() -> None:
     for name in options.cases:
         if name not in CASES:
             parser.error(f"{name} is not a case; the cases are {', '.join(CASES)}")
-    print("| command | brokers / partitions | time | memory | baseline | ratio to the baseline |")
-    print("|---|---:|---:|---:|---:|---:|", flush=True)
+    print(HEADING, flush=True)
     for name in options.cases or CASES:
         print(row(options.program, CASES[name]), flush=True)
 

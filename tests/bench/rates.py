@@ -35,7 +35,7 @@ def row(program: str, label: str, fault: dict[str, str], rate: int, seconds: int
 
 def table(program: str) -> str:
     lines = ["| fault | records per second | simulated | time | memory |", "|---|---:|---:|---:|---:|"]
-    lines += [row(program, "one broker down for 10 s", CRASH, rate, 60) for rate in (1_000, 10_000)]
+    lines += [row(program, "one broker down for 10 s", CRASH, rate, 60) for rate in (1_000, 10_000, 100_000)]
     lines.append(row(program, "all brokers down for 40 s", OUTAGE, 10_000, 60))
     return "\n".join(lines)
 
