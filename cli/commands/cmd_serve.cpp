@@ -309,7 +309,8 @@ Wrong read_drill(const Texts& texts, ServeArguments& arguments) {
       return fmt::format("write --drill={}", row.name);
   }
   if (!arguments.drill->empty() && settings.row.name.empty()) return choose("--drill", *arguments.drill, names);
-  if (!has_rows && (arguments.drill->empty() || settings.row.needs_command)) return "--drill needs a command after --";
+  if (!has_rows && (arguments.drill->empty() || settings.row.needs_command))
+    return fmt::format("--drill{}{} needs a command after --", settings.row.name.empty() ? "" : "=", settings.row.name);
   if (!run.edits.faults.empty()) return "--drill brings its own failures; remove --fault";
   if (run.jobs > 1 && !arguments.port.empty()) return "parallel rows cannot share --port; remove --jobs";
   if (has_rows && run.format == Format::jsonl) return "a drill's --format is text, json or junit";

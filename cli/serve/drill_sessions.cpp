@@ -125,7 +125,7 @@ class DrillSessions {
       return;
     }
     const sim::Outcome outcome = sim::run(*plan, {.keep_facts = true, .decides_liveness = true});
-    judge_row(*plan, outcome, row);
+    judge_row(*plan, outcome, report_.rows.front().acknowledged, row);
     if (drilled.failure == wire::Failure::none) settings_.habits = wire::habits_of(*plan, outcome);
   }
 

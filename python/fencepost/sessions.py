@@ -161,7 +161,7 @@ def serve(
     seed: Optional[int] = None,
     out: File = "session.json",
     strict: bool = False,
-    feed: Union[str, Iterable[str]] = (),
+    feed: Optional[str] = None,
     records: Optional[int] = None,
     drill: Optional[str] = None,
     fault_duration: Optional[str] = None,
@@ -177,11 +177,10 @@ def serve(
     `expect` is given and an expectation is unmet or undecided, or if a strict session does not pass.
     """
     arguments = [*arguments_of(options), *(["--strict"] if strict else [])]
-    for name, texts in (("topic", topic), ("feed", feed)):
-        arguments += [f"--{name}={one}" for one in ([texts] if isinstance(texts, str) else texts)]
+    arguments += [f"--topic={one}" for one in ([topic] if isinstance(topic, str) else topic)]
     for name, number in (("port", port), ("seed", seed), ("records", records)):
         arguments += [] if number is None else [f"--{name}={operator.index(number)}"]
-    for name, text in (("drill", drill), ("fault-duration", fault_duration)):
+    for name, text in (("feed", feed), ("drill", drill), ("fault-duration", fault_duration)):
         arguments += [] if text is None else [f"--{name}={text}"]
     if not isinstance(scenario, Mapping):
         return Session([*([] if scenario is None else [as_argument(os.fspath(scenario))]), *arguments], out)

@@ -51,7 +51,7 @@ const DrilledRow& worst_row(const DrillReport& report) {
 
 }  // namespace
 
-void judge_row(const sim::Plan& plan, const sim::Outcome& outcome, DrilledRow& row) {
+void judge_row(const sim::Plan& plan, const sim::Outcome& outcome, std::int64_t usual, DrilledRow& row) {
   const sim::Session& session = *plan.session;
   const bool has_passed = outcome.verdict == sim::Verdict::passed;
   row.verdict = outcome.verdict;
@@ -59,16 +59,21 @@ void judge_row(const sim::Plan& plan, const sim::Outcome& outcome, DrilledRow& r
   for (const sim::ApplicationCheck& check : sim::application_checks(plan, outcome)) {
     if (check.state == sim::CheckState::broken)
       parts.push_back(check_text(plan, outcome, check) + (check.is_allowed ? " (allowed)" : ""));
-    if (check.state != sim::CheckState::undecided || !has_passed) continue;
+    if (check.state != sim::CheckState::undecided) continue;
     row.invisible.emplace_back(claim_of(check.kind));
-    row.needs_check |=
-        check.kind == sim::ApplicationCheck::Kind::skipped && !session.application_faults.empty() && !session.has_check;
+    row.needs_check |= has_passed && check.kind == sim::ApplicationCheck::Kind::skipped &&
+                       !session.application_faults.empty() && !session.has_check;
   }
   if (sim::ends_with_breach(plan, outcome)) parts.push_back(invariants_in_brief(outcome));
   for (std::string& more :
        has_passed ? remarks_on_passed_row(plan, outcome) : complaints_of(plan, outcome, row.session))
     parts.push_back(std::move(more));
   row.text = row.needs_check ? "not visible on the wire; add --check" : one_line(joined(parts, " · "));
+  for (std::size_t i = plan.config.modelled_producers(); i < outcome.impact.producers.size(); ++i)
+    row.acknowledged += outcome.impact.producers[i].acknowledged;
+  if (row.acknowledged < usual && (session.has_feed || session.command_stop == sim::CommandStop::none))
+    row.text += fmt::format("{}only {} of the usual {} acknowledged", row.text.empty() ? "" : " · ",
+                            grouped(static_cast<std::uint64_t>(row.acknowledged)), counted(usual, "record"));
   row.checks.clear();
   JsonWriter json(row.checks);
   write_checks(json, plan, outcome);
@@ -86,7 +91,10 @@ sim::Verdict verdict_of(const DrillReport& report) {
 std::string text_of_row(const DrilledRow& row, bool colour, std::size_t columns) {
   constexpr std::size_t kTitleWidth = 32, kResultWidth = 10;
   std::string text = padded(row.title, kTitleWidth);
-  if (row.needs_check) return text + paint(row.text, Ink::yellow, colour) + "\n";
+  if (row.needs_check) {
+    append_wrapped(text, row.text, kTitleWidth, columns);
+    return text;
+  }
   const std::string_view result = result_of(row) == "failed" ? "FAILED" : result_of(row);
   text += paint(result, ink_of_word(word_of(row.verdict, 0, false)), colour);
   if (row.text.empty()) return text + "\n";
@@ -103,7 +111,8 @@ std::string text_after_rows(const DrillReport& report, bool colour, std::size_t 
   for (const auto& [name, reason] : report.left_out) left_out[reason].push_back(name);
   std::string text = "\n";
   for (const auto& [claim, names] : invisible)
-    text += fmt::format("Not visible in {}: {}{}.\n", listed(names), claim, report.has_check ? "" : "; add --check");
+    text += fmt::format("Not visible on the wire in {}: whether {}. {}\n", listed(names), claim,
+                        report.has_check ? "Only your --check decides that." : "Add --check.");
   for (const auto& [reason, names] : left_out)
     text += fmt::format("Left out, because {}: {}.\n", reason, listed(names));
   if (report.rows.size() > 1)
@@ -128,7 +137,7 @@ std::string json_of_drill(const DrillReport& report, int exit) {
   std::string text;
   JsonWriter json(text, 3);
   json.begin_object();
-  json.member("format", 1);
+  json.member("version", 1);
   json.member("verdict", name_of(verdict_of(report)));
   json.member("exit", exit);
   json.member("fault_duration_us", report.fault_duration.us);

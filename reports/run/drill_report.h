@@ -19,9 +19,11 @@ struct DrilledRow {
   std::vector<std::string> invisible{};  // the claims of checks
   std::string checks = "[]";             // JSON
   model::Duration fault_duration{};
+  std::int64_t acknowledged = 0;  // records
 };
-// Fills in the members from `verdict` on.
-void judge_row(const sim::Plan& plan, const sim::Outcome& outcome, DrilledRow& row);
+// Fills in the members from `verdict` on. `usual`: the acknowledged records of the row without a failure, or 0. Fewer
+// records are only named, because a program may aggregate its input, or write for a fixed time.
+void judge_row(const sim::Plan& plan, const sim::Outcome& outcome, std::int64_t usual, DrilledRow& row);
 
 struct DrillReport {
   std::vector<DrilledRow> rows{};                               // the first has no failure

@@ -126,7 +126,7 @@ void fill_results(Edge& edge, const Caller& caller, const model::ProduceResponse
       }
     }
   }
-  edge.writers.on_answer(caller.request, failed);
+  edge.writers.on_answer(caller.request, edge.cluster.elapsed(), failed);
 }
 
 }  // namespace

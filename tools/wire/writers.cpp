@@ -71,6 +71,7 @@ Writers::Indexes Writers::by_content(std::size_t writer, const WriteAttempt& att
       continue;
     }
     const auto [seen, is_new] = stream.recent.try_emplace(key, batch.producer_epoch);
+    writers_[writer].has_equal_records |= !is_new;
     listed.is_ambiguous |= !is_new && may_be_retry && (!listed.is_idempotent || seen->second != batch.producer_epoch);
     indexes.push_back(static_cast<std::int32_t>(stream.records.size()));
     stream.records.push_back(
@@ -136,14 +137,16 @@ void Writers::acknowledge(const Unanswered& open, Answer answer) {
   for (const std::int32_t record : open.indexes) stream.records[static_cast<std::size_t>(record)].answer = answer;
 }
 
-void Writers::on_answer(std::uint64_t request, const std::map<model::PartitionId, ErrorCode>& failed) {
+void Writers::on_answer(std::uint64_t request, model::Duration at,
+                        const std::map<model::PartitionId, ErrorCode>& failed) {
   const auto [first, end] = unanswered_.equal_range(request);
   for (auto entry = first; entry != end; ++entry) {
     Unanswered& open = entry->second;
     const sim::SessionWriter& listed = listed_[open.writer];
     const bool may_repeat = !failed.empty() && !listed.is_ambiguous && !listed.is_idempotent;
     const auto error = failed.find(open.attempt.partition);
-    if (may_repeat || error != failed.end()) doubt(open);
+    const bool is_late = at - open.attempt.at >= model::milliseconds(100) && !writers_[open.writer].has_equal_records;
+    if (may_repeat || is_late || error != failed.end()) doubt(open);
     if (error == failed.end()) {
       acknowledge(open, may_repeat ? Answer::repeatable : Answer::acknowledged);
     } else if (listed.is_idempotent && (error->second == ErrorCode::request_timed_out ||

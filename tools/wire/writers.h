@@ -35,8 +35,9 @@ class Writers {
   // Returns the batch's records in their order, as parts with consecutive indexes. Empty: there are too many writers.
   std::vector<model::Batch> identify(const std::string& client_id, model::Acks acks, const WriteAttempt& attempt,
                                      const ValidBatch& batch, std::size_t bytes);
-  // Some libraries repeat a whole request if one partition has failed.
-  void on_answer(std::uint64_t request, const std::map<model::PartitionId, ErrorCode>& failed);
+  // Some libraries repeat a whole request if one partition has failed, and a client ignores an answer after its
+  // timeout. So an acknowledged record may come again.
+  void on_answer(std::uint64_t request, model::Duration at, const std::map<model::PartitionId, ErrorCode>& failed);
   void on_closed(std::uint32_t connection);
   // The command has been killed. Its next process has other writers, so the records that it repeats are no retries.
   void on_kill();
@@ -76,7 +77,8 @@ class Writers {
   struct Writer {
     std::map<model::PartitionId, Stream> streams;
     std::int64_t bytes = 0, records = 0;
-    bool keeps_timestamps = false;  // in a retry
+    bool keeps_timestamps = false;   // in a retry
+    bool has_equal_records = false;  // in content and timestamp
   };
   struct Unanswered {
     WriteAttempt attempt;

@@ -50,6 +50,16 @@ TEST_CASE("single records are recognised in the regrouped batches of a new produ
   CHECK(check_of(served, Kind::abandoned).records == 1);
 }
 
+TEST_CASE("a client may repeat a record whose acknowledgement came after its timeout") {
+  ServedCluster served(kPause);
+  served.read(1, 0);
+  served.pass(3'000);
+  REQUIRE(served.write(1, batch_with({"a"}, 5, 0)).error_code == ErrorCode::none);
+  served.write(1, batch_with({"a"}, 5, 0, 1));
+  served.finish();
+  CHECK(served.harms[harm_index("records_duplicated")] == sim::exactly(1));
+}
+
 TEST_CASE("a retry under a new producer id is a duplicate, but the output of a restarted process is not") {
   for (const bool is_killed : {false, true}) {
     ServedCluster served(kPause);
@@ -204,7 +214,7 @@ reports::DrilledRow drill_writer(const wire::DrillRow& row, wire::Habits& habits
   served.finish();
   if (row.failure == wire::Failure::none) habits = wire::habits_of(served.plan, served.outcome);
   reports::DrilledRow drilled{std::string(row.name), std::string(row.title), "row.json", "row.log", "the command"};
-  judge_row(served.plan, served.outcome, drilled);
+  judge_row(served.plan, served.outcome, 40, drilled);
   return drilled;
 }
 
