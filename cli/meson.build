@@ -52,6 +52,7 @@ cli_sources = with_nodes + with_rules + files(
   'commands/cmd_welcome.cpp',
   'commands/event_name.cpp',
   'commands/gate_search.cpp',
+  'commands/lab_screens.cpp',
   'commands/line_reader.cpp',
   'commands/protocol_gate.cpp',
   'commands/random_clusters.cpp',

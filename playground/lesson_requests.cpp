@@ -18,6 +18,7 @@
 #include "scenarios/lab/answer.h"
 #include "scenarios/lab/answer_key.h"
 #include "scenarios/lab/played_steps.h"
+#include "scenarios/lab/subjects.h"
 #include "scenarios/lab/translation.h"
 #include "sim/kernel/harm_measures.h"
 
@@ -130,6 +131,15 @@ void write_direction(JsonWriter& json, const scenarios::Direction& direction) {
   json.member("headline", direction.headline);
   json.list("subjects", direction.subjects);
   json.list("layers", direction.layers);
+  if (!direction.partition.empty()) json.member("partition", direction.partition);
+}
+
+void write_subjects(JsonWriter& json, const scenarios::Subjects& subjects) {
+  json.key("about");
+  json.begin_object();
+  if (subjects.partition) json.member("partition", *subjects.partition);
+  json.list("nodes", subjects.nodes);
+  json.end_object();
 }
 
 void write_played_steps(JsonWriter& json, const Judgement& key, const std::vector<scenarios::PlayedStep>& steps) {
@@ -188,6 +198,7 @@ void write_lesson_question(JsonWriter& json, const Lesson& lesson, const Questio
   json.member("picture", question.picture);
   json.member("kind", name_of_answer_kind(kind_of_answer(question)));
   write_direction(json, question.show.direction);
+  write_subjects(json, subjects_of_question(lesson, question));
   std::vector<std::string> options =
       options_of(question, (question.part() == 1 ? lesson.plan : lesson.switched).config);
   json.list("options", options);
@@ -216,6 +227,9 @@ void write_lesson_part(JsonWriter& json, Lesson& lesson, int part) {
   const std::vector<scenarios::Round> rounds = scenarios::rounds_of(key);
   std::vector<std::int64_t> times;
   json.begin_object();
+  const sim::Plan& plan = part == 1 ? lesson.plan : lesson.switched;
+  json.member("mode", plan.mode);
+  json.member("kafka", plan.version);
   write_direction(json, lesson.opening(part).direction);
   const std::vector<scenarios::PlayedStep> opening = playable_steps(lesson, part, key, rounds, nullptr);
   write_played_steps(json, key, opening);
@@ -285,6 +299,8 @@ void write_shown(JsonWriter& json, const JudgedRun& run, const JudgedAnswer& sho
     if (i == begin || is_state) findings.push_back(words.finding.empty() ? words.event : words.finding);
   }
   json.member("finding", reports::joined(findings, " "));
+  json.member("headline", reports::headline_of_evidence(run.plan, run.run, begin, evidence_of(run, begin)));
+  write_subjects(json, subjects_of_answer(run, shown));
   write_run_point(json, "proof", run, proof_of(run, shown));
 }
 
@@ -347,6 +363,8 @@ ProblemList answer_lesson(const Value& request, Session& /*session*/, JsonWriter
   json.member("has_measure", lesson.measure.kind != scenarios::Measure::Kind::none);
   json.member("usually", lesson.usually);
   json.member("precisely", lesson.precisely);
+  json.member("conclusion", lesson.conclusion);
+  json.member("kafka4", lesson.kafka4);
   json.member("switch_label", lesson.switch_label);
   json.member("switch_ask", lesson.switch_ask + (lesson.switch_detail.empty() ? "" : " ") + lesson.switch_detail);
   json.key("parts");
@@ -381,6 +399,7 @@ ProblemList answer_judge(const Value& request, Session& /*session*/, JsonWriter&
   // The reason of the right answer would give a design away, and the learner may try again.
   const bool withholds = is_design && judged.mark == Mark::wrong;
   json.member("because", judged.known != nullptr ? judged.known->because : withholds ? "" : question.because);
+  json.member("kafka4", withholds ? "" : question.kafka4);
   if (is_design) {
     json.member("text", scenario_file_text(lesson, scenario_of(lesson, question, *answer), question.part()));
     write_shown(json, judgement.runs.front(), judged);

@@ -31,6 +31,7 @@ scenarios_sources = with_rules + files(
   'lab/rounds.cpp',
   'lab/sheet.cpp',
   'lab/staging.cpp',
+  'lab/subjects.cpp',
   'lab/translation.cpp',
   'loader.cpp',
   'plan/boot.cpp',

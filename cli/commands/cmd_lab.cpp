@@ -2,6 +2,7 @@
 
 #include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
+#include "cli/commands/lab_screens.h"
 #include "cli/known_words.h"
 #include "cli/lesson_checks.h"
 #include "cli/lessons.h"
@@ -30,12 +31,13 @@ int list_lessons(const LabArguments& arguments) {
   for (const std::string& file : files) {
     const auto lesson = load(file);
     if (!lesson) return kBadScenario;
-    lessons.push_back({lesson->number(), lesson->name, lesson->plan.title, lesson->minutes, lesson->is_topic()});
+    lessons.push_back({lesson->number(), lesson->name, lesson->plan.title, lesson->minutes, lesson->is_topic(),
+                       lesson->extends, lesson->plan.mode, lesson->plan.version});
   }
   const std::string text = arguments.format == Format::json
                                ? reports::json_of_lessons(lessons)
                                : reports::text_of_lessons(lessons) + "begin: " + shell_word(arguments.run.program) +
-                                     " lab start " + (arguments.lessons.empty() ? "1" : shell_word(files.front())) +
+                                     " lab start " + (arguments.lessons.empty() ? "100" : shell_word(files.front())) +
                                      "\n";
   return print(text) ? kGood : kUsage;
 }
@@ -62,13 +64,14 @@ reports::LessonPage page_of(const scenarios::Lesson& lesson, const std::string& 
   return page;
 }
 
-int start_lesson(const LabArguments& arguments) {
+int open_lesson(const LabArguments& arguments) {
   std::string wrong;
   const std::string path = lesson_file_of(arguments.which.front(), arguments.lessons, wrong);
   if (path.empty()) return refuse(wrong);
   const auto lesson = load(path);
   if (!lesson) return kBadScenario;
   if (!model::is_among(lesson_files(), path)) warn_of_answer_key(path, text_of_file(path));
+  if (arguments.action == "screens") return print(text_of_screens(*lesson)) ? kGood : kUsage;
   const std::string out = arguments.out.empty() ? "lab-" + lesson->name + ".json" : arguments.out;
   const reports::LessonPage page = page_of(*lesson, path, out, arguments.run.program);
   if (arguments.page) return print(reports::text_of_page(page)) ? kGood : kUsage;
@@ -80,13 +83,13 @@ int start_lesson(const LabArguments& arguments) {
 
 int lab_command(const LabArguments& arguments) {
   if (arguments.action == "list") return list_lessons(arguments);
-  if (arguments.action == "start") return start_lesson(arguments);
+  if (arguments.action == "start" || arguments.action == "screens") return open_lesson(arguments);
   return arguments.action == "check" ? check_sheets(arguments) : grade_sheets(arguments);
 }
 
 constexpr const char* kLabHelp = R"(
-"lab list" shows the fourteen one-page lessons, and the short topics of a first course, which are
-numbered from 100.
+"lab list" shows the short topics of a first course, which are numbered from 100, and fourteen
+longer lessons.
 
 "lab start" writes an answer sheet, which has a story and questions with a blank for each
 prediction. It also takes the path of your own lesson.
@@ -98,6 +101,8 @@ code is 11 until every answer is right.
 "lab grade" checks the sheets of a whole class. It shows each learner's first and current score,
 whether the run stored in each sheet is genuine, and how many learners gave each wrong answer.
 
+"lab screens" lists the time and the headline of each screen that the playground shows for a lesson.
+
 Examples:
   fencepost lab list
   fencepost lab start 1 && fencepost lab check lab-01-a-log-and-its-leader.json
@@ -105,7 +110,7 @@ Examples:
   fencepost lab grade class --format json)";
 
 const std::vector<std::string>& lab_actions() {
-  static const std::vector<std::string> kWords{"list", "start", "check", "grade"};
+  static const std::vector<std::string> kWords{"list", "start", "check", "grade", "screens"};
   return kWords;
 }
 
@@ -113,8 +118,9 @@ void add_lab_options(Options& options, LabArguments& lab) {
   lab.run.program = options.program;
   options.add({"ACTION", &lab.action, "", "one of: " + alternatives(lab_actions()), FileKind::none, lab_actions()})
       .is_required = true;
-  options.add({"LESSON|SHEET", &lab.which, "...", "start: a number or a name; check: sheets; grade: sheets or folders",
-               FileKind::any, lesson_names()});
+  options.add({"LESSON|SHEET", &lab.which, "...",
+               "start, screens: a number or a name; check: sheets; grade: sheets or folders", FileKind::any,
+               lesson_names()});
   options.add({"--out,-o", &lab.out, "FILE", "start: the sheet to write (default lab-NN-NAME.json)", FileKind::any});
   options.add(
       {"--lessons", &lab.lessons, "PATH", "your own lesson, or a folder of them; can be repeated", FileKind::any});
@@ -137,7 +143,9 @@ Wrong read_lab(const Texts& texts, LabArguments& lab) {
   lab.lessons = own_lesson_files(lab.lessons, mistake);
   if (!mistake.empty()) return mistake;
   if (lab.action == "list") return std::nullopt;
-  if (is_start && lab.which.size() != 1) return "start takes one lesson: its number or name (fencepost lab list)";
+  if ((is_start || lab.action == "screens") && lab.which.size() != 1) {
+    return lab.action + " takes one lesson: its number or name (fencepost lab list)";
+  }
   if (lab.which.empty()) return lab.action + " takes one SHEET or more";
   return std::nullopt;
 }

@@ -73,6 +73,7 @@ reports::CheckedAnswer answer_of(const LabArguments& arguments, const LoadedShee
   if (judged.mark == Mark::open) return answer;
   answer.answer = scenarios::json_of(judged.answer);
   if (judged.mark == Mark::right) answer.because = judged.question->because;
+  if (judged.mark == Mark::right || judged.mark == Mark::wrong) answer.kafka4 = judged.question->kafka4;
   if (judged.mark != Mark::wrong) return answer;
   const scenarios::JudgedRun& run = loaded.now->runs[judged.run];
   answer.contradiction =
@@ -104,6 +105,8 @@ bool show(const LabArguments& arguments, const LoadedSheet& loaded, const std::v
   if (std::ranges::none_of(now.answers, is_unanswered)) {
     lesson.usually = loaded.lesson.usually;
     lesson.precisely = loaded.lesson.precisely;
+    lesson.conclusion = loaded.lesson.conclusion;
+    lesson.kafka4 = loaded.lesson.kafka4;
   }
   for (std::size_t i = 0; i < now.runs.size(); ++i) {
     lesson.commands.push_back(command_of(arguments, names[i], now.runs[i], "run"));

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <variant>
 #include <vector>
 
@@ -120,6 +121,23 @@ std::string absence_sentence(const sim::Plan& plan, const sim::Expectation& row)
   return fmt::format("No event {} {}.", when, is_forbidden ? "shows otherwise" : "confirms that prediction");
 }
 
+// Adds the names that the expectation gives and the sentence lacks: "(partition t-1, node b2)".
+std::string with_missing_fields(std::string sentence, const sim::FactPattern& pattern,
+                                const model::ClusterConfig& config) {
+  constexpr auto kNaming =
+      std::to_array<std::string_view>({"broker", "candidate", "consumer", "leader", "node", "partition", "producer"});
+  std::vector<std::string> missing;
+  for (const auto& [name, value] : pattern.fields) {
+    if (name == "partition" && config.partitions.size() == 1) continue;
+    if (std::ranges::count(kNaming, name) > 0 && sentence.find(value) == std::string::npos) {
+      missing.push_back(fmt::format("{} {}", name, value));
+    }
+  }
+  if (missing.empty()) return sentence;
+  if (sentence.ends_with('.')) sentence.pop_back();
+  return fmt::format("{} ({}).", sentence, joined(missing, ", "));
+}
+
 }  // namespace
 
 EvidenceWords words_of_evidence(const sim::Plan& plan, const sim::CausalRun& run, std::size_t expectation,
@@ -152,6 +170,20 @@ EvidenceWords words_of_evidence(const sim::Plan& plan, const sim::CausalRun& run
                                                 : fmt::format("the fault at {} s", at);
   words.event = deciding_sentence(plan, run, row, evidence);
   return words;
+}
+
+std::string headline_of_evidence(const sim::Plan& plan, const sim::CausalRun& run, std::size_t expectation,
+                                 const sim::Refutation& evidence) {
+  const sim::Expectation& row = plan.expectations[expectation];
+  if (row.form == sim::Expectation::Form::state && evidence.kind != sim::Refutation::Kind::beyond_the_run) {
+    std::string clause = state_clause(row.condition, evidence.found, plan.config);
+    if (clause.starts_with("the ") || clause.starts_with("there ")) clause.front() = 'T';
+    return clause + ".";
+  }
+  const EvidenceWords words = words_of_evidence(plan, run, expectation, evidence);
+  std::string sentence = words.event.empty() ? words.finding : words.event;
+  if (const std::size_t stop = sentence.find(". "); stop != std::string::npos) sentence.resize(stop + 1);
+  return with_missing_fields(sentence, row.pattern, plan.config);
 }
 
 std::string text_of_evidence(const EvidenceWords& words) {

@@ -23,6 +23,11 @@ struct EvidenceWords {
 EvidenceWords words_of_evidence(const sim::Plan& plan, const sim::CausalRun& run, std::size_t expectation,
                                 const sim::Refutation& evidence);
 
+// One sentence about the subjects of the expectation, for the picture that proves it. A state is given without a time,
+// because the picture may show the step that brought the state about.
+std::string headline_of_evidence(const sim::Plan& plan, const sim::CausalRun& run, std::size_t expectation,
+                                 const sim::Refutation& evidence);
+
 // All of it as one paragraph, for `lab check`.
 std::string text_of_evidence(const EvidenceWords& words);
 

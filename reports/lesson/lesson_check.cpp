@@ -67,6 +67,7 @@ void append_answer(std::string& out, const CheckedAnswer& answer, std::size_t co
   // First what was believed, in words, then the event that proves it.
   paragraph(answer.because);
   paragraph(answer.contradiction);
+  if (!answer.kafka4.empty()) paragraph("In Kafka 4: " + answer.kafka4);
   // A command stays on one line, or it could not be pasted.
   if (!answer.command.empty()) out += std::string(kAnswerIndent, ' ') + paint(answer.command, Ink::cyan, colour) + "\n";
 }
@@ -96,12 +97,17 @@ std::string text_of_check(const CheckedLesson& lesson, std::size_t columns, bool
     }
     append_answer(out, answers[i], columns, colour);
   }
-  if (!lesson.usually.empty()) {
-    out += "\n" + paint("Often said", Ink::bold, colour) + "  ";
-    append_wrapped(out, lesson.usually, kNoteIndent, columns);
-    out += paint("In fact", Ink::bold, colour) + "     ";
-    append_wrapped(out, lesson.precisely, kNoteIndent, columns);
-  }
+  std::string notes;
+  const auto add_note = [&](std::string_view label, const std::string& text) {
+    if (text.empty()) return;
+    notes += paint(label, Ink::bold, colour) + std::string(kNoteIndent - label.size(), ' ');
+    append_wrapped(notes, text, kNoteIndent, columns);
+  };
+  add_note("Often said", lesson.usually);
+  add_note("In fact", lesson.precisely);
+  add_note("Conclusion", lesson.conclusion);
+  add_note("In Kafka 4", lesson.kafka4);
+  if (!notes.empty()) out += "\n" + notes;
   out += fmt::format("\nPart 1: {}. Part 2: {}.\n", score(answers, 0, lesson.switched),
                      score(answers, lesson.switched, answers.size()));
   const bool is_done = std::all_of(answers.begin(), answers.end(),

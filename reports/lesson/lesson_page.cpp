@@ -163,10 +163,11 @@ std::string cluster_picture(const sim::Plan& plan, std::size_t columns) {
   const model::NodeId controller = world.controller();
   const std::string who = controller == model::kNoNode ? "nobody yet" : config.name_of(controller);
   if (config.is_kraft()) {
-    out += fmt::format("controllers {}; {} leads them\n",
+    out += fmt::format("KRaft controllers {}; {} leads them\n",
                        names_of({config.voters.begin(), config.voters.end()}, config), who);
   } else {
-    out += fmt::format("ZooKeeper keeps the state of the cluster; the controller is {}\n", who);
+    out +=
+        fmt::format("ZooKeeper keeps the state of the cluster (Kafka 4 has no ZooKeeper); the controller is {}\n", who);
   }
   const auto add = [&](std::string text, std::size_t indent) { append_wrapped(out, text, indent, columns); };
   for (const model::ProducerConfig& producer : config.producers) add(producer_text(plan, producer), 2);
@@ -184,15 +185,24 @@ std::string sheet_of_page(const LessonPage& page) { return render(page, true); }
 std::string text_of_lessons(const std::vector<ListedLesson>& lessons) {
   std::size_t width = 0;
   for (const ListedLesson& lesson : lessons) width = std::max(width, width_of(lesson.name));
-  std::string out;
-  bool was_topic = false;
+  const auto line = [&](const ListedLesson& lesson, std::string_view indent) {
+    return fmt::format("{:>3}  {}  {:>3} min  {}{}\n", lesson.number, padded(lesson.name, width), lesson.minutes,
+                       indent, one_line(lesson.title));
+  };
+  const auto is_under = [](const ListedLesson& lesson, const ListedLesson& topic) {
+    return topic.is_topic && !lesson.is_topic && lesson.extends != 0 && lesson.extends == topic.number;
+  };
+  std::string course, others;
   for (const ListedLesson& lesson : lessons) {
-    if (lesson.is_topic && !was_topic) out += "\nA first course, with slow runs of a few records:\n";
-    was_topic = lesson.is_topic;
-    out += fmt::format("{:>3}  {}  {:>3} min  {}\n", lesson.number, padded(lesson.name, width), lesson.minutes,
-                       one_line(lesson.title));
+    if (std::ranges::any_of(lessons, [&](const ListedLesson& topic) { return is_under(lesson, topic); })) continue;
+    (lesson.is_topic ? course : others) += line(lesson, "");
+    for (const ListedLesson& longer : lessons) {
+      if (is_under(longer, lesson)) course += line(longer, "+ ");
+    }
   }
-  return out;
+  if (course.empty()) return others;
+  return "A first course, with slow runs of a few records (+ marks a longer lesson on the same topic):\n" + course +
+         (others.empty() ? "" : "\nOther lessons:\n" + others);
 }
 
 std::string json_of_lessons(const std::vector<ListedLesson>& lessons) {
@@ -209,6 +219,9 @@ std::string json_of_lessons(const std::vector<ListedLesson>& lessons) {
     json.member("title", lesson.title);
     json.member("minutes", lesson.minutes);
     json.member("course", lesson.is_topic);
+    if (lesson.extends != 0) json.member("extends", lesson.extends);
+    json.member("mode", lesson.mode);
+    json.member("kafka", lesson.version);
     json.end_object();
   }
   json.end_array();

@@ -38,8 +38,11 @@ struct ListedLesson {
   int number = 0;
   std::string name, title;
   std::int64_t minutes = 0;
-  bool is_topic = false;  // of the first course
+  bool is_topic = false;      // of the first course
+  std::int64_t extends = 0;   // the number of a topic, or 0
+  std::string mode, version;  // of part 1
 };
+// Lists each topic with the lessons that extend it, and then the other lessons.
 std::string text_of_lessons(const std::vector<ListedLesson>& lessons);
 std::string json_of_lessons(const std::vector<ListedLesson>& lessons);
 

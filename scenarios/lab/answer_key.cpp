@@ -100,6 +100,7 @@ Judgement corrected_key(Lesson& lesson, int part) {
     const std::optional<Value> real = answer_of_run(lesson, key, key.answers[i]);
     if (real && !(real->is_array() && real->items.empty())) question.answer = *real;
     question.because.clear();
+    question.kafka4.clear();
     question.wrong.clear();
     question.show.steps.clear();
   }

@@ -21,15 +21,17 @@
 namespace scenarios {
 namespace {
 
-constexpr auto kLessonKeys = std::to_array<std::string_view>(
-    {"course", "goal", "language", "measure", "minutes", "note", "questions", "show", "switch", "teacher", "terms"});
+constexpr auto kLessonKeys =
+    std::to_array<std::string_view>({"conclusion", "course", "extends", "goal", "kafka4", "language", "measure",
+                                     "minutes", "note", "questions", "show", "switch", "teacher", "terms"});
 constexpr auto kSwitchKeys =
     std::to_array<std::string_view>({"ask", "change", "defect", "detail", "label", "note", "questions", "show"});
 constexpr auto kCourseKeys = std::to_array<std::string_view>({"note", "precisely", "usually"});
-constexpr auto kQuestionKeys = std::to_array<std::string_view>(
-    {"answer", "ask", "because", "budget", "change", "choices", "curtain", "id", "note", "picture", "predict", "show"});
+constexpr auto kQuestionKeys =
+    std::to_array<std::string_view>({"answer", "ask", "because", "budget", "change", "choices", "curtain", "id",
+                                     "kafka4", "note", "picture", "predict", "show"});
 constexpr auto kWrongKeys = std::to_array<std::string_view>({"answer", "because", "note"});
-constexpr std::int64_t kMinutesMax = 240, kBudgetMax = 100;
+constexpr std::int64_t kMinutesMax = 240, kBudgetMax = 100, kLessonNumberMax = 999;
 constexpr DurationRange kCurtainRange{{}, model::seconds(86'400)};
 
 // Takes over the errors. The warnings have been reported for the scenario itself.
@@ -125,6 +127,7 @@ void read_question(const Value& object, char part, std::vector<Question>& questi
     }
   }
   question.because = read_optional_text(object, "because", problems);
+  question.kafka4 = read_optional_text(object, "kafka4", problems);
   if (const Value* answer = find_needed(object, "answer", "the question", problems)) question.answer = *answer;
   read_wrong(object, question, problems);
   questions.push_back(std::move(question));
@@ -292,6 +295,11 @@ Lesson read_lesson(const Value& root, std::string_view name, Problems& problems)
   }
   lesson.goal = read_needed_text(value, "goal", "the lesson", problems);
   lesson.teacher = read_needed_text(value, "teacher", "the lesson", problems);
+  lesson.conclusion = read_optional_text(value, "conclusion", problems);
+  lesson.kafka4 = read_optional_text(value, "kafka4", problems);
+  if (const Value* topic = value.find("extends")) {
+    lesson.extends = read_integer(*topic, "\"extends\"", 1, kLessonNumberMax, problems).value_or(0);
+  }
   read_course(value, lesson, problems);
   read_language_and_terms(value, lesson, problems);
   read_questions(value, "the lesson", '1', lesson.questions, problems);

@@ -45,6 +45,7 @@ struct Question {
   std::size_t budget = 0;  // how many entries an answer has at most that is a list; 0: as many as it likes
   Value answer;            // the right one
   std::string because;     // why it is right; may be empty
+  std::string kafka4;      // how the answer differs in Kafka 4; may be empty
   std::vector<WrongAnswer> wrong;
   std::optional<sim::Time> curtain;   // how far the page shows the run before it asks; empty: rounds.h decides
   std::string picture = "partition";  // what the page draws: "partition", "cluster" or "leaders"
@@ -57,6 +58,9 @@ struct Lesson {
   std::string goal, teacher;
   // A topic of the first course has both: the usual explanation, and where that explanation simplifies.
   std::string usually, precisely;
+  std::string conclusion;    // ends a lesson that is no topic; may be empty
+  std::string kafka4;        // what Kafka 4 does differently; may be empty
+  std::int64_t extends = 0;  // the number of the topic under which the lesson is listed, or 0
   std::string switch_ask, defect;
   std::string switch_label;         // completes "Again with ..."; may be empty
   std::string switch_detail;        // would give answers of part 1 away, so it is on no sheet; may be empty

@@ -19,16 +19,24 @@ namespace {
 // The page asks for a moment at each step, and a run has room for 100 such moments.
 constexpr std::size_t kShownStepsMax = 8, kSubjectsMax = 6;
 
-std::vector<std::string> read_subjects(const Value& list, const sim::Plan& plan, Problems& problems) {
-  std::vector<std::string> subjects;
-  if (!is_list_or_error(list, "\"subjects\"", kSubjectsMax, problems)) return subjects;
+void read_subjects(const Value& list, const sim::Plan& plan, Direction& direction, Problems& problems) {
+  if (!is_list_or_error(list, "\"subjects\"", kSubjectsMax, problems)) return;
+  direction.subjects.clear();
   const Names names(plan.config);
+  bool has_partition = false;
   for (const Value& item : list.items) {
     const auto name = read_text(item, "a subject", problems);
-    const auto node = name ? names.find_node(*name, item, problems) : std::nullopt;
-    if (node) subjects.push_back(plan.config.name_of(*node));
+    if (!name) continue;
+    if (names.node(*name) || !(names.topic(*name) || names.topic(name->substr(0, name->rfind('-'))))) {
+      if (const auto node = names.find_node(*name, item, problems))
+        direction.subjects.push_back(plan.config.name_of(*node));
+    } else if (has_partition) {
+      problems.error("conflict", item, "only one subject can be a partition", R"("picture": "cluster" draws them all)");
+    } else if (const auto partition = names.find_partition(*name, item.at, item.end, problems)) {
+      direction.partition = plan.config.name_of(*partition);
+      has_partition = true;
+    }
   }
-  return subjects;
 }
 
 std::vector<std::string> read_layers(const Value& list, Problems& problems) {
@@ -49,7 +57,7 @@ std::vector<std::string> read_layers(const Value& list, Problems& problems) {
 
 Direction read_direction(const Value& object, Direction inherited, const sim::Plan& plan, Problems& problems) {
   inherited.headline = read_optional_text(object, "headline", problems);
-  if (const Value* subjects = object.find("subjects")) inherited.subjects = read_subjects(*subjects, plan, problems);
+  if (const Value* subjects = object.find("subjects")) read_subjects(*subjects, plan, inherited, problems);
   if (const Value* layers = object.find("layers")) inherited.layers = read_layers(*layers, problems);
   return inherited;
 }

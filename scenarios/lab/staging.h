@@ -14,14 +14,15 @@
 namespace scenarios {
 
 // The parts of the picture that a lesson can leave out. reports/page/src/picture/layers.ts hides them.
-inline constexpr auto kLayers =
-    std::to_array<std::string_view>({"epochs", "fetches", "isr", "sessions", "watches", "watermarks"});
+inline constexpr auto kLayers = std::to_array<std::string_view>(
+    {"controller-epochs", "epochs", "fetches", "isr", "sessions", "watches", "watermarks"});
 
 // Subjects and layers pass from the lesson to its switch, to each question and to each step, until one names its own.
 struct Direction {
   std::string headline;               // empty: the page uses the sentence of the story
   std::vector<std::string> subjects;  // names of nodes
   std::vector<std::string> layers{kLayers.begin(), kLayers.end()};
+  std::string partition{};  // the subject that is a partition; it passes only from a "show" to its steps
 };
 
 struct ShownStep {

@@ -16,7 +16,7 @@ from tap import has, same
 
 LESSONS = dict(sorted((int(os.path.basename(path).split("-")[0]), path)
                       for path in glob.glob(os.path.join(ROOT, "scenarios", "lessons", "*.json"))))
-NUMBERS = [*range(1, 15), *range(100, 111)]
+NUMBERS = [*range(1, 15), *range(100, 112)]
 GOLDEN = os.path.join(ROOT, "tests", "golden")
 PLACE = Place(sys.argv[1])
 run, path_of, read, write = PLACE.run, PLACE.path, PLACE.read, PLACE.write
@@ -84,7 +84,9 @@ def test_list():
     result = run("lab", "list")
     same(result.returncode, 0)
     lines = [line for line in result.out.splitlines() if re.match(r" *\d+  \d+-[a-z0-9-]+ +\d+ min  \S", line)]
-    same([int(line.split()[0]) for line in lines], NUMBERS)
+    listed = [int(line.split()[0]) for line in lines]
+    same(sorted(listed), NUMBERS)
+    same(listed[listed.index(104):][:4], [104, 6, 14, 105])
     found = json.loads(run("lab", "list", "--format", "json").out)
     same((found["version"], [lesson["number"] for lesson in found["lessons"]]), (1, NUMBERS))
     same([lesson["number"] for lesson in found["lessons"] if lesson["course"]], NUMBERS[14:])
@@ -123,7 +125,7 @@ def sentences_in(value, key=""):
         return [each for name, inner in value.items() for each in sentences_in(inner, name)]
     if isinstance(value, list):
         return [each for inner in value for each in sentences_in(inner)]
-    keys = ("story", "goal", "ask", "because", "teacher", "detail", "usually", "precisely")
+    keys = ("story", "goal", "ask", "because", "teacher", "detail", "usually", "precisely", "conclusion", "kafka4")
     is_text = isinstance(value, str) and key in keys
     return re.split(r"(?<=[.!?])\s+", value) if is_text else []
 
@@ -427,14 +429,14 @@ def test_changed_after_the_check():
 
 
 def test_page_of_lessons():
-    """docs/guide/teaching.md has a row for each lesson, with its title, time and goal"""
+    """docs/guide/teaching.md lists each lesson with its title, in the row of the topic that it extends"""
     with open(os.path.join(ROOT, "docs/guide/teaching.md"), encoding="utf-8") as file:
         page = file.read()
     for number, path in LESSONS.items():
         with open(path, encoding="utf-8") as file:
             scenario = json.load(file)
-        has(page, f"| {number} | {scenario['title']} | {scenario['lesson']['minutes']} | "
-                  f"{scenario['lesson']['goal'].rstrip('.')} | ")
+        row = next((line for line in page.splitlines() if f" {number} {scenario['title']}" in line), "")
+        has(row, scenario["title"], f" {scenario['lesson'].get('extends', number)} ")
 
 
 def test_golden():

@@ -3,6 +3,7 @@
 
 import json
 import os
+import re
 import sys
 import unicodedata
 from pathlib import Path
@@ -17,7 +18,7 @@ LESSONS = Path(ROOT, "scenarios/lessons")
 
 
 def topic(number: int, suffix: str = ".json") -> dict[str, Any]:
-    found: dict[str, Any] = json.loads(next(LESSONS.glob(f"{number}-*{suffix}")).read_text("utf-8"))
+    found: dict[str, Any] = json.loads(next(LESSONS.glob(f"{number:02}-*{suffix}")).read_text("utf-8"))
     return found
 
 
@@ -35,8 +36,8 @@ def refusal(lesson: dict[str, Any]) -> str:
 def test_course() -> None:
     """Every lesson agrees with its run, and every topic has a complete Korean translation"""
     result = PLACE.run("validate", str(LESSONS))
-    same((result.returncode, result.out, result.err), (0, "25 files, 0 errors, 0 warnings\n", ""))
-    same(len(list(LESSONS.glob("1??-*.ko.jsonc"))), 11)
+    same((result.returncode, result.out, result.err), (0, "26 files, 0 errors, 0 warnings\n", ""))
+    same(len(list(LESSONS.glob("1??-*.ko.jsonc"))), 12)
 
 
 def test_wrong_key() -> None:
@@ -87,6 +88,79 @@ def test_steps() -> None:
         lesson = topic(103)
         lesson["lesson"]["questions"][0]["show"]["steps"].insert(place, step)
         has(refusal(lesson), f"error[bad-step]: {message}")
+
+
+def test_partition_as_subject() -> None:
+    """One subject can be a partition, which must exist"""
+    lesson = topic(3)
+    lesson["lesson"]["show"]["subjects"] = ["quiet-0", "b3"]
+    same(PLACE.run("validate", save("own.json", lesson)).returncode, 0)
+    for subjects, message in ((["quiet-1"], "unknown-partition"), (["t-0", "quiet-0"], "only one subject can be")):
+        lesson["lesson"]["show"]["subjects"] = subjects
+        has(refusal(lesson), message)
+
+
+def test_example_of_the_guide() -> None:
+    """The lesson in docs/guide/teaching.md agrees with its run"""
+    example = Path(ROOT, "docs/guide/teaching.md").read_text("utf-8").split("```json")[1].split("```")[0]
+    same(PLACE.run("validate", save("guide.json", json.loads(example))).out, "1 file, 0 errors, 0 warnings\n")
+
+
+def test_screens() -> None:
+    """The list of screens shows at what time each headline appears"""
+    lesson = topic(3)
+    has(PLACE.run("lab", "screens", "3").out, "Part 2: Kafka 3.9 with ZooKeeper", " 1.000  1a question  p1 begins",
+        "80.000  1c proof     The ISR of quiet-0 is b1, b2 and b3.")
+    del lesson["lesson"]["questions"][0]["curtain"]
+    has(PLACE.run("lab", "screens", save("own.json", lesson)).out, " 0.000  1a question  p1 begins")
+
+
+def answers_changed_by(version: str, scenario: dict[str, Any]) -> set[str]:
+    """Moves both parts to that version in KRaft mode, and returns the ids of the answers that a run contradicts."""
+    lesson = scenario["lesson"]
+    for cluster in scenario["cluster"], lesson["switch"]["change"].get("cluster", {}):
+        cluster.update(mode="kraft", version=version)
+        config = cluster.get("config", {})
+        if "zookeeper.session.timeout.ms" in config:
+            config.setdefault("broker.session.timeout.ms", config.pop("zookeeper.session.timeout.ms"))
+    for part in lesson, lesson["switch"]:
+        for owner in part, *part["questions"]:
+            owner.pop("show", None)
+    out = PLACE.run("validate", save("newest.json", scenario)).out
+    changed = re.findall(r"error\[wrong-key\].* answer to (\w+)", out)
+    has(out, f"1 file, {len(changed)} error")
+    return set(changed)
+
+
+def test_newest_kafka() -> None:
+    """Every answer that changes on the newest Kafka says so"""
+    about_zookeeper_or_old_releases = {6, 8, 9, 14, 102, 104, 105}
+    versions = re.findall(r'"(\d+)\.(\d+)"', PLACE.run("schema").out)
+    newest = ".".join(max(versions, key=lambda version: tuple(map(int, version))))
+    changed, explained = set(), set()
+    for number in (int(path.name.split("-")[0]) for path in LESSONS.glob("*.json")):
+        scenario = topic(number)
+        lesson = scenario["lesson"]
+        questions = lesson["questions"] + lesson["switch"]["questions"]
+        explained |= {(number, question["id"]) for question in questions if question.get("kafka4")}
+        if number not in about_zookeeper_or_old_releases:
+            changed |= {(number, question) for question in answers_changed_by(newest, scenario)}
+            continue
+        same((number, "kafka4" in lesson), (number, True))
+        if "kraft" in json.dumps(lesson["switch"]["change"]):
+            changed |= {(number, question) for question in answers_changed_by(newest, scenario) if question > "2"}
+    same(changed - explained, set())
+    same((106, "1a") in changed, True)
+
+
+def test_kafka4_in_a_check() -> None:
+    """A check says where Kafka 4 differs, but only once the question is answered"""
+    lesson = topic(106)["lesson"]
+    same(PLACE.run("lab", "start", "106", "-o", "votes.json").returncode, 0)
+    same("Kafka 4" in PLACE.run("lab", "check", "votes.json").out, False)
+    PLACE.write("votes.json", PLACE.read("votes.json").replace(": null", ': "no"'))
+    checked = " ".join(PLACE.run("lab", "check", "votes.json").out.split())
+    has(checked, lesson["kafka4"], lesson["questions"][0]["kafka4"])
 
 
 def test_translation() -> None:

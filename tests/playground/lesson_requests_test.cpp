@@ -90,6 +90,21 @@ TEST_CASE("a verdict names the belief, the truth, and what the run shows where")
   CHECK(at(at(right, "proof"), "t").integer / 1'000'000 == 16);
 }
 
+TEST_CASE("a verdict names the partition and the nodes of its expectation") {
+  const auto about = [](const char* name, const char* id, const char* answer) {
+    return json_of(at(verdict_on(name, id, answer), "about"));
+  };
+  CHECK(about("03-in-sync-is-about-time", "1c", "[]") == R"({"partition": "quiet-0", "nodes": ["b1", "b2", "b3"]})");
+  CHECK(about("04-acks-and-min-insync", "1b", "7") == R"({"partition": "strict-all-0", "nodes": ["p-strict-all"]})");
+  CHECK(about("10-the-other-quorum", "2a", R"("c2")") == R"({"partition": "", "nodes": ["c1"]})");
+}
+
+TEST_CASE("the subjects of an open question do not point at its answer") {
+  const Value reply = reply_to("lesson", kFive);
+  const Value& round = at(at(reply, "parts").items.front(), "rounds").items.front();
+  CHECK(json_of(at(at(round, "questions").items.front(), "about")) == R"({"partition": "t-0", "nodes": []})");
+}
+
 TEST_CASE("a design is judged by its own run, and a failed design does not reveal the solution") {
   const Value works = verdict_on(kTwelve, "1a", R"([{"at": "12s", "stop": "b2"}])");
   CHECK(at(works, "right").boolean);

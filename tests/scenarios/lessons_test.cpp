@@ -94,9 +94,9 @@ void check_is_refuted(const JudgedAnswer& judged, const Judgement& judgement) {
 
 }  // namespace
 
-TEST_CASE("there are fourteen lessons and eleven topics of a course, numbered in their order") {
+TEST_CASE("there are fourteen lessons and twelve topics of a course, numbered in their order") {
   const std::vector<std::string> files = lesson_files();
-  REQUIRE(files.size() == 25);
+  REQUIRE(files.size() == 26);
   for (std::size_t i = 0; i < files.size(); ++i) {
     const Lesson lesson = lesson_of(files[i]);
     CHECK(lesson.is_topic() == (i >= 14));
