@@ -67,7 +67,7 @@ Habits habits_of(const sim::Plan& plan, const sim::Outcome& outcome) {
 std::string_view obstacle_to(Failure failure, const Habits& habits) {
   if (failure == Failure::zombie && !habits.has_followers) return "its partitions have one replica";
   if (failure == Failure::exit && habits.written == 0) return "the program writes nothing";
-  if (failure == Failure::exit && !habits.exits) return "the program does not exit";
+  if (failure == Failure::exit && !habits.exits) return "the program did not exit (--until waits longer)";
   if ((failure == Failure::coordinator || is_kill(failure)) && !habits.has_group)
     return "the program reads in no group";
   if ((failure == Failure::coordinator || failure == Failure::kill_after_commit) && !habits.commits)
@@ -188,7 +188,7 @@ Drill::Progress Drill::progress_without_backlog(sim::Time since) const {
   const bool is_waiting = std::ranges::any_of(activity_.partitions, [&](const auto& entry) {
     return entry.second.waiting_since && now - *entry.second.waiting_since >= kShortly;
   });
-  if (writes_forever && activity_.written < habits.written && activity_.last_acknowledgement < since)
+  if (writes_forever && (!has_input || activity_.written < habits.written) && activity_.last_acknowledgement < since)
     return waited >= patience() ? Progress::stuck : Progress::working;
   if (is_waiting) return done_if(waited >= patience());
   return done_if(waited >= kReconnectTime || (quiet >= kMargin && activity_.written >= habits.written));
