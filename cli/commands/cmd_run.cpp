@@ -344,7 +344,7 @@ With --seeds the command prints one line for each seed, the median and worst val
 and the first failing run in full. It exits with the code of the worst run.
 
 --format json prints one object, which lists several runs under "runs". --format jsonl prints one
-line for each run. docs/reference/json.md lists the members.
+line for each run. docs/reference/results.schema.json lists the members.
 
 FILE may be the name of a library scenario, or - for standard input. Every command that takes a
 scenario accepts both.

@@ -1,4 +1,4 @@
-// The member "impact" of a run. docs/reference/json.md lists its members.
+// The member "impact" of a run. docs/reference/results.schema.json lists its members.
 #pragma once
 
 #include "reports/text/json_writer.h"

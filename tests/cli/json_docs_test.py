@@ -1,151 +1,33 @@
 #!/usr/bin/env python3
-"""The tables of docs/reference/json.md and the JSON that the program prints have the same members, of the same
+"""docs/reference/results.schema.json and the JSON that the program prints have the same members, of the same
 types: `json_docs_test.py PROGRAM`; speaks TAP."""
 
+import copy
 import glob
 import json
 import os
 import re
 import sys
 
+from jsonschema import Draft202012Validator
+
 import tap
 from audited import write_nodes, write_topics
 from place import LIBRARY, ROOT, Place, commands_in, source
 from rehearsing import LATE_CUT, LOSSY_FAULTS, library, rehearse, rehearse_client, simulated_play, skipped_epoch
+from results_schema import closed, nodes_of, thinned, unproven
 from tap import has, same
 
 PLACE = Place(sys.argv[1])
-PAGE = source("docs/reference/json.md")
+SCHEMA = json.loads(source("docs/reference/results.schema.json"))
 RECORDINGS = os.path.join(ROOT, "tests", "recordings")
 # What no file can bring about today: a bug of Fencepost, and an expectation that outlives its run.
-NEVER_SEEN = {("twice", "runs[].difference")}
-NEVER_MISSING = {("run", "expectations[].t_us")}
-
-
-class Member:
-    """A row of a table, or a place above rows, and what real outputs had there."""
-
-    def __init__(self):
-        self.members = {}
-        self.told = None  # its types: {"number", "null"}; none: no row names it
-        self.is_optional = False
-        self.found, self.count = set(), 0
-
-    def at(self, path):
-        place = self
-        for part in re.findall(r"\[\]|[^.\[]+", path):
-            place = place.members.setdefault(part, Member())
-        return place
+UNPROVEN = {"twice.runs[].difference never occurs", "one_run.expectations[].t_us is never absent"}
+WITHOUT_VERSION = {"run_trace", "serve_ready", "serve_reply"}
 
 
 def with_weak_defaults():
     return write_nodes(PLACE, "nodes", [""] * 3, "", ()), write_topics(PLACE, "listed.txt", {"t": ("", ["1"])})
-
-
-def sections(page):
-    return re.findall(r"^### `(.*?)`\n(.*?)(?=^##|\Z)", page, re.MULTILINE | re.DOTALL)
-
-
-def tables(page):
-    """By section, as a tree of members."""
-    trees = {}
-    for name, text in sections(page):
-        tree = trees[name] = Member()
-        if name != "run --trace":
-            tree.at("version").told = {"number"}
-        for names, kind in re.findall(r"^\| (`.*?) \| (.*?) \|", text, re.MULTILINE):
-            first, *others = re.findall(r"`([^`]+)`", names)
-            start = re.match(r".*\.|", first).group(0)
-            for path in [first, *(start + other for other in others)]:
-                member = tree.at(path)
-                same((name, path, member.told), (name, path, None))
-                member.told, member.is_optional = set(kind.rstrip("?").split(" or ")), kind.endswith("?")
-    return trees
-
-
-def kind_of(value):
-    if isinstance(value, list):
-        kinds = {kind_of(item) for item in value}
-        return kinds.pop() + "s" if len(kinds) == 1 else "list"
-    return {bool: "boolean", int: "number", float: "number", str: "string", type(None): "null", dict: "object"}[type(value)]
-
-
-def shape_of(value):
-    """The same with one value of each type, and with one entry of each shape in a list."""
-    if isinstance(value, dict):
-        return {key: shape_of(inner) for key, inner in value.items()}
-    if isinstance(value, list):
-        shapes = {json.dumps(shape): shape for shape in map(shape_of, value)}
-        return list(shapes.values())
-    return type(value)() if value is not None else None
-
-
-def traits_of(value, path=""):
-    """What a table can say of it: members with their types, as they stand together."""
-    if isinstance(value, dict) and not path.endswith("facts"):
-        yield path, frozenset((key, kind_of(inner)) for key, inner in value.items())
-    inner = value.items() if isinstance(value, dict) else [("", item) for item in value]
-    for key, part in inner:
-        if isinstance(part, (dict, list)):
-            yield from traits_of(part, path + key)
-
-
-def few_of(documents):
-    """As many as it takes to have every trait."""
-    seen, few = set(), []
-    for document in documents:
-        traits = set(traits_of(document))
-        if not traits <= seen:
-            few.append(document)
-        seen |= traits
-    return few
-
-
-def compare(value, member, path, problems):
-    """Counts what is there, and tells what no row names."""
-    member.count += 1
-    if not isinstance(value, dict):
-        return
-    for key, inner in value.items():
-        place = member.members.get(key) or next((m for name, m in member.members.items() if name.isupper()), None)
-        if place is None:
-            problems.add(f"{path}{key} is in no row")
-            continue
-        is_list = "[]" in place.members
-        for item in inner if is_list and isinstance(inner, list) else [inner]:
-            row = place.members["[]"] if is_list else place
-            row.found.add(kind_of(item))
-            if row.told != {"any"}:
-                compare(item, row, f"{path}{key}{'[]' if is_list else ''}.", problems)
-        # An empty list is there as well.
-        place.count += is_list
-
-
-def judge(section, parent, path, problems):
-    for name, member in parent.members.items():
-        row = member.members.get("[]", member)
-        place = path + name + ("[]" if row is not member else "")
-        row.told = row.told or {"object"}  # Only the paths of its members name it, so it must always be an object.
-        if not row.found:
-            if (section, place) not in NEVER_SEEN:
-                problems.add(f"{place} is in no output")
-        elif row.told != {"any"}:
-            found = row.found - {"list"} or {"strings"}  # a list that is always empty has no type
-            if found != row.told:
-                problems.add(f"{place} is {' or '.join(sorted(found))}")
-            is_optional = member.count < parent.count or (section, place) in NEVER_MISSING
-            if not name.isupper() and is_optional != row.is_optional:
-                problems.add(f"{place} is {'' if row.is_optional else 'not '}always there")
-        judge(section, row, place + ".", problems)
-
-
-def problems_of(section, tree, documents):
-    """Each disagreement as a sentence."""
-    problems = set()
-    for document in documents:
-        compare(document, tree, "", problems)
-    judge(section, tree, "", problems)
-    return sorted(problems)
 
 
 # --- what is printed ---
@@ -225,14 +107,17 @@ def rehearsed():
 
 
 def served():
-    """The members that a session adds to a run, with a command and without one."""
+    """Sessions with a command and without one, and a replay that differs."""
     endings = [["--check", "true"], ["--", "false"], ["--", "sh", "-c", "kill $PPID; exec sleep 60"]]
     results = [PLACE.run("serve", "--format", "json", *more, commands="quit\n").out for more in endings]
     saved = json.loads(PLACE.read("session.json"))
     saved["session"]["fingerprint"] = "0123456789abcdef"
     results.append(PLACE.run("run", PLACE.write("session.json", json.dumps(saved)), "--format", "json").out)
-    of_run = set(tables(PAGE)["run"].members) - {"version"}
-    return [{key: value for key, value in json.loads(result).items() if key not in of_run} for result in results]
+    return [json.loads(result) for result in results]
+
+
+def served_lines():
+    return [json.loads(line) for line in PLACE.run("serve", "--format", "jsonl", commands="oops\nquit\n").out.splitlines()]
 
 
 def documents_of(section):
@@ -244,11 +129,11 @@ def documents_of(section):
         return printed("run", *library, late, limited, stranded, "s/dark.json", "large.json", "--format", "jsonl")
     topics = [row["name"] for row in each(["describe"])[0]["topics"]] if section == "describe" else []
     return {
-        "run --seeds": lambda: each(["run", "s/good.json", "--seeds", "1:2"], ["run", "s/good.json", "s/dark.json"]),
-        "run --trace": lambda: printed("run", "s/good.json", "--trace", "-"),
+        "run_seeds": lambda: each(["run", "s/good.json", "--seeds", "1:2"], ["run", "s/good.json", "s/dark.json"]),
+        "run_trace": lambda: printed("run", "s/good.json", "--trace", "-"),
         "test": lambda: each(["test", LIBRARY, "s"]),
         "validate": lambda: each(["validate", "s"]),
-        "list": lambda: each(["list", "s"]),
+        "list": lambda: each(["list", "s"], ["list"]),
         "compare": lambda: each(["compare", "s/good.json"], ["compare", "s/good.json", "--set-b", "min.insync.replicas=1"],
                                 ["compare", "s/good.json", "--kafka-version", "2.6"], ["compare", limited]),
         "why": lambda: each(["why", "zombie-controller", "controller_elected"], ["why", limited],
@@ -267,44 +152,70 @@ def documents_of(section):
                              ["merge", "good-found"], ["find", "--defect", "controller-epoch-skips"],
                              ["find", "election-of-controller", "--exhaustive"]),
         "twice": lambda: each(["twice", "s/good.json"]),
-        "serve": served,
+        "serve": lambda: served() + served_lines()[-1:],
+        "serve_ready": lambda: served_lines()[:1],
+        "serve_reply": lambda: served_lines()[1:-1],
+        "serve_drill": lambda: printed("serve", "--drill", "--format", "json", "--check", "true", "--", "true"),
         "conform": conformed,
         "rehearse": rehearsed,
-        "rehearse --client": lambda: [rehearse_client(PLACE, "--format", "json", command_exit=code, reasons=["late"]).json
+        "rehearse_client": lambda: [rehearse_client(PLACE, "--format", "json", command_exit=code, reasons=["late"]).json
                                       for code in (0, None)],
-        "lab list": lambda: each(["lab", "list"]),
-        "lab grade": lambda: each(["lab", "grade", "sheets"]),
-        "describe": lambda: each(["describe"], *(["describe", topic] for topic in topics
-                                              if topic not in ("history", "invariants"))),
-        "describe history": lambda: each(["describe", "history"], ["describe", "history", "--from", "2.6", "--to", "3.9"]),
-        "describe invariants": lambda: each(["describe", "invariants"]),
+        "lab_list": lambda: each(["lab", "list"]),
+        "lab_grade": lambda: each(["lab", "grade", "sheets"]),
+        "describe": lambda: each(["describe"], ["describe", "crash"],
+                                 *(["describe", topic] for topic in topics if topic not in ("history", "invariants"))),
+        "describe_history": lambda: each(["describe", "history"], ["describe", "history", "--from", "2.6", "--to", "3.9"]),
+        "describe_invariants": lambda: each(["describe", "invariants"]),
     }[section]()
 
 
 prepare()
-PRINTED = {section: documents_of(section) for section in tables(PAGE)}
-SHAPES = {section: few_of(shape_of(documents)) for section, documents in PRINTED.items()}
+NAMES = [name for name, node in SCHEMA["$defs"].items() if "title" in node]
+PRINTED = {name: thinned(documents_of(name))[0] for name in NAMES}
 
 
-def test_tables():
-    """Each member of each output has a row, and each row is true"""
-    wrong = {section: problems_of(section, tree, SHAPES[section]) for section, tree in tables(PAGE).items()}
-    same({section: problems for section, problems in wrong.items() if problems}, {})
+def violations(schema, outputs):
+    """Yields the undocumented members, the missing members and the wrong types."""
+    for name, documents in outputs.items():
+        validator = Draft202012Validator(closed(schema, schema["$defs"][name]))
+        for document in documents:
+            for error in validator.iter_errors(document):
+                yield f"{name} {error.json_path}: {error.message[-200:]}"
+
+
+def test_published():
+    """The schema is valid, and accepts each output as it is published"""
+    Draft202012Validator.check_schema(SCHEMA)
+    same(SCHEMA["anyOf"], [{"$ref": f"#/$defs/{name}"} for name in NAMES])
+    validator = Draft202012Validator(SCHEMA)
+    same([name for name in NAMES if not validator.is_valid(PRINTED[name][0])], [])
+    same(validator.is_valid({**PRINTED["run"][0], "added_later": 1}), True)
+    same(validator.is_valid({**PRINTED["run"][0], "seed": "1"}), False)
+
+
+def test_outputs():
+    """Each member of each output is documented with its type"""
+    same(sorted(set(violations(SCHEMA, PRINTED)))[:20], [])
+
+
+def test_members():
+    """Each documented member occurs with each of its types, and each optional member is sometimes absent"""
+    same(set(unproven(SCHEMA, PRINTED)), UNPROVEN)
 
 
 def test_version():
-    """Every output has the version that the page promises, but for traces"""
+    """Every output has the version that the page promises, but for the lines of a stream"""
     for section, documents in PRINTED.items():
-        if section != "run --trace":
+        if section not in WITHOUT_VERSION:
             same((section, {document["version"] for document in documents}), (section, {1}))
 
 
 def test_every_command():
-    """Every command that takes --format json has a table"""
+    """Every command that takes --format json has a definition"""
     commands = commands_in(PLACE.run("--help").out)
     for command in commands:
         if re.search(r"--format \S*\bjson\b", PLACE.run(command, "--help").out):
-            has({section.split()[0] for section in PRINTED}, "find" if command == "merge" else command)
+            has({section.split("_")[0] for section in PRINTED}, "find" if command == "merge" else command)
 
 
 def test_one_shape():
@@ -316,22 +227,22 @@ def test_one_shape():
 
 
 def test_notices():
-    """A row that is missing, is too many, or has another type is noticed"""
-    count = 0
-    for name, text in sections(PAGE):
-        for row in re.findall(r"^\| `.*\n", text, re.MULTILINE):
-            if any(name == section and place in row for section, place in NEVER_SEEN):
-                continue
-            changed = [row.replace("` | ", "`, `no_such_member` | ", 1), re.sub(r"` \| [^|]* \|", "` | null |", row)]
-            # Beside a row for any name, a missing one is a name like others.
-            has_names = re.search(re.escape(re.match(r"\| `([^`]*\.|)", row).group(0)) + "[A-Z]+`", text)
-            is_implied = "` | object |" in row  # by the rows of its members
-            for wrong in changed if has_names or is_implied else ["", *changed]:
-                tree = tables(f"### `{name}`\n" + text.replace(row, wrong, 1))[name]
-                if not problems_of(name, tree, SHAPES[name]):
-                    raise AssertionError(f"{wrong!r} in the place of {row!r} of {name} was not noticed")
-                count += 1
-    same(count > 500, True)
+    """An undocumented member, a wrong type and a member that never occurs are noticed, also behind a reference"""
+    for name, path, key in [("twice", "twice.runs[]", "seed"), ("why", "episode.phases[]", "from_us"),
+                            ("serve", "session", "ended_us"), ("serve_drill", "serve_drill", "exit"),
+                            ("validate", "problem", "line"), ("run_seeds", "harms_of_seeds.*", "worst")]:
+        schema, outputs = copy.deepcopy(SCHEMA), {name: PRINTED[name]}
+        node = nodes_of(schema)[path]
+        del node["properties"][key]
+        node["required"].remove(key)
+        has(next(violations(schema, outputs)), f"'{key}' was unexpected")
+        node["properties"][key] = {"type": "string"}
+        has(next(violations(schema, outputs)), "is not of type 'string'")
+        node["properties"].update({key: {"type": ["integer", "null"]}, "invented": {"type": "string"}})
+        has(set(unproven(schema, outputs)), f"{path}.invented never occurs", f"{path}.{key} is never null",
+            f"{path}.{key} is never absent")
+        node["required"].append("invented")
+        has(next(violations(schema, outputs)), "'invented' is a required property")
 
 
 if __name__ == "__main__":

@@ -74,7 +74,7 @@ def _stop(process: subprocess.Popen[bytes]) -> None:
 
 
 def play_application(application: Application, cluster: Cluster, progress: Progress, logs: Path) -> dict[str, Any]:
-    """Returns the members of result.json, which docs/reference/json.md describes under `rehearse --client`."""
+    """Returns the members of result.json, which is `rehearse_client` in docs/reference/results.schema.json."""
     progress.say("running the command; the faults wait for its first write")
     process = _start(application, cluster)
     zero = _await_first_write(process, cluster)
