@@ -5,11 +5,15 @@
 #include <algorithm>
 #include <array>
 
+#include "cli/known_words.h"
 #include "model/client/libraries.h"
 #include "model/rules/rules.h"
 #include "reports/describe/fidelity.h"
+#include "reports/lesson/glossary.h"
 #include "reports/text/words.h"
 #include "scenarios/json/suggest.h"
+#include "scenarios/plan/fact_patterns.h"
+#include "scenarios/plan/faults.h"
 #include "scenarios/plan/key_tables.h"
 #include "scenarios/plan/settings.h"
 #include "tools/remedies/changes.h"
@@ -47,12 +51,46 @@ reports::Table settings_table() {
       {}};
   const model::Profile& newest = model::profiles().back();
   add_settings(table, "broker", newest.broker);
+  // The loader reads these keys itself, so they are in no table of settings.
+  table.rows.insert(
+      table.rows.end(),
+      {{"auto.create.topics.enable", "broker, with an effect only in serve", ""},
+       {"broker.rack", "broker, default none", ""},
+       {"inter.broker.protocol.version", "ZooKeeper mode; protocol changes of later versions stay off", ""},
+       {"metadata.version", "KRaft mode; protocol changes of later versions stay off", ""}});
   add_settings(table, "KRaft mode", newest.quorum);
   add_settings(table, "topic", model::TopicConfig{});
   add_settings(table, "producer", newest.producer);
   add_settings(table, "consumer", newest.consumer);
   add_settings(table, "librdkafka producer", model::librdkafka::producer_defaults());
   add_settings(table, "librdkafka consumer", model::librdkafka::consumer_defaults());
+  return table;
+}
+
+std::string field_with_values(const scenarios::FactField& field) {
+  if (field.kind == scenarios::FieldKind::nodes) return fmt::format("{} (list of nodes)", field.name);
+  if (field.kind == scenarios::FieldKind::boolean) return fmt::format("{} (boolean)", field.name);
+  if (field.name == "isr") return "isr (its size)";
+  if (field.kind != scenarios::FieldKind::text || field.words.empty()) return std::string(field.name);
+  return fmt::format("{} ({})", field.name,
+                     reports::joined(std::vector<std::string>(field.words.begin(), field.words.end()), " | "));
+}
+
+reports::Table facts_with_fields() {
+  reports::Table table = reports::facts_table();
+  for (std::size_t fact = 0; fact < table.rows.size(); ++fact) {
+    std::vector<std::string> fields;
+    for (const scenarios::FactField& field : scenarios::fields_of_fact(fact))
+      fields.push_back(field_with_values(field));
+    if (!fields.empty()) table.rows[fact].why = "Fields: " + reports::joined(fields, ", ");
+  }
+  return table;
+}
+
+reports::Table terms_table() {
+  reports::Table table{"terms", "Kafka's terms, as the lessons explain them.", {}};
+  for (const reports::Term& term : reports::glossary())
+    table.rows.push_back({std::string(term.name), std::string(term.meaning), ""});
   return table;
 }
 
@@ -86,7 +124,7 @@ reports::Table whole_table(const DescribeTopic& topic) {
 
 constexpr auto kTopics = std::to_array<DescribeTopic>({
     {"fidelity", "Where the model differs from a real cluster, and why.", reports::fidelity_table},
-    {"facts", "The facts that a run emits, for use in \"expect\" and \"when\".", reports::facts_table},
+    {"facts", "The facts that a run emits, for use in \"expect\" and \"when\".", facts_with_fields},
     {"faults", "The faults and operator actions that a scenario can inject.", reports::faults_table},
     {"targets", "The targets of faults: nodes, racks and roles.", reports::targets_table},
     {"harms", "The measures of a run that an expectation can limit.", reports::harms_table},
@@ -100,6 +138,7 @@ constexpr auto kTopics = std::to_array<DescribeTopic>({
     {"errors", "The errors of Kafka and of its clients.", reports::errors_table},
     {"remedies", "The changes that \"fencepost why\" tries, and their prices.", remedies_table},
     {"words", "The verdicts, and the kinds of phases and reasons.", reports::words_table},
+    {"terms", "Kafka's terms, as the lessons explain them.", terms_table},
 });
 
 }  // namespace
@@ -147,6 +186,8 @@ reports::Table entries_about(const std::string& name, const DescribeTopic* only)
 }
 
 std::string nearest_entry(const std::string& name) {
+  if (const std::string_view advice = scenarios::advice_on_fault(name); !advice.empty()) return std::string(advice);
+  if (model::is_among(library_names(), name)) return fmt::format("\"fencepost list {}\" shows that scenario", name);
   std::vector<std::string> names = describe_topic_names();
   for (const DescribeTopic& topic : kTopics) {
     for (const reports::TableRow& row : whole_table(topic).rows) {

@@ -26,6 +26,6 @@ std::vector<std::string> describe_topic_names();
 // Returns the rows with that name in all topics, or in `only`. Without such a row, it returns those that mention the
 // name.
 reports::Table entries_about(const std::string& name, const DescribeTopic* only);
-std::string nearest_entry(const std::string& name);  // "did you mean ...?", or ""
+std::string nearest_entry(const std::string& name);  // "did you mean ...?", other advice, or ""
 
 }  // namespace cli

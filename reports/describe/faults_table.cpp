@@ -1,10 +1,28 @@
 // Faults and operator acts, one row each: what happens, what survives it, what "for" undoes, when it is vacuous.
 #include <fmt/format.h>
 
+#include <array>
+#include <utility>
+
 #include "reports/describe/tables.h"
 #include "sim/kernel/fault_kind.h"
 
 namespace reports {
+namespace {
+
+// Turns {"at": "10s", "cut": [["b1"], ["b2"]]} into "cut b1 from b2". The example must begin with its time.
+std::string example_in_words(std::string_view json) {
+  constexpr auto kRewrites =
+      std::to_array<std::pair<std::string_view, std::string_view>>({{"], [", " from "}, {": true", ""}});
+  std::string words(json.substr(json.find(", ") + 2));
+  for (const auto& [from, to] : kRewrites) {
+    if (const std::size_t at = words.find(from); at != std::string::npos) words.replace(at, from.size(), to);
+  }
+  std::erase_if(words, [](char c) { return std::string_view("{}[]\":,").find(c) != std::string_view::npos; });
+  return words;
+}
+
+}  // namespace
 
 Table faults_table() {
   Table table{"faults",
@@ -12,7 +30,7 @@ Table faults_table() {
               "a state becomes true. \"when\" also sees the boot, before 0 s, unless \"since\" names a later time. A "
               "fault without any effect makes the run vacuous. In a window such as \"10s..25s\", the seed draws the "
               "time. --fault takes the same words without the punctuation, and needs no time: 'crash b1 at 10s for "
-              "20s', 'cut b1 from b2,b3', 'delay b1 by 100ms'.",
+              "20s', 'cut b1 from b2,b3', 'delay b1 by 100ms'. For \"when\" and alter_config, give --fault the JSON.",
               {}};
   for (const sim::FaultTraits& row : sim::fault_table()) {
     const std::string undone = row.undoing.empty() ? "Takes no \"for\"." : fmt::format("\"for\" {}.", row.undoing);
@@ -26,6 +44,11 @@ Table faults_table() {
   table.rows.push_back(
       {"rolling_restart", R"(A "restart" of one server after another, which does not wait for full ISRs.)",
        R"("every" is 30 s by default. Example: {"at": "1s", "rolling_restart": "brokers", "every": "8s"})"});
+  for (TableRow& row : table.rows) {
+    if (row.name == "alter_config") continue;  // words cannot express its "config"
+    const std::size_t example = row.why.find("Example: ");
+    row.why.insert(example, fmt::format("In words: --fault '{}'. ", example_in_words(row.why.substr(example))));
+  }
   return table;
 }
 

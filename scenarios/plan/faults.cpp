@@ -24,27 +24,9 @@ using sim::FaultKind;
 constexpr auto kCommonKeys = std::to_array<std::string_view>({"after", "at", "note", "since", "times", "when"});
 constexpr DurationRange kLater{{0}, model::seconds(86'400)};
 
-// People look for some failures that the model does not have. A list of all keys would not tell them so.
 std::string hint_for_unknown_fault(const std::string& key) {
-  struct Unmodelled {
-    std::string_view key, hint;
-  };
-  constexpr std::string_view kOfDisks =
-      R"(write "fail_disk" for a full or failed disk, or "hang_disk" for one that blocks)";
-  constexpr std::string_view kOfVersions =
-      R"(mixed versions are not modelled; the nearest is a "stop" of each broker, run once with each --kafka-version)";
-  constexpr auto kUnmodelled = std::to_array<Unmodelled>({
-      {"kill", R"(write "crash" for SIGKILL, or "stop" for SIGTERM)"},
-      {"partition", R"(write "cut" or "isolate" for a network partition)"},
-      {"disk_full", kOfDisks},
-      {"disk_failure", kOfDisks},
-      {"disk_error", kOfDisks},
-      {"upgrade", kOfVersions},
-      {"downgrade", kOfVersions},
-      {"migrate", "the migration to KRaft is not modelled; the nearest is the same scenario run once in each --mode"},
-  });
-  const auto row = std::ranges::find(kUnmodelled, key, &Unmodelled::key);
-  return row == kUnmodelled.end() ? did_you_mean_or_list(key, fault_keys(), "known") : std::string(row->hint);
+  const std::string_view advice = advice_on_fault(key);
+  return advice.empty() ? did_you_mean_or_list(key, fault_keys(), "known") : std::string(advice);
 }
 
 // Which of the members says what happens; null after a report.
@@ -214,6 +196,28 @@ Value without_shorthands(Value fault) {
 }
 
 }  // namespace
+
+std::string_view advice_on_fault(std::string_view key) {
+  struct Unmodelled {
+    std::string_view key, hint;
+  };
+  constexpr std::string_view kOfDisks =
+      R"(write "fail_disk" for a full or failed disk, or "hang_disk" for one that blocks)";
+  constexpr std::string_view kOfVersions =
+      R"(mixed versions are not modelled; the nearest is a "stop" of each broker, run once with each --kafka-version)";
+  constexpr auto kUnmodelled = std::to_array<Unmodelled>({
+      {"kill", R"(write "crash" for SIGKILL, or "stop" for SIGTERM)"},
+      {"partition", R"(write "cut" or "isolate" for a network partition)"},
+      {"disk_full", kOfDisks},
+      {"disk_failure", kOfDisks},
+      {"disk_error", kOfDisks},
+      {"upgrade", kOfVersions},
+      {"downgrade", kOfVersions},
+      {"migrate", "the migration to KRaft is not modelled; the nearest is the same scenario run once in each --mode"},
+  });
+  const auto row = std::ranges::find(kUnmodelled, key, &Unmodelled::key);
+  return row == kUnmodelled.end() ? "" : row->hint;
+}
 
 const std::vector<std::string_view>& fault_keys() {
   static const std::vector<std::string_view> kKeys = [] {

@@ -49,11 +49,11 @@ LABELS = {
     "rate": "percentage",
     "generated/fact_name": "[fact](#facts)",
     "generated/version": "string",
-    **{
-        f"generated/{owner}_config": f"[settings](#{owner}-settings)"
-        for owner in ("broker", "topic", "producer", "consumer")
-    },
+    "boot_pins": "[pins](#pins)",
+    "generated/broker_config": "[settings](#settings)",
+    "generated/topic_config": "[settings](#settings)",
 }
+ENUM_VALUES_MAX = 10  # longer lists are left to `describe`
 # Sample arguments, because the schema has only their number. scenario_format_test.py loads each state as printed.
 STATE_ARGUMENTS = {
     "controller": "",
@@ -78,10 +78,6 @@ def reference_of(node: Schema) -> str:
     """Returns the path below "definitions" that the node refers to, or an empty string."""
     reference: str = node.get("$ref") or node.get("allOf", [{}])[0].get("$ref", "")
     return reference.removeprefix("#/definitions/")
-
-
-def field_mark(field: Schema) -> str:
-    return "[]" if "items" in field else "?" if field.get("type") == "boolean" else ""
 
 
 class Tables:
@@ -113,6 +109,8 @@ class Tables:
             return f"[{name}](#types)" if name in TYPES else LABELS.get(name) or self._type(self._at(name))
         if "const" in node:
             return literal(node["const"])
+        if len(node.get("enum", [])) > ENUM_VALUES_MAX:
+            return "string"
         if "enum" in node:
             quoted_numbers = [str(value) for value in node["enum"] if isinstance(value, int)]
             return ", ".join(literal(value) for value in node["enum"] if value not in quoted_numbers)
@@ -172,11 +170,6 @@ class Tables:
     def fault_options(self) -> str:
         return self.keys("fault", without=self._actions())
 
-    def targets(self) -> str:
-        return table(
-            ("target", "meaning"), [(f"`{name}`", row["what"]) for name, row in self._describe("targets").items()]
-        )
-
     def expectation_keys(self) -> str:
         return self.keys("expectation", without=self._at("state_words"))
 
@@ -186,25 +179,6 @@ class Tables:
             for name, node in self._at("state_words").items()
         ]
         return table(("state", "type", "meaning"), rows)
-
-    def facts(self) -> str:
-        fields = {
-            rule["if"]["anyOf"][0]["properties"]["fact"]["const"]: rule["then"]["properties"]
-            for rule in self._at("generated/fields_by_fact")["allOf"]
-        }
-        rows = [
-            (f"`{name}`", ", ".join(f"`{key}`{field_mark(field)}" for key, field in fields[name].items()), row["what"])
-            for name, row in sorted(self._describe("facts").items())
-        ]
-        return table(("fact", "fields", "meaning"), rows)
-
-    def settings(self, name: str) -> str:
-        rows = [
-            (f"`{key}`", literal(node["default"]) if "default" in node else "")
-            for key, node in sorted(self._at(f"generated/{name}/properties").items())
-            if reference_of(node) not in ("unmodelled", "note")
-        ]
-        return table(("setting", "default"), rows)
 
     def types(self) -> str:
         return table(("type", "meaning"), [(name, self._meaning(self._at(name))) for name in TYPES])

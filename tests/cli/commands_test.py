@@ -272,7 +272,7 @@ def test_width():
 def test_describe():
     """Describe has JSON for every topic, and every invariant names defects that exist"""
     topics = [topic["name"] for topic in json.loads(run("describe", "--format", "json").out)["topics"]]
-    same(len(topics), 13)
+    same(len(topics), 14)
     rows = {}
     for topic in topics:
         found = json.loads(run("describe", topic, "--format", "json").out)

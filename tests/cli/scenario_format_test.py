@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""docs/reference/scenario-format.md is complete, and its examples load: `scenario_format_test.py PROGRAM`; speaks TAP.
+"""docs/reference/scenario-format.md and `describe` are complete, and their examples load:
+`scenario_format_test.py PROGRAM`; speaks TAP.
 
 This test shares no code with the page's generator, so it notices an object that the generator does not know.
 """
@@ -11,15 +12,14 @@ from pathlib import Path
 
 import tap
 from place import ROOT, Place, source
-from tap import same
+from tap import has, same
 
 PLACE = Place(sys.argv[1])
 PAGE = source("docs/reference/scenario-format.md")
 SCHEMA = json.loads(source("scenarios/scenario.schema.json"))
 STATES = set(SCHEMA["definitions"]["state_words"])
-TARGETS = {
-    row["name"].split("(")[0] for row in json.loads(PLACE.run("describe", "targets", "--format", "json").out)["targets"]
-}
+# The page leaves facts and settings to `describe`, and what only the program writes to the schema.
+ELSEWHERE = re.compile(r"/generated/|pins\b|/pinned_start|/finding$")
 ROW = re.compile(r"^\| `([^`(]+)(.*)\n", re.M)
 
 
@@ -41,12 +41,10 @@ def omissions_of(page):
     sections = [dict(ROW.findall(text)) for text in re.split(r"(?m)^#", page)]
     documented = [set(rows) - {"note"} for rows in sections]
     mentioned = set(re.findall(r"`([^`\n]+)`", page))
-    facts = {
-        rule["if"]["anyOf"][0]["properties"]["fact"]["const"]: rule["then"]["properties"]
-        for rule in SCHEMA["definitions"]["generated"]["fields_by_fact"]["allOf"]
-    }
-    wanted = {"states": STATES, "targets": TARGETS, "facts": set(facts)}
+    wanted = {"states": STATES}
     for path, keys in OBJECTS.items():
+        if ELSEWHERE.search(path):
+            continue
         if re.search(r"/(if|then|else|allOf)\b", path):  # A condition constrains only some keys of its object.
             yield from (f"{path}: {key}" for key in keys - mentioned)
         elif keys != {"controller"}:  # This state has no argument, so the schema lists it as a plain key.
@@ -54,22 +52,60 @@ def omissions_of(page):
     for path, keys in wanted.items():
         if keys not in documented:
             yield f"{path}: the nearest section differs in {min((keys ^ rows for rows in documented), key=len)}"
-    for rows in sections:
-        if set(rows) == set(facts):
-            yield from (f"{fact}: {field}" for fact in facts for field in facts[fact] if f"`{field}`" not in rows[fact])
+
+
+def described(topic):
+    return json.loads(PLACE.run("describe", topic, "--format", "json").out)[topic]
 
 
 def test_complete():
-    """The page has every key, fault, target, state, fact and field"""
+    """The page has every key, fault and state"""
     same(list(omissions_of(PAGE)), [])
 
 
 def test_notices():
-    """Any missing row is noticed, and so is a missing field"""
+    """Any missing row is noticed"""
     rows = [row for row in ROW.finditer(PAGE) if row[1] != "note"]
-    same(len(rows) > 300, True)
+    same(len(rows) > 180, True)
     same([row[0] for row in rows if not any(omissions_of(PAGE[: row.start()] + PAGE[row.end() :]))], [])
-    same(len(list(omissions_of(PAGE.replace("`zxid`, ", "", 1)))), 1)
+
+
+def test_facts():
+    """`describe facts` has every fact and field"""
+    wanted = {
+        rule["if"]["anyOf"][0]["properties"]["fact"]["const"]: set(rule["then"]["properties"])
+        for rule in SCHEMA["definitions"]["generated"]["fields_by_fact"]["allOf"]
+    }
+    same({row["name"]: set(re.findall(r"[:,] (\w+)", row["why"])) for row in described("facts")}, wanted)
+
+
+def test_settings():
+    """`describe settings` has every setting that has an effect"""
+    wanted = {key for path, keys in OBJECTS.items() if re.search(r"/generated/\w+_config$", path) for key in keys}
+    same({row["name"] for row in described("settings")} ^ wanted, set())
+
+
+def test_faults_in_words():
+    """Each example in words of `describe faults` is the same fault as the example in JSON"""
+    voters = {"mode": "kraft", "controllers": 4, "voters": ["c1", "c2", "c3"], "config": {"kraft.version": 1}}
+    for row in described("faults"):
+        if row["name"] == "alter_config":
+            continue
+        ((words, example),) = re.findall(r"--fault '(.*)'. Example: (.*)", row["why"])
+        cluster = {"topics": {"t": {"partitions": 1}}, **(voters if "voter" in words else {})}
+        PLACE.write("base.json", json.dumps({"cluster": cluster, "clients": [{"consumer": "app"}], "until": "80s"}))
+        typed, written = (
+            json.loads(PLACE.run("run", "base.json", "--fault", fault, "--format", "json").out)["faults"]
+            for fault in (f"{words} at {json.loads(example)['at']}", example)
+        )
+        same(typed, written)
+
+
+def test_other_names():
+    """`describe` explains a term, and redirects other names of faults and the names of scenarios"""
+    has(PLACE.run("describe", "unclean election").out, "not in the ISR")
+    for name, hint in {"kill": '"crash"', "partition": '"cut"', "broker-dies": "list broker-dies"}.items():
+        has(PLACE.run("describe", name).err, hint)
 
 
 def test_loader():
