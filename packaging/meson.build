@@ -30,4 +30,4 @@ install_data(
 )
 doc = get_option('datadir') / 'doc' / 'fencepost'
 install_data('../CHANGELOG.md', '../LICENSE', install_dir: doc)
-install_subdir('../docs', install_dir: doc, strip_directory: true, exclude_files: 'library.json')
+install_subdir('../docs', install_dir: doc, strip_directory: true)

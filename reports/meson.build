@@ -47,6 +47,7 @@ reports_sources = with_nodes + with_rules + files(
   'describe/faults_table.cpp',
   'describe/fidelity.cpp',
   'describe/harms_table.cpp',
+  'describe/library_chapters.cpp',
   'describe/scenario_list.cpp',
   'describe/targets_table.cpp',
   'describe/words_table.cpp',

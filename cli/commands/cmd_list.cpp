@@ -1,3 +1,5 @@
+#include <filesystem>
+
 #include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
 #include "cli/load.h"
@@ -17,7 +19,8 @@ struct ListArguments {
 };
 
 int list_command(const ListArguments& arguments) {
-  const std::string folder = arguments.folder.empty() ? library_folder() : arguments.folder;
+  const std::string library = library_folder();
+  const std::string folder = arguments.folder.empty() ? library : arguments.folder;
   if (folder.empty()) {
     print_error("fencepost list: there is no scenarios/library here or beside the program; name a folder\n");
     return kUsage;
@@ -36,7 +39,10 @@ int list_command(const ListArguments& arguments) {
   std::vector<reports::ListedScenario> rows;
   const ScenarioFile* first_good = nullptr;
   for (const ScenarioFile& file : files) {
-    rows.push_back({file.name, file.path, file.plan ? &*file.plan : nullptr, file.problems});
+    std::error_code error;
+    const bool is_in_library =
+        !library.empty() && std::filesystem::equivalent(file.path, library + "/" + file.name + ".json", error);
+    rows.push_back({file.name, file.path, file.plan ? &*file.plan : nullptr, file.problems, is_in_library});
     if (first_good == nullptr && file.plan) first_good = &file;
   }
   if (arguments.format == Format::json) return print(reports::json_of_list(rows)) ? kGood : kUsage;
@@ -50,13 +56,18 @@ Lists the scenarios in a folder and its subfolders. Without a folder it lists th
 for scenarios/library in the working directory first, and then beside the program. A JSON file that
 cannot be loaded is listed as bad.
 
+The library is listed by chapter, in teaching order. The name of one scenario shows its story, and a
+variation to try. Many of these scenarios shorten Kafka's timeouts, typically to 6 s for a ZooKeeper
+session and to 10 s for replica.lag.time.max.ms.
+
 Examples:
   fencepost list
+  fencepost list broker-dies
   fencepost list my-scenarios --format json)";
 
 void add_list_options(Options& options, ListArguments& list) {
   list.program = options.program;
-  options.add({"DIR", &list.folder, "", "the folder (default: the library)", FileKind::any});
+  options.add({"DIR", &list.folder, "", "a folder or one scenario (default: the library)", FileKind::scenario});
   add_format(options);
   add_colour(options);
 }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "reports/describe/library_chapters.h"
 #include "reports/text/colour.h"
 #include "reports/text/escape.h"
 #include "reports/text/json_writer.h"
@@ -69,6 +70,39 @@ void write_plan(JsonWriter& json, const sim::Plan& plan) {
   json.end_array();
 }
 
+struct LibraryPlace {
+  const LibraryChapter* chapter = nullptr;  // null: the scenario is in no chapter
+  const LibraryEntry* entry = nullptr;
+  int number = 0;  // in teaching order, from 1
+};
+
+LibraryPlace place_in_library(const ListedScenario& scenario) {
+  if (!scenario.is_in_library || scenario.plan == nullptr) return {};
+  int number = 0;
+  for (const LibraryChapter& chapter : library_chapters()) {
+    for (const LibraryEntry& entry : chapter.entries) {
+      ++number;
+      if (entry.name == scenario.name) return {&chapter, &entry, number};
+    }
+  }
+  return {};
+}
+
+std::string story_and_variation(const ListedScenario& scenario, std::size_t columns, const std::string& run) {
+  std::string out;
+  if (!scenario.plan->story.empty()) {
+    out += '\n';
+    append_wrapped(out, one_line(scenario.plan->story), 0, columns);
+  }
+  out += fmt::format("\nrun it: {}\n", run);
+  if (const LibraryEntry* entry = place_in_library(scenario).entry) {
+    out += fmt::format("vary it: {} {}\n  ", run, entry->options);
+    append_wrapped(out, fmt::format("{} This run fails, because the file expects the original results.", entry->effect),
+                   2, columns);
+  }
+  return out;
+}
+
 }  // namespace
 
 std::string text_of_list(const std::vector<ListedScenario>& scenarios, std::size_t columns, bool colour,
@@ -77,8 +111,18 @@ std::string text_of_list(const std::vector<ListedScenario>& scenarios, std::size
   for (const ListedScenario& scenario : scenarios) width = std::max(width, scenario.name.size());
   // A long name stands on a line of its own instead of leaving no room for the titles.
   const std::size_t indent = std::min<std::size_t>(width + 2, 34);
+  std::vector<ListedScenario> ordered = scenarios;
+  std::ranges::stable_sort(ordered, {},
+                           [](const ListedScenario& scenario) { return place_in_library(scenario).number; });
   std::string out;
-  for (const ListedScenario& scenario : scenarios) {
+  const LibraryChapter* chapter = nullptr;
+  for (const ListedScenario& scenario : ordered) {
+    if (const LibraryChapter* next = place_in_library(scenario).chapter; next != nullptr && next != chapter) {
+      chapter = next;
+      out +=
+          fmt::format("{}{}\n{}\n", out.empty() ? "" : "\n", chapter->title, std::string(chapter->title.size(), '-'));
+      if (!chapter->about.empty()) append_wrapped(out, chapter->about, 0, columns);
+    }
     const std::string name = one_line(scenario.name);
     out += paint(name, scenario.plan != nullptr ? Ink::bold : Ink::red, colour);
     if (name.size() + 2 > indent) {
@@ -95,7 +139,11 @@ std::string text_of_list(const std::vector<ListedScenario>& scenarios, std::size
     out.append(indent, ' ');
     out += paint(figures_of(*scenario.plan), Ink::dim, colour) + "\n";
   }
-  if (!run.empty()) out += fmt::format("\nrun one: {}\n", run);
+  if (run.empty()) return out;
+  if (scenarios.size() == 1 && scenarios[0].plan != nullptr)
+    return out + story_and_variation(scenarios[0], columns, run);
+  out += fmt::format("\nrun one: {}\n", run);
+  if (chapter != nullptr) out += "its story and a variation: fencepost list NAME\n";
   return out;
 }
 
@@ -112,6 +160,14 @@ std::string json_of_list(const std::vector<ListedScenario>& scenarios) {
     json.member("file", scenario.file);
     json.member("ok", scenario.plan != nullptr);
     if (scenario.plan != nullptr) write_plan(json, *scenario.plan);
+    if (const LibraryPlace place = place_in_library(scenario); place.chapter != nullptr) {
+      json.member("chapter", place.chapter->title);
+      json.key("variation");
+      json.begin_object();
+      json.member("options", place.entry->options);
+      json.member("text", place.entry->effect);
+      json.end_object();
+    }
     write_problems(json, scenario.problems);
     json.end_object();
   }

@@ -131,9 +131,10 @@ test(
   suite: 'library',
 )
 test(
-  'the library has its page',
+  'the library has its chapters',
   python,
-  args: [files('../checks/library_page.py'), fencepost],
+  args: [files('../cli/library_chapters_test.py'), fencepost],
+  protocol: 'tap',
   workdir: source_root,
   timeout: 300,
   suite: 'library',
