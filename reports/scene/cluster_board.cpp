@@ -6,8 +6,10 @@
 #include <map>
 
 #include "model/data/sizes.h"
+#include "model/rules/rules.h"
 #include "reports/run/impact_words.h"
 #include "reports/run/mechanism_words.h"
+#include "reports/scene/members.h"
 #include "reports/story/wording.h"
 #include "reports/text/words.h"
 #include "sim/run/impact/mechanisms.h"
@@ -52,7 +54,7 @@ Statement of_controllers(const Sight& sight, const std::vector<ServerView>& serv
     if (const auto& reload = servers[i].progress) {
       view.reasons.emplace_back(
           "A new controller elects no leader until it has read the state of every partition from ZooKeeper.");
-      return {fmt::format("The new controller {} {} from ZooKeeper.", sight.name(node), reload->text),
+      return {fmt::format("The new controller {} {} from ZooKeeper.", sight.name(node), reload->text.english()),
               fmt::format(" It has read {} % of them.", reload->percent), "warn"};
     }
     if (!servers[i].is_zombie || active == model::kNoNode || active == node) continue;
@@ -93,7 +95,7 @@ std::vector<BrokerView> ClusterBoard::brokers(const Sight& sight) const {
   std::vector<BrokerView> views(plan_.config.brokers.size() + 1);
   for (std::size_t i = 0; i < plan_.config.partitions.size(); ++i) {
     const auto& partition = figures_->outages().past(model::partition_id(i));
-    if (!partition.created) continue;
+    if (!partition.created || is_internal(plan_.config, model::partition_id(i))) continue;
     const std::optional<std::size_t> board = boards_.of(model::partition_id(i));
     for (const NodeId broker : partition.assignment.replicas) {
       const ReplicaState state =
@@ -140,12 +142,20 @@ Statement ClusterBoard::of_clients(sim::Time now, const ClusterView& view) const
   return {fmt::format("Consumers are {} behind", counted(gauges.lag, "record")), because(reads), "bad"};
 }
 
-Statement ClusterBoard::of_partitions(const Sight& sight, const sim::Sample& gauges) const {
+// The run's own gauges include the internal partitions, as Kafka's metrics do, so this counts again without them.
+Statement ClusterBoard::of_partitions(const Sight& sight) const {
+  sim::Sample gauges;
   std::int64_t all = 0, held_up = 0;
   for (std::size_t i = 0; i < plan_.config.partitions.size(); ++i) {
     const auto& partition = figures_->outages().past(model::partition_id(i));
-    if (!partition.created) continue;
+    if (!partition.created || is_internal(plan_.config, model::partition_id(i))) continue;
     ++all;
+    const std::int64_t replicas = std::ssize(partition.assignment.replicas), in_sync = std::ssize(partition.stored.isr);
+    const bool is_enough =
+        in_sync >= partition.min_insync_replicas || (plan_.rules->min_isr_capped_by_replicas && in_sync >= replicas);
+    if (!is_enough) ++gauges.below_min_isr;
+    if (in_sync + std::ssize(partition.assignment.adding) < replicas) ++gauges.under_replicated;
+    if (figures_->outages().is_leaderless(model::partition_id(i))) ++gauges.leaderless;
     const auto is_silent = [&](NodeId follower) { return !sight.can_talk(partition.stored.leader, follower); };
     if (!figures_->outages().is_leaderless(model::partition_id(i)) && model::has_any(partition.stored.isr, is_silent))
       ++held_up;
@@ -229,7 +239,7 @@ ClusterView ClusterBoard::view(const Sight& sight, const std::vector<ServerView>
   }
   if (view.gauges.bytes_to_move == 0)
     std::tie(settled_at_, settled_bytes_) = std::pair(sight.now, figures_->bytes_moved());
-  view.partitions = of_partitions(sight, view.gauges);
+  view.partitions = of_partitions(sight);
   const Statement records = of_records(view), servers_down = of_servers(sight, figures_->outages().lacks_controller());
   const std::string aside = servers_down.stress.empty() ? "" : " " + servers_down.stress + servers_down.rest;
   const std::vector<Statement> candidates{
@@ -238,6 +248,7 @@ ClusterView ClusterBoard::view(const Sight& sight, const std::vector<ServerView>
       view.gauges.leaderless > 0 ? Statement{} : of_reassignment(sight.now, view.gauges),
       Statement{view.partitions.stress, aside, view.partitions.tone},
       servers_down,
+      group_statement(sight, servers),
       records};
   const auto first = std::ranges::find_if(candidates, [](const Statement& one) { return !one.stress.empty(); });
   view.is_healthy = first == candidates.end();

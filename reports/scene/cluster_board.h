@@ -30,7 +30,7 @@ class ClusterBoard {
   const sim::Episode* episode_at(sim::Time now, std::initializer_list<sim::EpisodeKind> kinds) const;
   std::string because(const sim::Episode* episode) const;
   Statement of_clients(sim::Time now, const ClusterView& view) const;
-  Statement of_partitions(const Sight& sight, const sim::Sample& gauges) const;
+  Statement of_partitions(const Sight& sight) const;
   Statement of_reassignment(sim::Time now, const sim::Sample& gauges) const;
   Statement of_records(const ClusterView& view) const;
   void add_awaited(sim::Time now, ClusterView& view) const;

@@ -18,6 +18,11 @@ class PartWriter {
   void text(std::string_view name, std::string_view value) {
     if (!value.empty()) json_.member(name, value);
   }
+  void text(std::string_view name, const Label& label) {
+    if (label.empty()) return;
+    json_.key(name);
+    write(label);
+  }
   void flag(std::string_view name, bool value) {
     if (value) json_.member(name, true);
   }
@@ -49,12 +54,21 @@ class PartWriter {
   void write(std::int64_t value) { json_.value(value); }
   void write(model::NodeId value) { json_.value(model::number(value)); }
 
+  void write(const Label& label) {
+    std::string stored;
+    JsonWriter json(stored);
+    label.write(json);
+    json_.begin_object();
+    json_.member("says", parts_.number_of(stored));
+    json_.end_object();
+  }
   void write(const Ring& ring) {
     json_.begin_object();
     json_.member("due", ring.due.us);
     json_.member("span", ring.span.us);
     flag("urgent", ring.is_urgent);
     text("label", ring.label);
+    text("note", ring.note);
     json_.end_object();
   }
   void write(const Span& span) {
@@ -130,6 +144,9 @@ class PartWriter {
     text("holds", server.holds);
     maybe("ring", server.ring);
     text("watches", server.watches);
+    text("term", server.term);
+    text("group", server.group);
+    text("duty", server.duty);
     maybe("progress", server.progress);
     json_.end_object();
   }
@@ -139,6 +156,7 @@ class PartWriter {
     text("look", row.look);
     json_.member("epoch", row.epoch);
     text("role", row.role);
+    text("term", row.term);
     text("detail", row.detail);
     refer("spans", row.spans);
     refer("epochs", row.epochs);
@@ -148,7 +166,7 @@ class PartWriter {
     maybe("ring", row.ring);
     list("asides", row.asides);
     list("clients", row.clients);
-    text("distance", row.distance);
+    list("distances", row.distances);
     maybe("progress", row.progress);
     json_.end_object();
   }

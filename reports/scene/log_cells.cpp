@@ -1,10 +1,6 @@
 #include "reports/scene/log_cells.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
-
-#include "reports/text/words.h"
 
 namespace reports::scene {
 namespace {
@@ -58,9 +54,7 @@ void add_cell(std::vector<Span>& spans, std::size_t column, model::LeaderEpoch e
   spans.back().labels.push_back(std::move(label));
 }
 
-std::string count_of(std::int64_t records, std::string_view kind) {
-  return counted(records, fmt::format("{} record", kind));
-}
+Label lost_label(std::int64_t records) { return Label("{} acknowledged record{} lost", records, plural(records)); }
 
 class LogPainter {
  public:
@@ -73,9 +67,10 @@ class LogPainter {
   void paint(const DrawnLog& log, RowView& row) const {
     const Records& records = log.copy->records();
     row.spans = cells_of(log, records, [&](Stretch column) { return look_of(log, column); });
-    name_epochs(records, log.start, row);
+    name_epochs(log, records, log.start, row);
     if (log.high_watermark >= 0) {
-      row.high_watermark = {column(log.high_watermark), "high watermark " + number(log.high_watermark)};
+      row.high_watermark = {column(log.high_watermark),
+                            Label("high watermark {}", log.high_watermark).in(Layer::watermarks)};
     }
     row.note = note_of(log, row.node);
     bool has_ghost_in_line = false;
@@ -87,14 +82,13 @@ class LogPainter {
       }
       has_ghost_in_line = true;
       row.spans.insert(row.spans.end(), view.spans.begin(), view.spans.end());
-      name_epochs(ghost->records, 0, row);
+      name_epochs(log, ghost->records, 0, row);
       row.note = view.note;
     }
     if (!has_ghost_in_line) add_missing(log, row);
   }
 
  private:
-  static std::string number(Offset offset) { return grouped(static_cast<std::uint64_t>(offset)); }
   std::size_t column(Offset offset) const { return column_at(edges_, offset); }
   const Records* leading() const { return leader_ < logs_.size() ? &logs_[leader_].copy->records() : nullptr; }
 
@@ -118,16 +112,16 @@ class LogPainter {
   }
 
   // `start` is as in DrawnLog.
-  void name_epochs(const Records& records, Offset start, RowView& row) const {
+  void name_epochs(const DrawnLog& log, const Records& records, Offset start, RowView& row) const {
     for (std::size_t i = 0; i + 1 < edges_.size() && edges_[i] < records.end(); ++i) {
       const model::Batch* first = records.batch_at(edges_[i]);
       const model::Batch* last = records.batch_at(edges_[i + 1] - 1);
       if (first == nullptr || last == nullptr || last->epoch < 0) continue;
       if (edges_[i + 1] <= start) {
-        if (row.epochs.empty()) row.epochs.push_back({i, "snapshot"});
+        if (row.epochs.empty()) row.epochs.push_back({i, Label("snapshot")});
       } else if (row.epochs.empty() || row.epochs.back().epoch != last->epoch) {
-        const std::string_view mixed = first->epoch == last->epoch ? "" : "up to ";
-        row.epochs.push_back({i, fmt::format("{}epoch {}", mixed, last->epoch), {}, last->epoch});
+        const Label name = log.name_epoch(last->epoch);
+        row.epochs.push_back({i, first->epoch == last->epoch ? name : Label("up to {}", name), {}, last->epoch});
       }
     }
   }
@@ -139,17 +133,17 @@ class LogPainter {
         cells_of(log, records, [&](Stretch column) { return records.lost.overlaps(column) ? "lost" : "cut"; }),
         {column(records.from())}};
     if (records.lost.count() > 0) {
-      view.note.text = count_of(records.lost.count(), "acknowledged") + " lost";
+      view.note.text = lost_label(records.lost.count());
       view.note.tone = "bad";
     } else if (records.batches.front().producer == model::kNoNode) {
-      view.note.text = fmt::format("{} {}", counted(count, "record"), ghost.how);
+      view.note.text = Label("{} {}", records_label(count), ghost.how);
     } else if (ghost.acknowledged == 0) {
-      view.note.text = fmt::format("{} {}", count_of(count, "unacknowledged"), ghost.how);
+      view.note.text = Label("{} {}", Label("{} unacknowledged record{}", count, plural(count)), ghost.how);
     } else {
-      view.note.text = fmt::format("{} {}", counted(count, "record"), ghost.how);
+      view.note.text = Label("{} {}", records_label(count), ghost.how);
       const bool is_safe = leading() != nullptr && agree_at(records, *leading(), records.end() - 1);
-      view.note.text += is_safe ? "; the leader has a copy"
-                                : fmt::format(", {} acknowledged", number(std::min(ghost.acknowledged, count)));
+      view.note.text = is_safe ? Label("{}; the leader has a copy", view.note.text)
+                               : Label("{}, {} acknowledged", view.note.text, std::min(ghost.acknowledged, count));
     }
     return view;
   }
@@ -185,21 +179,22 @@ class LogPainter {
     const Records& records = log.copy->records();
     const auto at = [&](const Stretches& marked) { return column(marked.all().front().from); };
     if (!log.is_leader && records.lost.count() > 0) {
-      return Note{at(records.lost), count_of(records.lost.count(), "acknowledged") + " lost", "bad"};
+      return Note{at(records.lost), lost_label(records.lost.count()), "bad"};
     }
     if (const auto alone = acknowledged_alone(log)) {
-      return Note{*alone, "acknowledged, but only on " + config_.name_of(node)};
+      return Note{*alone, Label("acknowledged, but only on {}", config_.name_of(node))};
     }
     if (const auto differs = log.start == 0 && leading() != nullptr && logs_[leader_].start == 0
                                  ? divergence_of(records)
                                  : std::nullopt) {
-      return Note{*differs, fmt::format("differs from {}'s log", config_.name_of(board_.rows[leader_].node)), "bad"};
+      return Note{*differs, Label("differs from {}'s log", config_.name_of(board_.rows[leader_].node)), "bad"};
     }
     const Stretches& twice = log.copy->twice();
     const Stretches& failed = log.copy->failed();
-    if (log.is_leader && twice.count() > 0) return Note{at(twice), counted(twice.count(), "duplicate"), "bad"};
+    if (log.is_leader && twice.count() > 0)
+      return Note{at(twice), Label("{} duplicate{}", twice.count(), plural(twice.count())), "bad"};
     if (log.is_leader && failed.count() > 0) {
-      return Note{at(failed), count_of(failed.count(), "failed") + " in the log", "bad"};
+      return Note{at(failed), Label("{} failed record{} in the log", failed.count(), plural(failed.count())), "bad"};
     }
     return std::nullopt;
   }
@@ -210,7 +205,7 @@ class LogPainter {
     for (std::size_t i = column(end); i < column(leading()->end()); ++i) add_cell(row.spans, i, 0, "missing", {});
     // A healthy follower is one record behind all the time.
     if (!row.note && leading()->end() - end > 1)
-      row.note = {column(end), counted(leading()->end() - end, "record") + " behind"};
+      row.note = {column(end), Label("{} behind", records_label(leading()->end() - end))};
   }
 
   const model::ClusterConfig& config_;

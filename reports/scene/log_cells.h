@@ -30,6 +30,7 @@ struct DrawnLog {
   std::function<std::string(model::NodeId, std::int32_t)> name_of = {};
   // Names a record that has no producer. It may be empty.
   std::function<std::string(model::Offset)> name_at = {};
+  Label (*name_epoch)(std::int64_t) = leader_epoch_label;
 };
 
 // Sets the board's edges, and the cells and notes of its rows. `logs` has one entry for each row.

@@ -137,7 +137,7 @@ void LogCopy::follow(const model::MetadataLog& log) {
   }
 }
 
-void LogCopy::cut(Offset to, std::string_view how, const RecordFates& fates) {
+void LogCopy::cut(Offset to, const Label& how, const RecordFates& fates) {
   if (to >= records_.end()) return;
   std::vector<Batch>& batches = records_.batches;
   std::size_t kept = model::first_batch_in(batches, to);

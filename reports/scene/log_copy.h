@@ -4,12 +4,12 @@
 
 #include <cstdint>
 #include <map>
-#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "model/data/log.h"
 #include "model/metadata/metadata_log.h"
+#include "reports/scene/label.h"
 
 namespace reports::scene {
 
@@ -65,7 +65,7 @@ bool agree_at(const Records& a, const Records& b, model::Offset offset);
 // Records that a log once had.
 struct Ghost {
   Records records;
-  std::string_view how;  // "truncated"
+  Label how;  // "truncated"
   std::int64_t acknowledged = 0;
 };
 
@@ -74,7 +74,7 @@ class LogCopy {
   void follow(const model::Log& log);
   void follow(const model::MetadataLog& log);
   // Removes the records from `to` on. They become a ghost unless `how` is empty.
-  void cut(model::Offset to, std::string_view how, const RecordFates& fates);
+  void cut(model::Offset to, const Label& how, const RecordFates& fates);
   // Marks the lost and the failed records, and drops ghosts of records that the log has fetched again.
   void review(const RecordFates& fates);
 

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <optional>
-#include <string>
 
 #include "reports/scene/record_names.h"
 #include "reports/scene/views.h"
@@ -19,6 +18,7 @@ std::optional<MessageView> message_of(const model::ClusterConfig& config, const 
 // the message that led to the fact, or is kNoNode.
 std::optional<MessageView> answer_of(model::NodeId teller, const model::Fact& fact, model::NodeId sender);
 
-std::string vote_request_words(model::LeaderEpoch epoch, model::Offset log_end, bool is_pre_vote);
+Label fetch_words(model::Offset offset);
+Label vote_request_words(model::LeaderEpoch epoch, model::Offset log_end, bool is_pre_vote);
 
 }  // namespace reports::scene

@@ -64,7 +64,7 @@ std::vector<FirstRecord> first_records(const sim::Outcome& outcome, const Boards
   for (const sim::RecordedFact& told : outcome.facts) {
     const auto* appended = std::get_if<model::RecordsAppended>(&told.fact);
     const auto board = appended == nullptr ? std::nullopt : boards.of(appended->partition);
-    if (!board || is_listed[*board]) continue;
+    if (!board || boards.is_internal(*board) || is_listed[*board]) continue;
     is_listed[*board] = true;
     written.push_back({*board, told.at});
   }
@@ -83,14 +83,14 @@ class SubjectFinder {
   std::size_t board() const { return board_; }
 
   void follow(const sim::Outcome& outcome, const Line& line) {
+    if (follow_group(outcome, line)) return;
     std::optional<std::size_t> first;
     for (const std::size_t fact : line.facts) {
       const std::optional<std::size_t> board = boards_.of(outcome.facts[fact].fact);
       if (board == board_) return;
-      if (!first) first = board;
+      if (board && (!first || (boards_.is_internal(*first) && *board < boards_.of_users()))) first = board;
     }
     if (first) return show(*first);
-    if (line.facts.empty()) return;
     const model::Fact& fact = outcome.facts[line.facts.front()].fact;
     if (const auto* changed = std::get_if<model::BrokerChanged>(&fact)) show_broker(changed->broker, line.at);
     if (const auto* closed = std::get_if<model::ZkSessionClosed>(&fact)) show_broker(closed->owner, line.at);
@@ -103,6 +103,7 @@ class SubjectFinder {
     }
     const std::vector<model::NodeId>& nodes = targets_of(applied);
     if (nodes.empty()) return;
+    if (plan_.config.is_consumer(nodes.front())) return show_member(nodes.front());
     if (plan_.config.is_controller(nodes.front())) return show(boards_.last());
     if (board_ != boards_.last() || !plan_.config.voters.contains(nodes.front()))
       show_broker(nodes.front(), applied.at);
@@ -112,6 +113,36 @@ class SubjectFinder {
   void show(std::size_t board) {
     board_ = board;
     if (board != boards_.last()) partition_ = board;
+  }
+
+  // A group's lines are drawn with the partition that has lost its reader, instead of the log of the group's offsets.
+  // Returns whether the line has been dealt with.
+  bool follow_group(const sim::Outcome& outcome, const Line& line) {
+    using namespace model;
+    if (line.facts.empty()) {
+      if (unread_) show(*unread_);
+      return true;
+    }
+    for (const std::size_t index : line.facts) {
+      const sim::RecordedFact& told = outcome.facts[index];
+      if (const auto* removed = std::get_if<MemberRemoved>(&told.fact)) show_member(removed->consumer);
+      if (!std::holds_alternative<PartitionAssigned>(told.fact)) continue;
+      if (const auto board = boards_.of(told.fact)) owned_[told.node] = *board;
+    }
+    const sim::RecordedFact& first = outcome.facts[line.facts.front()];
+    const std::optional<std::size_t> own = boards_.of(first.fact);
+    if (unread_ && own && boards_.is_internal(*own) && plan_.config.is_consumer(first.node)) return true;
+    const std::size_t kind = first.fact.index();
+    if (contains(facts_of<GroupStateChanged, MemberRemoved, CommitChecked, PartitionsRevoked>(), kind)) return true;
+    if (!contains(facts_of<PartitionAssigned>(), kind)) unread_.reset();
+    return false;
+  }
+
+  void show_member(model::NodeId consumer) {
+    const auto owned = owned_.find(consumer);
+    if (owned == owned_.end()) return;
+    unread_ = owned->second;
+    show(owned->second);
   }
 
   bool hosts(model::NodeId broker, std::size_t board) const {
@@ -138,7 +169,9 @@ class SubjectFinder {
   const sim::Plan& plan_;
   const Boards& boards_;
   const std::vector<FirstRecord>& written_;
-  std::size_t board_ = 0, partition_ = 0;  // the subject, and the last subject that was a partition
+  std::size_t board_ = 0, partition_ = 0;       // the subject, and the last subject that was a partition
+  std::map<model::NodeId, std::size_t> owned_;  // the board that each member was assigned last
+  std::optional<std::size_t> unread_;           // the board of the member that has just failed
 };
 
 void show_summed_up_steps(const sim::CausalRun& run, const Line& line, std::size_t next_steps, Moment& stop) {
@@ -264,9 +297,9 @@ void add_moves(const sim::Plan& plan, const sim::CausalRun& run, const Boards& b
   };
   // The other partitions get only the moves that the log of the story leaves.
   Allowance of_story{-kMovesSavedMax * price}, of_others = of_story;
+  const bool shows_all = is_small(plan.config);
   // A run without faults has hardly any story, so Next goes from move to move.
-  const bool is_quiet =
-      is_small(plan.config) && (run.outcome.faults.empty() || run.outcome.faults.back().applied.at.us < 0);
+  const bool is_quiet = shows_all && (run.outcome.faults.empty() || run.outcome.faults.back().applied.at.us < 0);
   const std::set<std::size_t> followed = moves_of_extra_records(plan, run.outcome);
   std::set<std::pair<std::size_t, std::optional<std::size_t>>> shown;  // the steps and boards of followed moves
   std::size_t next_stop = 0, taken = 0, board = first_board;
@@ -279,8 +312,7 @@ void add_moves(const sim::Plan& plan, const sim::CausalRun& run, const Boards& b
       taken = std::max(taken, moments[next_stop].shown_steps);
     }
     const std::optional<std::size_t> own = boards.of(told.fact);
-    const bool is_aside =
-        own && own != board && own != boards.last() && (is_small(plan.config) || followed.contains(i));
+    const bool is_aside = own && own != board && *own < boards.of_users() && (shows_all || followed.contains(i));
     // One request can carry the batches of several partitions, and any of them may have the followed record.
     const bool shares_step = steps == taken && followed.contains(i) && !shown.contains({steps, own});
     if ((steps <= taken && !shares_step) || (own != board && !is_aside)) continue;
@@ -381,45 +413,6 @@ std::vector<sim::Time> ticks_of(const sim::Plan& plan, std::vector<sim::Time> ti
 }
 
 }  // namespace
-
-Boards::Boards(const sim::Plan& plan, const sim::Outcome& outcome, const std::vector<Line>& lines,
-               std::vector<model::PartitionId> focus)
-    : partitions_(std::move(focus)), places_(plan.config.partitions.size(), -1), is_kraft_(plan.config.is_kraft()) {
-  if (places_.size() <= kPartitionsMax) partitions_.clear();
-  if (partitions_.empty()) {
-    const auto add = [&](const model::PartitionId* partition) {
-      if (partition == nullptr || partitions_.size() == kPartitionsMax) return;
-      if (std::exchange(places_[model::index(*partition)], 0) < 0) partitions_.push_back(*partition);
-    };
-    for (const sim::RecordedFact& loss : outcome.impact.losses) add(model::partition_of(loss.fact));
-    for (const Line& line : lines) {
-      if (!line.facts.empty()) add(model::partition_of(outcome.facts[line.facts.front()].fact));
-    }
-    for (std::size_t i = 0; i < places_.size(); ++i) {
-      const model::PartitionId partition = model::partition_id(i);
-      add(&partition);
-    }
-    std::sort(partitions_.begin(), partitions_.end());
-  }
-  for (std::size_t i = 0; i < partitions_.size(); ++i) {
-    places_[model::index(partitions_[i])] = static_cast<std::int32_t>(i);
-  }
-}
-
-std::optional<std::size_t> Boards::of(model::PartitionId partition) const {
-  if (model::index(partition) >= places_.size() || places_[model::index(partition)] < 0) return std::nullopt;
-  return static_cast<std::size_t>(places_[model::index(partition)]);
-}
-
-std::optional<std::size_t> Boards::of(const model::Fact& fact) const {
-  using namespace model;
-  if (const PartitionId* partition = partition_of(fact)) return of(*partition);
-  constexpr FactSet kOfQuorum =
-      facts_of<LeaderChange, QuorumRoleChanged, VoteAnswered, MetadataAppended, MetadataTruncated,
-               MetadataHighWatermarkMoved, MetadataSnapshot, MetadataLogLost, QuorumFailed, VotersChanged,
-               VoterChangeRefused, ControllerElected, BelievesController, ControllerResigned>();
-  return is_kraft_ && contains(kOfQuorum, fact.index()) ? std::optional(last()) : std::nullopt;
-}
 
 std::vector<std::uint32_t> faults_of_lines(const sim::Plan& plan, const sim::Outcome& outcome,
                                            const std::vector<Line>& lines) {

@@ -8,36 +8,11 @@
 #include <string>
 #include <vector>
 
+#include "reports/scene/boards.h"
 #include "reports/story/narrate.h"
 #include "sim/why/causes.h"
 
 namespace reports::scene {
-
-// A board is a set of rows that the picture can show. Each of the chosen partitions has one. The last board shows the
-// metadata quorum in KRaft mode, and the brokers without any log in ZooKeeper mode.
-class Boards {
- public:
-  static constexpr std::size_t kPartitionsMax = 64;
-
-  // `focus` names the partitions of a large run. If it is empty, the partitions that the story mentions come first.
-  Boards(const sim::Plan& plan, const sim::Outcome& outcome, const std::vector<Line>& lines,
-         std::vector<model::PartitionId> focus);
-
-  const std::vector<model::PartitionId>& partitions() const { return partitions_; }
-  std::size_t last() const { return partitions_.size(); }
-  std::optional<std::size_t> of(model::PartitionId partition) const;
-  std::optional<std::size_t> of(const model::Fact& fact) const;  // empty if the fact is about no board
-
- private:
-  std::vector<model::PartitionId> partitions_;
-  std::vector<std::int32_t> places_;  // by PartitionId; -1 if the partition has no board
-  bool is_kraft_ = false;
-};
-
-// Whether the page can draw the records of all partitions together.
-inline bool is_small(const model::ClusterConfig& config) {
-  return !config.partitions.empty() && config.partitions.size() <= 6 && config.brokers.size() <= 6;
-}
 
 // What is remarkable about a picture, whatever its line says.
 enum class Drama : std::uint8_t {

@@ -8,6 +8,7 @@
 #include "model/rules/rules.h"
 #include "model/text.h"
 #include "reports/scene/log_cells.h"
+#include "reports/scene/message_words.h"
 #include "reports/scene/partition_waits.h"
 #include "reports/scene/servers.h"
 #include "reports/text/words.h"
@@ -48,7 +49,7 @@ std::optional<Ring> lag_ring(const Sight& sight, model::PartitionId partition, N
       due,
       settings.replica_lag_time_max,
       true,
-      due < sight.now ? "over the lag limit" : "lag limit in",
+      due < sight.now ? Label("over the lag limit").in(Layer::isr) : Label("lag limit in").in(Layer::isr),
       fmt::format("{} has not caught up with {}, but is still in the ISR.", sight.name(follower), sight.name(leader)),
       fmt::format("{} removes {} from the ISR only after {} without catching up (replica.lag.time.max.ms).",
                   sight.name(leader), sight.name(follower), short_seconds(settings.replica_lag_time_max)),
@@ -61,8 +62,7 @@ void add_waiting_fetch(const Sight& sight, model::PartitionId partition, NodeId 
   if (!sight.is_awake(follower) || sight.can_talk(follower, replica->leader)) return;
   for (const model::Fetcher& fetcher : broker_in(sight.world, follower).memory.fetchers) {
     if (fetcher.leader != replica->leader || fetcher.asked != model::Fetcher::Asked::fetch) continue;
-    board.messages.push_back(
-        {follower, replica->leader, fmt::format("Fetch from offset {}", amount(replica->fetch_offset)), true});
+    board.messages.push_back({follower, replica->leader, fetch_words(replica->fetch_offset), true});
     return;
   }
 }
@@ -84,15 +84,15 @@ void add_waiting_writes(const Sight& sight, model::PartitionId partition, const 
     }
     if (sent.count == 0) continue;
     if (!is_consecutive) sent.producer = model::kNoNode;
-    board.messages.push_back({producer.id, link.broker, "Produce " + sight.records.of(partition, sent), true});
+    board.messages.push_back({producer.id, link.broker, Label("Produce {}", sight.records.of(partition, sent)), true});
   }
 }
 
 void add_client_states(const std::vector<ServerView>& processes, RowView& row) {
   for (ClientView& client : row.clients) {
-    const std::string_view state = processes[static_cast<std::size_t>(client.node)].state;
+    const Label& state = processes[static_cast<std::size_t>(client.node)].state;
     if (state.empty()) continue;
-    client.status = state == "not started" ? std::string(state) : fmt::format("{}, {}", state, client.status);
+    client.status = state == Label("not started") ? state : Label("{}, {}", state, client.status);
   }
 }
 
@@ -130,9 +130,9 @@ void PartitionBoard::on_fact(const sim::World& world, NodeId node, const model::
   if (std::holds_alternative<RecordsAppended>(fact) || std::holds_alternative<BecameLeader>(fact)) {
     log_of(node).follow(broker_in(world, node).log(partition_));
   } else if (const auto* truncated = std::get_if<Truncated>(&fact)) {
-    log_of(node).cut(truncated->to, "truncated", fates_);
+    log_of(node).cut(truncated->to, Label("truncated"), fates_);
   } else if (const auto* wiped = std::get_if<LogLost>(&fact)) {
-    log_of(node).cut(wiped->to, "gone from the disk", fates_);
+    log_of(node).cut(wiped->to, Label("gone from the disk"), fates_);
   } else if (std::holds_alternative<ReplicaDeleted>(fact)) {
     log_of(node).cut(0, {}, fates_);
   } else if (const auto* assigned = std::get_if<AssignmentChanged>(&fact)) {
@@ -161,6 +161,7 @@ void PartitionBoard::on_client_fact(NodeId node, const model::Fact& fact) {
       fates_.acknowledged.add(node, first_index(*done), done->count);
   } else if (const auto* read = std::get_if<model::RecordsConsumed>(&fact)) {
     tallies_[node].done += read->count;
+    tallies_[node].read_until = read->base_offset + read->count;
   } else if (const auto* failed = std::get_if<model::RecordsFailed>(&fact)) {
     tallies_[node].failed += failed->count;
     if (!failed->outcome_unknown) return;
@@ -174,12 +175,13 @@ void PartitionBoard::on_client_fact(NodeId node, const model::Fact& fact) {
   }
 }
 
-std::string PartitionBoard::membership(const Sight& sight, NodeId broker, const model::PartitionState& stored) const {
+Label PartitionBoard::membership(const Sight& sight, NodeId broker, const model::PartitionState& stored) const {
   if (stored.isr.contains(broker)) {
     const bool is_at_work = sight.is_awake(broker) && replica_in(sight.world, broker, partition_) != nullptr;
-    return is_at_work ? "in sync (ISR)" : "still in the ISR";
+    return is_at_work ? Label("in sync (ISR)").in(Layer::isr) : Label("still in the ISR").in(Layer::isr);
   }
-  return eligible_.contains(broker) ? "not in ISR, but in ELR" : "not in the ISR";
+  return eligible_.contains(broker) ? Label("not in ISR, but in ELR").in(Layer::isr)
+                                    : Label("not in the ISR").in(Layer::isr);
 }
 
 void PartitionBoard::add_role(const Sight& sight, const ServerView& server, const model::PartitionState& stored,
@@ -190,33 +192,35 @@ void PartitionBoard::add_role(const Sight& sight, const ServerView& server, cons
   row.epoch = std::max(believes ? replica->leader_epoch : stored.leader_epoch, 0);
   row.detail = membership(sight, row.node, stored);
   if (show_stopped(server, row)) {
-    if (is_chosen || believes) row.detail = is_chosen ? "still the leader" : "no longer the leader";
+    if (is_chosen || believes) row.detail = is_chosen ? Label("still the leader") : Label("no longer the leader");
   } else if (believes && is_chosen) {
     row.look = "leader";
-    row.role = fmt::format("leads, epoch {}", replica->leader_epoch);
-    row.detail = "ISR " + model::text_of(stored.isr, config_);
+    row.role = Label("leads");
+    row.term = leader_epoch_label(replica->leader_epoch);
+    row.detail = Label("ISR {}", model::text_of(stored.isr, config_)).in(Layer::isr);
     if (replica->pending != model::PendingIsr::none && !model::same_set(replica->proposed, stored.isr)) {
-      row.asides.push_back("asks for ISR " + model::text_of(replica->proposed, config_));
+      row.asides.push_back(Label("asks for ISR {}", model::text_of(replica->proposed, config_)).in(Layer::isr));
     }
-  } else if (believes && server.state == "stopping") {
+  } else if (believes && server.state == Label("stopping")) {
     row.role = server.state;
-    row.detail = "no longer the leader";
+    row.detail = Label("no longer the leader");
   } else if (believes) {
     row.look = "zombie";
-    row.role = "believes it leads";
-    row.detail = fmt::format("but epoch {} is over", replica->leader_epoch);
+    row.role = Label("believes it leads");
+    row.detail = Label("{} is over", leader_epoch_label(replica->leader_epoch));
   } else if (is_chosen) {
     row.look = "elected";
-    row.role = fmt::format("elected, epoch {}", stored.leader_epoch);
-    row.detail = "ISR " + model::text_of(stored.isr, config_);
-    row.asides.push_back(sight.name(row.node) + " does not know yet");
+    row.role = Label("elected");
+    row.term = leader_epoch_label(stored.leader_epoch);
+    row.detail = Label("ISR {}", model::text_of(stored.isr, config_)).in(Layer::isr);
+    row.asides.emplace_back("{} does not know yet", sight.name(row.node));
   } else if (replica == nullptr) {
-    row.role = server.state.empty() ? "no role yet" : server.state;
+    row.role = server.state.empty() ? Label("no role yet") : server.state;
   } else if (replica->leader == model::kNoNode) {
-    row.role = "has no leader";
+    row.role = Label("has no leader");
   } else {
-    row.role =
-        fmt::format("{}follows {}", replica->leader == stored.leader ? "" : "still ", sight.name(replica->leader));
+    const std::string leader = sight.name(replica->leader);
+    row.role = replica->leader == stored.leader ? Label("follows {}", leader) : Label("still follows {}", leader);
   }
   if (adding_.contains(row.node)) row.asides.emplace_back("being added");
   if (removing_.contains(row.node)) row.asides.emplace_back("being removed");
@@ -241,41 +245,46 @@ void PartitionBoard::add_producers(const Sight& sight, NodeId leader, BoardView&
     const Tally& tally = tallies_[id];
     const model::Acks acks = config_.producer(id).acks;
     ClientView client{.node = id, .is_stopped = !sight.is_awake(id), .broker = leader_known_to(sight, id)};
-    client.setting = acks == model::Acks::all ? "acks=all" : fmt::format("acks={}", static_cast<int>(acks));
-    client.status = amount(tally.done) + (acks == model::Acks::none ? " sent" : " acknowledged");
+    client.setting =
+        Label::verbatim(acks == model::Acks::all ? "acks=all" : fmt::format("acks={}", static_cast<int>(acks)));
+    client.status = acks == model::Acks::none ? Label("{} sent", tally.done) : Label("{} acknowledged", tally.done);
 
-    std::vector<std::string> alarms;
-    if (tally.lost > 0) alarms.push_back(amount(tally.lost) + " of them lost");
-    if (tally.failed > 0) alarms.push_back(amount(tally.failed) + " failed");
-    client.alarm = joined(alarms, ", ");
+    std::vector<Label> alarms;
+    if (tally.lost > 0) alarms.emplace_back("{} of them lost", tally.lost);
+    if (tally.failed > 0) alarms.emplace_back("{} failed", tally.failed);
+    client.alarm = with_commas(alarms);
     if (!client.is_stopped) add_waiting_writes(sight, partition_, producer, board);
     board.rows[row_of(board, {client.broker, leader})].clients.push_back(std::move(client));
   }
 }
 
 // Adds the readers of one row, and returns their positions. ClientView::at is set once the columns are known.
-std::vector<Offset> PartitionBoard::add_readers(const Sight& sight, NodeId leader, BoardView& board, std::size_t row) {
+std::vector<Offset> PartitionBoard::add_readers(const Sight& sight, const std::vector<ServerView>& processes,
+                                                NodeId leader, BoardView& board, std::size_t row) {
   const auto number = static_cast<std::size_t>(config_.partitions[model::index(partition_)].number);
   std::vector<Offset> positions;
   for (const NodeId id : readers_) {
     const model::ConsumerMemory& memory = std::get<model::Consumer>(sight.node(id)).memory;
-    const model::ConsumerPartition known =
+    model::ConsumerPartition known =
         number < memory.partitions.size() ? memory.partitions[number] : model::ConsumerPartition{};
-    // A member of a group appears only at the partitions that it believes it owns.
+    // A member of a group appears at the partitions that it believes it owns, or that it owned when it crashed.
     const bool is_member = config_.consumer(id).subscribes;
-    if (is_member && (memory.partitions.empty() || known.state == model::PositionState::unassigned ||
-                      positions.size() >= kClientsOfKindMax))
-      continue;
+    if (is_member && positions.size() >= kClientsOfKindMax) continue;
+    if (is_member && (memory.partitions.empty() || known.state == model::PositionState::unassigned)) {
+      if (std::ranges::count(processes[static_cast<std::size_t>(id)].owned, partition_) == 0) continue;
+      known = {};
+      known.position = tallies_[id].read_until;
+    }
     const bool prefers = known.preferred != model::kNoNode;
     const NodeId broker = prefers ? known.preferred : known.leader;
     if (row_of(board, {broker, known.fetches_from, leader}) != row) continue;
-    ClientView client{.node = id, .reads = true, .setting = "reader", .is_stopped = !sight.is_awake(id)};
+    ClientView client{.node = id, .reads = true, .setting = Label("reader"), .is_stopped = !sight.is_awake(id)};
     client.broker = broker;
     client.prefers_broker = prefers;
-    if (is_member) client.setting = "generation " + std::to_string(memory.member.generation);
-    client.status = known.position >= 0 ? "at offset " + amount(known.position) : "no position yet";
+    if (is_member && memory.member.generation > 0) client.setting = Label("generation {}", memory.member.generation);
+    client.status = known.position >= 0 ? Label("at offset {}", known.position) : Label("no position yet");
 
-    if (memory.failed) client.alarm = "has failed";
+    if (memory.failed) client.alarm = Label("has failed");
     positions.push_back(known.position);
     board.rows[row].clients.push_back(std::move(client));
   }
@@ -286,10 +295,10 @@ void PartitionBoard::add_words(const Sight& sight, const model::PartitionState* 
   const std::string name = config_.name_of(partition_);
   if (min_insync_replicas_ > 1) board.rule = fmt::format("min.insync.replicas={}", min_insync_replicas_);
   if (stored == nullptr) {
-    board.summary = name + " does not exist yet.";
+    board.summary = Label("{} does not exist yet.", name);
   } else if (stored->leader == model::kNoNode) {
-    board.summary = name + " has no leader.";
-    board.alarm = "no leader";
+    board.summary = Label("{} has no leader.", name);
+    board.alarm = Label("no leader");
     board.reasons.emplace_back(
         "Without an unclean election, only a replica that is known to have every committed record may lead.");
     const auto is_awake = [&](NodeId broker) { return sight.is_awake(broker); };
@@ -298,32 +307,35 @@ void PartitionBoard::add_words(const Sight& sight, const model::PartitionState* 
                        return sight.is_awake(row.node) && sim::is_registered(sight.world.view(), row.node);
                      });
   } else if (!sight.is_awake(stored->leader)) {
-    board.summary = fmt::format("{} is still the leader of {}, but does not run.", sight.name(stored->leader), name);
+    board.summary = Label("{} is still the leader of {}, but does not run.", sight.name(stored->leader), name);
     board.is_stuck = !config_.is_kraft() && !sight.is_awake(model::kZooKeeper);
   } else {
     const LogCopy& log = log_of(stored->leader);
     const Offset end = log.records().end();
-    board.summary = fmt::format("{} leads {}. Its log has {}.", sight.name(stored->leader), name,
-                                end == 0 ? "no records" : counted(end, "record"));
+    board.summary = Label("{} leads {}. Its log has {}.", sight.name(stored->leader), name,
+                          end == 0 ? Label("no records") : records_label(end));
     board.is_remarkable = log.twice().count() > 0 || repeated_ > 0 || log.failed().count() > 0;
     if (log.twice().count() > 0) {
-      board.summary += fmt::format(" Retries have added {}.", counted(log.twice().count(), "duplicate"));
+      board.summary = Label("{} Retries have added {}.", board.summary,
+                            Label("{} duplicate{}", log.twice().count(), plural(log.twice().count())));
     } else if (repeated_ > 0) {
-      board.summary += fmt::format(" Retries have repeated {}, but added no duplicate.", counted(repeated_, "record"));
+      board.summary =
+          Label("{} Retries have repeated {}, but added no duplicate.", board.summary, records_label(repeated_));
       board.has_harmless_retries = true;
     }
     if (log.failed().count() > 0) {
-      board.summary += fmt::format(" The producer was told that {} of them failed.", amount(log.failed().count()));
+      board.summary =
+          Label("{} The producer was told that {} of them failed.", board.summary, amount(log.failed().count()));
     }
     auto needed = static_cast<std::size_t>(min_insync_replicas_);
     if (sight.plan.rules->min_isr_capped_by_replicas)
       needed = std::min(needed, sight.world.assignment(partition_).size());
-    if (stored->isr.size() < needed) board.alarm = fmt::format("ISR below minimum of {}", needed);
+    if (stored->isr.size() < needed) board.alarm = Label("ISR below minimum of {}", std::to_string(needed));
   }
   for (const auto& [reason, count] : losses_) {
-    board.losses.push_back(
-        fmt::format("{} lost: {}", counted(count, "acknowledged record"),
-                    reason == model::LossReason::none ? "Kafka's guarantee is broken" : loss_text(reason)));
+    board.losses.emplace_back(
+        "{} acknowledged record{} lost: {}", count, plural(count),
+        reason == model::LossReason::none ? Label("Kafka's guarantee is broken") : Label(loss_text(reason)));
   }
 }
 
@@ -343,7 +355,7 @@ void PartitionBoard::mark_unreadable(const Sight& sight, BoardView& board) {
   const Offset high_watermark = replica_in(sight.world, row->node, partition_)->high_watermark;
   board.has_unreadable_records = is_acknowledged_by_all(row->node, high_watermark);
   if (!board.has_unreadable_records || row->note) return;
-  row->note = {column_at(board.edges, high_watermark), "acknowledged, but not readable yet"};
+  row->note = {column_at(board.edges, high_watermark), Label("acknowledged, but not readable yet")};
 }
 
 BoardView PartitionBoard::view(const Sight& sight, const std::vector<ServerView>& servers,
@@ -365,8 +377,9 @@ BoardView PartitionBoard::view(const Sight& sight, const std::vector<ServerView>
     if (is_gone && !gets_unanswered_writes(sight, replica.node)) continue;
     RowView row{.node = replica.node};
     add_role(sight, servers[static_cast<std::size_t>(replica.node)], stored, row);
-    if (!is_assigned || state == nullptr) row.detail = is_assigned ? "no replica yet" : "no longer a replica";
-    if (is_gone && row.look == "plain") row.role = "does not lead";
+    if (!is_assigned || state == nullptr)
+      row.detail = is_assigned ? Label("no replica yet") : Label("no longer a replica");
+    if (is_gone && row.look == "plain") row.role = Label("does not lead");
     board.has_deposed_leader |= row.look == "zombie" && is_assigned && !removing_.contains(replica.node);
     if (stored.isr.contains(replica.node)) row.ring = lag_ring(sight, partition_, stored.leader, replica.node);
     add_waiting_fetch(sight, partition_, replica.node, board);
@@ -380,7 +393,7 @@ BoardView PartitionBoard::view(const Sight& sight, const std::vector<ServerView>
                     .name_of = name_of});
     board.rows.push_back(std::move(row));
   }
-  for (std::size_t i = 0; i < logs.size(); ++i) logs[i].readers = add_readers(sight, stored.leader, board, i);
+  for (std::size_t i = 0; i < logs.size(); ++i) logs[i].readers = add_readers(sight, servers, stored.leader, board, i);
   draw_logs(config_, logs, fates_, board);
   mark_unreadable(sight, board);
   for (std::size_t i = 0; i < logs.size(); ++i) {

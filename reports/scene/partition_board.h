@@ -35,17 +35,19 @@ class PartitionBoard {
   };
   struct Tally {
     std::int64_t done = 0, failed = 0, lost = 0;  // done: acknowledged or read
+    model::Offset read_until = model::kUnknownOffset;
   };
 
   LogCopy& log_of(model::NodeId broker);
   std::string records_at(const Sight& sight, model::NodeId broker, model::Offset from, model::Offset count);
   void on_client_fact(model::NodeId node, const model::Fact& fact);
-  std::string membership(const Sight& sight, model::NodeId broker, const model::PartitionState& stored) const;
+  Label membership(const Sight& sight, model::NodeId broker, const model::PartitionState& stored) const;
   void add_role(const Sight& sight, const ServerView& server, const model::PartitionState& stored, RowView& row) const;
   model::NodeId leader_known_to(const Sight& sight, model::NodeId producer) const;
   bool gets_unanswered_writes(const Sight& sight, model::NodeId broker) const;
   void add_producers(const Sight& sight, model::NodeId leader, BoardView& board);
-  std::vector<model::Offset> add_readers(const Sight& sight, model::NodeId leader, BoardView& board, std::size_t row);
+  std::vector<model::Offset> add_readers(const Sight& sight, const std::vector<ServerView>& processes,
+                                         model::NodeId leader, BoardView& board, std::size_t row);
   void add_words(const Sight& sight, const model::PartitionState* stored, BoardView& board);
   bool is_acknowledged_by_all(model::NodeId broker, model::Offset offset);
   void mark_unreadable(const Sight& sight, BoardView& board);

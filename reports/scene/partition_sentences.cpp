@@ -31,7 +31,7 @@ model::Batch batch_of(model::NodeId producer, const Fact& fact) {
 std::string PartitionBoard::records_at(const Sight& sight, NodeId broker, Offset from, Offset count) {
   const model::Batch* batch = log_of(broker).records().batch_at(from);
   if (batch == nullptr || batch->end() < from + count) return counted(count, "record");
-  return sight.records.of(partition_, part_between(*batch, from, from + count));
+  return sight.records.of(partition_, part_between(*batch, from, from + count)).english();
 }
 
 bool PartitionBoard::moves_extra_record(const Sight& sight, NodeId node, const model::Fact& fact) {
@@ -76,7 +76,7 @@ std::string PartitionBoard::commit_words(const Sight& sight, NodeId leader, cons
 }
 
 std::string PartitionBoard::leading_words(const Sight& sight, NodeId leader, const model::BecameLeader& leads) {
-  std::string words = fmt::format("{} learns that it leads {} in epoch {}.", sight.name(leader),
+  std::string words = fmt::format("{} learns that it leads {} in leader epoch {}.", sight.name(leader),
                                   config_.name_of(partition_), leads.leader_epoch);
   const model::Partition* replica = replica_in(sight.world, leader, partition_);
   if (replica == nullptr || !is_acknowledged_by_all(leader, replica->high_watermark)) return words;
@@ -93,7 +93,7 @@ std::string PartitionBoard::repair_words(const Sight& sight, NodeId follower, co
   const model::Batch* rival = leading.batch_at(truncated.to);
   if (last == nullptr || rival == nullptr || rival->epoch >= last->epoch) return {};
   if (std::ranges::count(leading.batches, last->epoch, &model::Batch::epoch) > 0) return {};
-  return fmt::format("The logs had diverged: {} has no epoch {}.", sight.name(replica->leader), last->epoch);
+  return fmt::format("The logs had diverged: {} has no leader epoch {}.", sight.name(replica->leader), last->epoch);
 }
 
 std::string PartitionBoard::read_words(const Sight& sight, NodeId reader, const model::RecordsConsumed& read) const {
@@ -106,7 +106,8 @@ std::string PartitionBoard::read_words(const Sight& sight, NodeId reader, const 
     remark = ", which has the only replica and waits for no other broker";
   }
   return fmt::format("The consumer {} reads {} from {}{}.", sight.name(reader),
-                     sight.records.of(partition_, batch_of(read.producer, read)), sight.name(read.broker), remark);
+                     sight.records.of(partition_, batch_of(read.producer, read)).english(), sight.name(read.broker),
+                     remark);
 }
 
 std::string PartitionBoard::says(const Sight& sight, NodeId node, const model::Fact& fact) {
@@ -123,7 +124,7 @@ std::string PartitionBoard::says(const Sight& sight, NodeId node, const model::F
     return fmt::format("{} learns from a fetch response that the high watermark is {}.", who, amount(moved->to));
   }
   if (const auto* done = std::get_if<RecordsAcknowledged>(&fact)) {
-    const std::string what = sight.records.of(partition_, batch_of(node, *done));
+    const std::string what = sight.records.of(partition_, batch_of(node, *done)).english();
     return config_.producer(node).acks == Acks::none ? fmt::format("{} sends {} and expects no answer.", who, what)
                                                      : fmt::format("{} gets the acknowledgement of {}.", who, what);
   }
@@ -132,7 +133,7 @@ std::string PartitionBoard::says(const Sight& sight, NodeId node, const model::F
   if (const auto* follows = std::get_if<BecameFollower>(&fact)) {
     if (follows->leader == kNoNode)
       return fmt::format("{} learns that {} has no leader.", who, config_.name_of(partition_));
-    return fmt::format("{} follows {} in epoch {}.", who, sight.name(follows->leader), follows->leader_epoch);
+    return fmt::format("{} follows {} in leader epoch {}.", who, sight.name(follows->leader), follows->leader_epoch);
   }
   return {};
 }

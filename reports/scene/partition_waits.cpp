@@ -7,6 +7,7 @@
 
 #include "model/client/accumulator.h"
 #include "model/data/sizes.h"
+#include "reports/scene/message_words.h"
 #include "reports/text/words.h"
 
 namespace reports::scene {
@@ -20,12 +21,12 @@ struct WaitPainter {
   const model::PartitionState& stored;
   BoardView& board;
 
-  std::string obstacle_of(NodeId producer, NodeId broker) const {
-    if (stored.leader == model::kNoNode) return "there is no leader";
-    if (!sight.can_talk(producer, broker)) return sight.name(broker) + " does not answer";
-    if (sight.plan.config.producer(producer).acks != model::Acks::all) return "";
+  Label obstacle_of(NodeId producer, NodeId broker) const {
+    if (stored.leader == model::kNoNode) return Label("there is no leader");
+    if (!sight.can_talk(producer, broker)) return Label("{} does not answer", sight.name(broker));
+    if (sight.plan.config.producer(producer).acks != model::Acks::all) return {};
     for (const NodeId follower : stored.isr) {
-      if (!sight.can_talk(follower, stored.leader)) return sight.name(follower) + " cannot copy";
+      if (!sight.can_talk(follower, stored.leader)) return Label("{} cannot copy", sight.name(follower));
     }
     return board.alarm;
   }
@@ -63,6 +64,12 @@ struct WaitPainter {
     return serves && client.delay.empty() ? "flows" : "waits";
   }
 
+  // `layer` shows what that distance delays.
+  void add_distance(NodeId to, Layer layer, RowView& row) const {
+    const std::string way = sight.distance(row.node, to);
+    if (!way.empty()) row.distances.push_back(Label("{} from {}", way, sight.name(to)).in(layer));
+  }
+
   void add_held_fetch(NodeId follower) const {
     const model::Partition* replica = replica_in(sight.world, follower, partition);
     const auto is_held = [&](const model::Served& served) {
@@ -70,10 +77,10 @@ struct WaitPainter {
     };
     if (replica == nullptr || !model::has_any(broker_in(sight.world, stored.leader).memory.served, is_held)) return;
     const bool is_throttled = replica->fetch_offset < broker_in(sight.world, stored.leader).log(partition).end();
-    board.messages.push_back({follower, stored.leader,
-                              fmt::format("Fetch from offset {} waits {}", amount(replica->fetch_offset),
-                                          is_throttled ? "at the leader" : "for a record"),
-                              false, true});
+    const Label fetch = fetch_words(replica->fetch_offset);
+    board.messages.push_back(
+        {follower, stored.leader,
+         is_throttled ? Label("{} waits at the leader", fetch) : Label("{} waits for a record", fetch), false, true});
   }
 
   void explain_high_watermark(NodeId follower) const {
@@ -93,7 +100,7 @@ struct WaitPainter {
     const std::int64_t left =
         model::bytes_of(sight.plan.config, partition, batches, broker_in(sight.world, replica).log(partition).end());
     return {left == 0 ? 100 : std::min<std::int64_t>((all - left) / std::max<std::int64_t>(all / 100, 1), 99),
-            model::bytes_text(left) + " left"};
+            Label("{} left", model::bytes_text(left))};
   }
 
   void explain_readers() const {
@@ -102,8 +109,8 @@ struct WaitPainter {
     for (const RowView& row : board.rows) {
       for (const ClientView& client : row.clients) {
         if (!client.reads || !client.at) continue;
-        positions.push_back(sight.name(client.node) + " is " + client.status);
-        distinct.insert(client.status);
+        positions.push_back(sight.name(client.node) + " is " + client.status.english());
+        distinct.insert(client.status.english());
         const std::string_view rack = sight.plan.place_of(client.node);
         if (client.distance.empty() && (rack.empty() || rack != sight.plan.place_of(row.node))) continue;
         board.reasons.push_back(
@@ -132,9 +139,9 @@ void add_waits(const Sight& sight, model::PartitionId partition, const model::Pa
       if (!client.reads) painter.add_queue(row.node, client);
       client.flow = painter.flow_of(client);
     }
+    if (!sight.plan.config.is_kraft()) painter.add_distance(model::kZooKeeper, Layer::sessions, row);
     if (stored.leader == model::kNoNode || stored.leader == row.node) continue;
-    if (const std::string way = sight.distance(row.node, stored.leader); !way.empty())
-      row.distance = way + " from " + sight.name(stored.leader);
+    painter.add_distance(stored.leader, Layer::watermarks, row);
     if (adding.contains(row.node)) row.progress = painter.copy_of(row.node);
     if (shows_fetches) painter.add_held_fetch(row.node);
     painter.explain_high_watermark(row.node);

@@ -55,46 +55,47 @@ class MemberPainter {
 
   void operator()(const model::Leader& leader) {
     row_.look = server_.is_zombie ? "zombie" : "leader";
-    row_.role = server_.is_zombie ? "believes it leads" : fmt::format("leads, epoch {}", row_.epoch);
-    row_.detail = server_.is_zombie ? fmt::format("but epoch {} is over", row_.epoch) : "active controller";
-    row_.asides = {"elected by " + model::text_of(leader.granting, sight_.plan.config)};
-    if (server_.is_zombie) row_.asides.push_back(fmt::format("in epoch {}", row_.epoch));
-    if (member_.memory->high_watermark < 0) row_.asides.emplace_back("no high watermark yet");
+    row_.role = server_.is_zombie ? Label("believes it leads") : Label("leads");
+    if (!server_.is_zombie) row_.term = quorum_epoch_label(row_.epoch);
+    row_.detail = server_.is_zombie ? Label("{} is over", quorum_epoch_label(row_.epoch)) : Label("active controller");
+    row_.asides = {Label("elected by {}", model::text_of(leader.granting, sight_.plan.config))};
+    if (server_.is_zombie) row_.asides.emplace_back("in {}", quorum_epoch_label(row_.epoch));
+    if (member_.memory->high_watermark < 0) row_.asides.push_back(Label("no high watermark yet").in(Layer::watermarks));
     const auto reachable = std::count_if(voters().begin(), voters().end(), [&](model::ReplicaKey voter) {
       return sight_.can_talk(row_.node, voter.node);
     });
     add_ring(model::TimerKind::quorum_check, settings_.controller_quorum_fetch_timeout * 3 / 2, reachable < majority(),
-             reachable < majority() ? "resigns in" : "check-quorum timer",
+             reachable < majority() ? Label("resigns in") : Label("check-quorum timer"),
              "{} gets no fetches from a majority, and resigns if that lasts.");
   }
   void operator()(const model::Follower& follower) {
-    row_.role = "follows " + sight_.name(follower.leader);
+    row_.role = Label("follows {}", sight_.name(follower.leader));
     // Older versions forget their vote when they begin to follow.
     if (!is_voter() || member_.disk->election.voted.node != model::kNoNode) add_vote();
     const bool is_alone = !sight_.can_talk(row_.node, follower.leader);
     add_ring(model::TimerKind::quorum_fetch, settings_.controller_quorum_fetch_timeout, is_alone,
-             is_alone ? "times out in" : "fetch timer",
+             is_alone ? Label("times out in") : Label("fetch timer"),
              "{} gets no answer from its leader, and waits for its fetch timeout.");
   }
   void operator()(const model::Candidate& candidate) {
-    row_.role = "candidate";
+    row_.role = Label("candidate");
     add_answers(candidate.answers, false);
     if (!candidate.backing_off) return add_election_ring();
-    add_ring(model::TimerKind::quorum_backoff, settings_.controller_quorum_election_backoff_max, true, "tries again in",
-             "{} has not won, and waits for a random time before it tries again.");
+    add_ring(model::TimerKind::quorum_backoff, settings_.controller_quorum_election_backoff_max, true,
+             Label("tries again in"), "{} has not won, and waits for a random time before it tries again.");
   }
   void operator()(const model::Prospective& prospective) {
-    row_.role = "prospective";
+    row_.role = Label("prospective");
     add_answers(prospective.answers, true);
     add_election_ring();
   }
   void operator()(const model::Unattached&) {
-    row_.role = "has no leader";
+    row_.role = Label("has no leader");
     add_vote();
     add_election_ring();
   }
   void operator()(const model::Resigned&) {
-    row_.role = "resigned";
+    row_.role = Label("resigned");
     add_election_ring();
   }
 
@@ -103,7 +104,7 @@ class MemberPainter {
   std::ptrdiff_t majority() const { return static_cast<std::ptrdiff_t>(voters().size() / 2 + 1); }
   bool is_voter() const { return model::nodes_of(voters()).contains(row_.node); }
 
-  void add_ring(model::TimerKind timer, model::Duration span, bool is_urgent, std::string_view label,
+  void add_ring(model::TimerKind timer, model::Duration span, bool is_urgent, const Label& label,
                 std::string_view says) {
     const std::optional<sim::Time> due = sight_.world.due(row_.node, {timer, 0});
     if (!due || !is_voter()) return;
@@ -113,7 +114,8 @@ class MemberPainter {
   }
 
   void add_election_ring() {
-    add_ring(model::TimerKind::quorum_election, settings_.controller_quorum_election_timeout * 2, true, "election in",
+    add_ring(model::TimerKind::quorum_election, settings_.controller_quorum_election_timeout * 2, true,
+             Label("election in"),
              std::holds_alternative<model::Unattached>(member_.memory->state)
                  ? "{} knows no leader, and waits for its election timer."
                  : "{} is not a leader, and waits for votes or for the next election.");
@@ -122,10 +124,10 @@ class MemberPainter {
   void add_vote() {
     const NodeId voted = member_.disk->election.voted.node;
     if (!is_voter()) {
-      row_.asides = {"observer", "has no vote"};
+      row_.asides = {Label("observer"), Label("has no vote")};
     } else {
-      row_.asides = {voted == model::kNoNode ? "has not voted" : "voted for " + sight_.name(voted),
-                     fmt::format("in epoch {}", row_.epoch)};
+      row_.asides = {voted == model::kNoNode ? Label("has not voted") : Label("voted for {}", sight_.name(voted)),
+                     Label("in {}", quorum_epoch_label(row_.epoch))};
     }
   }
 
@@ -133,9 +135,9 @@ class MemberPainter {
     row_.look = "candidate";
     const auto is_awake = [&](model::ReplicaKey voter) { return sight_.is_awake(voter.node); };
     board_.is_stuck |= std::count_if(voters().begin(), voters().end(), is_awake) < majority();
-    std::vector<std::string> granted, refused;
+    std::vector<Label> granted, refused;
     for (const model::VoterAnswer& answer : answers) {
-      const std::string name = answer.voter == row_.node ? "its own" : sight_.name(answer.voter);
+      const Label name = answer.voter == row_.node ? Label("its own") : Label::verbatim(sight_.name(answer.voter));
       if (answer.vote == model::Vote::granted) granted.push_back(name);
       if (answer.vote == model::Vote::rejected) refused.push_back(name);
       if (answer.vote != model::Vote::unrecorded || !sight_.world.is_running(answer.voter)) continue;
@@ -143,10 +145,11 @@ class MemberPainter {
                                  vote_request_words(row_.epoch, member_.disk->log.end(), is_pre_vote),
                                  !sight_.can_talk(row_.node, answer.voter)});
     }
-    row_.asides = {
-        fmt::format("{} of {} needed", counted(std::ssize(granted), is_pre_vote ? "pre-vote" : "vote"), majority()),
-        joined(granted, ", ")};
-    if (!refused.empty()) row_.asides.push_back("refused by " + joined(refused, ", "));
+    const std::int64_t votes = std::ssize(granted);
+    row_.asides = {is_pre_vote ? Label("{} pre-vote{} of {} needed", votes, plural(votes), majority())
+                               : Label("{} vote{} of {} needed", votes, plural(votes), majority()),
+                   with_commas(granted)};
+    if (!refused.empty()) row_.asides.emplace_back("refused by {}", with_commas(refused));
   }
 
   const Sight& sight_;
@@ -183,9 +186,9 @@ void QuorumBoard::on_fact(const sim::World& world, NodeId node, const model::Fac
   if (std::holds_alternative<model::MetadataAppended>(fact)) {
     log->second.follow(model::raft_disk_of(world.nodes()[static_cast<std::size_t>(node)])->log);
   } else if (const auto* truncated = std::get_if<model::MetadataTruncated>(&fact)) {
-    log->second.cut(truncated->to, "truncated", {});
+    log->second.cut(truncated->to, Label("truncated"), {});
   } else if (const auto* wiped = std::get_if<model::MetadataLogLost>(&fact)) {
-    log->second.cut(wiped->to, "gone from the disk", {});
+    log->second.cut(wiped->to, Label("gone from the disk"), {});
   } else if (const auto* snapshot = std::get_if<model::MetadataSnapshot>(&fact)) {
     if (snapshot->loaded) log->second.cut(0, {}, {});
   }
@@ -193,19 +196,20 @@ void QuorumBoard::on_fact(const sim::World& world, NodeId node, const model::Fac
 
 BoardView QuorumBoard::view(const Sight& sight, const std::vector<ServerView>& servers) {
   const model::ClusterConfig& config = sight.plan.config;
-  BoardView board{.summary = "The metadata quorum has no leader.", .alarm = "no leader"};
+  BoardView board{.summary = Label("The metadata quorum has no leader."), .alarm = Label("no leader")};
   std::vector<DrawnLog> logs;
   for (auto& [node, copy] : logs_) {
     const ServerView& server = servers[static_cast<std::size_t>(node)];
     const model::RaftDisk* disk = model::raft_disk_of(sight.node(node));
     const model::RaftMemory* memory = model::member_of(sight.node(node)).memory;
-    RowView row{.node = node, .role = "starting"};
-    DrawnLog log{.copy = &copy, .is_on_disk = !sight.world.is_running(node)};
+    RowView row{.node = node, .role = Label("starting")};
+    DrawnLog log{.copy = &copy, .is_on_disk = !sight.world.is_running(node), .name_epoch = quorum_epoch_label};
     if (disk != nullptr) {
       copy.follow(disk->log);
       copy.review({});
       row.epoch = disk->election.epoch;
-      row.detail = fmt::format("{}epoch {}", disk->election.leader == node ? "led in " : "", row.epoch);
+      row.detail = quorum_epoch_label(row.epoch);
+      if (disk->election.leader == node) row.detail = Label("led in {}", row.detail);
       log.start = disk->log.start;
       log.name_at = [&config, disk](model::Offset offset) { return word_at(config, disk->log, offset); };
     }
@@ -214,9 +218,12 @@ BoardView QuorumBoard::view(const Sight& sight, const std::vector<ServerView>& s
     log.is_leader = !server.badge.empty() && !server.is_zombie;
     if (!show_stopped(server, row) && is_member) std::visit(MemberPainter(sight, server, row, board), memory->state);
     if (log.is_leader) {
-      board.summary = fmt::format("{} {} the metadata quorum in epoch {}.", sight.name(node),
-                                  sight.is_awake(node) ? "leads" : "is paused, but still leads", row.epoch);
-      board.alarm.clear();
+      const Label leads = sight.is_awake(node)
+                              ? Label("{} leads the metadata quorum", sight.name(node))
+                              : Label("{} is paused, but still leads the metadata quorum", sight.name(node));
+      board.summary =
+          Label("{}.", Label("{} in {}", leads, quorum_epoch_label(row.epoch)).in(Layer::controller_epochs, leads));
+      board.alarm = {};
     }
 
     board.rows.push_back(std::move(row));

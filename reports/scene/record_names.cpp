@@ -1,7 +1,5 @@
 #include "reports/scene/record_names.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "model/base/ensure.h"
@@ -72,21 +70,21 @@ std::string RecordNames::of(model::PartitionId partition, model::NodeId producer
   return number < kLetters ? letter : letter + std::to_string(number / kLetters + 1);
 }
 
-std::string RecordNames::of(model::PartitionId partition, const model::Batch& batch) const {
+Label RecordNames::of(model::PartitionId partition, const model::Batch& batch) const {
   constexpr std::int32_t kRangeMax = 12;
   constexpr std::int32_t kListMax = 4;
-  if (batch.producer == model::kNoNode || batch.count > kRangeMax) return counted(batch.count, "record");
+  if (batch.producer == model::kNoNode || batch.count > kRangeMax) return records_label(batch.count);
   const auto name = [&](std::int32_t index) { return of(partition, batch.producer, index); };
   const std::int32_t first = first_index(batch);
   const std::int32_t last = end_index(batch) - 1;
   // A range would also claim the records that went to other partitions or came from other producers.
   const bool is_range =
       number_of(partition, batch.producer, last) - number_of(partition, batch.producer, first) == last - first;
-  if (is_range && batch.count > 2) return fmt::format("records {} to {}", name(first), name(last));
-  if (batch.count > kListMax) return counted(batch.count, "record");
+  if (is_range && batch.count > 2) return Label("records {} to {}", name(first), name(last));
+  if (batch.count > kListMax) return records_label(batch.count);
   std::vector<std::string> names;
-  for (std::int32_t index = first; index <= last; ++index) names.push_back(name(index));
-  return (batch.count == 1 ? "record " : "records ") + listed(names);
+  for (std::int32_t index = first; index < last; ++index) names.push_back(name(index));
+  return names.empty() ? Label("record {}", name(last)) : Label("records {} and {}", joined(names, ", "), name(last));
 }
 
 bool RecordNames::has_extra_record(model::PartitionId partition, const model::Batch& batch) const {

@@ -9,6 +9,7 @@
 
 #include "model/config.h"
 #include "model/data/log.h"
+#include "reports/scene/label.h"
 
 namespace sim {
 class World;
@@ -30,7 +31,7 @@ class RecordNames {
   // `index` counts the producer's records for that partition.
   std::string of(model::PartitionId partition, model::NodeId producer, std::int32_t index) const;
   // "record C", "records C to F", "records A, D and G" or "40 records"
-  std::string of(model::PartitionId partition, const model::Batch& batch) const;
+  Label of(model::PartitionId partition, const model::Batch& batch) const;
   // Whether the batch has a record of "also_at".
   bool has_extra_record(model::PartitionId partition, const model::Batch& batch) const;
 

@@ -83,12 +83,25 @@ void Scene::record(sim::World& world, const sim::Figures& figures) {
   records_.emplace(plan_.config, world);
   cluster_.watch(figures);
   for (std::size_t i = 0; i < moments_.size(); ++i) {
-    while (steps_ < moments_[i].shown_steps && world.step()) name_new_records();
+    while (steps_ < moments_[i].shown_steps && world.step()) {
+      name_new_records();
+      count_partitions(figures, i);
+    }
     take_picture(i);
   }
   world.run();
   records_.reset();
   world_ = nullptr;
+}
+
+// The samples of a long run are seconds apart, so the charts get the exact time of each change.
+void Scene::count_partitions(const sim::Figures& figures, std::size_t moment) {
+  sim::Sample sample;
+  figures.outages().count_partitions(sample);
+  const std::array counts{sample.leaderless, sample.under_replicated, sample.below_min_isr};
+  if (counts == count_changes_.back().counts) return;
+  if (world_->now().us < 0) count_changes_.clear();
+  count_changes_.push_back({std::max(world_->now(), sim::Time{0}), moment, counts});
 }
 
 void Scene::name_new_records() {
@@ -112,9 +125,9 @@ void Scene::on_event(const sim::EventView& event) {
     if (const auto refused = refused_writes_.find(event.number); refused != refused_writes_.end()) {
       // The broker may have appended the other batches of the request.
       const bool has_one_batch = request->partitions.size() == 1;
-      refused->second = {
-          event.peer, event.node,
-          has_one_batch ? records_->of(request->partitions[0].partition, request->partitions[0].batch) : "a batch"};
+      refused->second = {event.peer, event.node,
+                         has_one_batch ? records_->of(request->partitions[0].partition, request->partitions[0].batch)
+                                       : Label("a batch")};
     }
   }
   for (; next_cause_ < moments_.size() && moments_[next_cause_].steps <= steps_; ++next_cause_) {
@@ -141,6 +154,7 @@ void Scene::on_fault(const sim::AppliedFault& applied) {
 
 void Scene::on_fact(sim::Time at, model::NodeId node, const model::Fact& fact) {
   cluster_.on_fact(at, fact);
+  past_.on_fact(node, fact);
   if (const auto* configured = std::get_if<model::TopicConfigChanged>(&fact)) {
     for (std::size_t i = 0; i < partitions_.size(); ++i) {
       if (plan_.config.partitions[model::index(boards_.partitions()[i])].topic != configured->topic) continue;
@@ -155,7 +169,6 @@ void Scene::on_fact(sim::Time at, model::NodeId node, const model::Fact& fact) {
     return;
   }
   if (board) quorum_.on_fact(*world_, node, fact);
-  past_.on_fact(node, fact);
 }
 
 // Losses and broken invariants come from the first run, because some are found only at its end.
@@ -169,8 +182,8 @@ void Scene::take_findings(const Moment& moment) {
     const auto* broken = std::get_if<model::InvariantViolated>(&told.fact);
     if (broken == nullptr || frame_.alarms.size() == kAlarmsMax) continue;
     const auto row = static_cast<std::size_t>(broken->invariant);
-    frame_.alarms.push_back(fmt::format("Invariant {} was broken: {}", model::invariants()[row].name,
-                                        run_.outcome.invariants[row].breach.what));
+    frame_.alarms.emplace_back("Invariant {} was broken: {}", model::invariants()[row].name,
+                               run_.outcome.invariants[row].breach.what);
   }
 }
 
@@ -196,7 +209,7 @@ void Scene::show_fencing_told_by(const Moment& moment, std::vector<ServerView>& 
     if (changed == nullptr || !changed->fenced || told.at != world_->now()) continue;
     ServerView& server = servers[static_cast<std::size_t>(changed->broker)];
     server.is_registered = false;
-    server.session_note = "fenced";
+    server.session_note = Label("fenced");
     server.ring.reset();
   }
 }
@@ -233,22 +246,22 @@ std::string Scene::says(const Sight& sight, const Moment& moment, const BoardVie
   }
   if (moment.is_watch) {
     const MessageView& news = frame_.messages.front();
-    return fmt::format("A watch fires: ZooKeeper tells {} that{}.", sight.name(news.to),
-                       news.text.substr(news.text.find(' ')));
+    const std::string words = news.text.english();
+    return fmt::format("A watch fires: ZooKeeper tells {} that{}.", sight.name(news.to), words.substr(words.find(' ')));
   }
   if (moment.refused_write != 0) {
     const RefusedWrite& write = refused_writes_.at(moment.refused_write);
     return fmt::format(
         "{} cannot append {}, so it closes the connection. With acks=0, {} gets no other sign of the loss.",
-        sight.name(write.broker), write.records, sight.name(write.producer));
+        sight.name(write.broker), write.records.english(), sight.name(write.producer));
   }
   const std::string of_cluster = cluster.headline.stress + cluster.headline.rest;
   const bool is_plain = cluster.is_healthy || cluster.headline.stress == cluster.partitions.stress;
   const bool has_own_news =
-      subject.is_remarkable || (is_plain && (moment.board == boards_.last() || subject.alarm == "no leader"));
-  const std::string& state = has_own_news                                      ? subject.summary
-                             : cluster.is_healthy && !subject.headline.empty() ? subject.headline
-                                                                               : of_cluster;
+      subject.is_remarkable || (is_plain && (moment.board == boards_.last() || subject.alarm == Label("no leader")));
+  std::string state = has_own_news                                      ? subject.summary.english()
+                      : cluster.is_healthy && !subject.headline.empty() ? subject.headline
+                                                                        : of_cluster;
   if (&moment == &moments_.back()) return "The run ends. " + state;
   const Ring* urgent = most_urgent(servers_, subject);
   const auto is_office_news = [](const ServerView& server) { return server.progress || server.is_zombie; };
@@ -297,7 +310,7 @@ ClusterView Scene::take_cluster(const Sight& sight, std::size_t index, const Boa
     reasons.push_back(urgent->rule.empty() ? urgent->says : urgent->rule);
     if (urgent->due > sight.now) cluster.countdown = {urgent->due, urgent->expiry};
   }
-  if (cluster.is_healthy || subject.alarm == "no leader")
+  if (cluster.is_healthy || subject.alarm == Label("no leader"))
     reasons.insert(reasons.end(), subject.reasons.begin(), subject.reasons.end());
   if (moment.is_watch)
     reasons = {"A broker leaves a watch on a node in ZooKeeper, and ZooKeeper tells it once when that node changes."};
@@ -348,7 +361,8 @@ void Scene::take_picture(std::size_t index) {
   for (std::size_t i = 0; i < servers.size(); ++i) {
     if (servers[i] == servers_[i]) continue;
     film_.put(index, i, servers[i]);
-    if (servers[i].state != servers_[i].state) is_outdated_.assign(is_outdated_.size(), true);
+    if (servers[i].state != servers_[i].state || servers[i].owned != servers_[i].owned)
+      is_outdated_.assign(is_outdated_.size(), true);
   }
   servers_ = std::move(servers);
   const BoardView subject = take_boards(sight, index);
@@ -367,12 +381,12 @@ void Scene::take_picture(std::size_t index) {
   }
   if (moment.refused_write != 0) {
     const RefusedWrite& write = refused_writes_.at(moment.refused_write);
-    frame_.messages = {{write.producer, write.broker, "Produce " + write.records},
-                       {write.broker, write.producer, "Connection closed"}};
+    frame_.messages = {{write.producer, write.broker, Label("Produce {}", write.records)},
+                       {write.broker, write.producer, Label("Connection closed")}};
   }
   FrameView frame = frame_;
   if (const std::int64_t lost = cluster_.lost_unanswered(sight.now); lost > 0)
-    frame.alarms.push_back(counted(lost, "record") + " lost: with acks=0, a producer does not notice that");
+    frame.alarms.emplace_back("{} lost: with acks=0, a producer does not notice that", records_label(lost));
   film_.put(index, frame);
   const ClusterView cluster = take_cluster(sight, index, subject);
 
@@ -395,13 +409,25 @@ void Scene::write(JsonWriter& json) const {
   json.begin_array();
   for (const model::PartitionId partition : boards_.partitions()) json.value(config.name_of(partition));
   json.end_array();
-  json.member("allPartitions", config.partitions.size());
+  json.member("userBoards", boards_.of_users());
+  json.member("allPartitions", count_user_partitions(config));
+  json.member("internalPartitions", config.partitions.size() - count_user_partitions(config));
   json.member("otherPartitions", config.other_partitions.count);
   json.member("hasQuorum", config.is_kraft());
   json.member("hasTiles", config.brokers.size() > kBrokersWithoutTilesMax);
   json.member("isSmall", is_small(config));
   json.list("voters", std::vector<model::NodeId>(config.voters.begin(), config.voters.end()),
             [](model::NodeId id) { return model::number(id); });
+  json.key("countChanges");
+  json.begin_array();
+  for (const CountChange& change : count_changes_) {
+    json.begin_array();
+    json.value(change.at.us);
+    json.value(change.moment);
+    for (const std::int64_t count : change.counts) json.value(count);
+    json.end_array();
+  }
+  json.end_array();
   film_.write(json);
   json.end_object();
 }

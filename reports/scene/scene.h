@@ -2,6 +2,7 @@
 // moment and describes what there is to see. Between two moments it only keeps its copies of the logs up to date.
 #pragma once
 
+#include <array>
 #include <map>
 #include <optional>
 #include <vector>
@@ -39,10 +40,16 @@ class Scene final : public sim::Observer {
  private:
   struct RefusedWrite {
     model::NodeId producer{}, broker{};
-    std::string records = {};  // "record C"
+    Label records = {};  // "record C"
+  };
+  struct CountChange {
+    sim::Time at;
+    std::size_t moment = 0;                // the first one that shows the change
+    std::array<std::int64_t, 3> counts{};  // leaderless, under-replicated, below min.insync.replicas
   };
 
   void name_new_records();
+  void count_partitions(const sim::Figures& figures, std::size_t moment);
   void weigh(const Sight& sight, Moment& moment);
   void take_findings(const Moment& moment);
   const model::PartitionState* state_told_by(const Moment& moment) const;
@@ -78,6 +85,7 @@ class Scene final : public sim::Observer {
   std::map<std::uint32_t, std::int64_t> fault_lines_;  // so far, by the number of the fault
   std::map<std::size_t, std::int64_t> state_lines_;    // by board: the last line that changed its leader or its ISR
   std::optional<std::int64_t> controller_line_;
+  std::vector<CountChange> count_changes_{CountChange{}};
   FrameView frame_;
   Film film_;
 };

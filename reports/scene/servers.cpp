@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "model/invariants/invariant.h"
+#include "reports/scene/members.h"
 #include "reports/text/words.h"
 #include "sim/kernel/committed_metadata.h"
 
@@ -13,28 +15,29 @@ namespace {
 
 using model::NodeId;
 
-std::string_view state_of_process(const model::Node& node) {
+Label state_of_process(const model::Node& node) {
   using model::BrokerState;
   const auto* broker = std::get_if<model::Broker>(&node);
-  if (broker == nullptr) return "";
+  if (broker == nullptr) return {};
   if (const auto& kraft = broker->memory.kraft) {
     const BrokerState state = kraft->lifecycle.state;
-    if (state == BrokerState::running) return "";
-    return state < BrokerState::running ? "starting" : "stopping";
+    if (state == BrokerState::running) return {};
+    return state < BrokerState::running ? Label("starting") : Label("stopping");
   }
-  if (broker->memory.phase == model::BrokerPhase::running) return "";
-  return broker->memory.phase == model::BrokerPhase::stopping ? "stopping" : "starting";
+  if (broker->memory.phase == model::BrokerPhase::running) return {};
+  return broker->memory.phase == model::BrokerPhase::stopping ? Label("stopping") : Label("starting");
 }
 
 ServerView process_view(const Sight& sight, const ServerPast& past, NodeId node) {
-  ServerView view{"plain", state_of_process(sight.node(node)), ""};
+  ServerView view{"plain", state_of_process(sight.node(node)), {}};
   if (!sight.world.is_running(node)) {
     view.look = "down";
-    view.state = past.of(node).has_started ? past.of(node).ending : "not started";
-    if (sight.impairments.has(node, sim::Impairment::Kind::empty_disk)) view.state = "disk replaced";
-    if (sight.impairments.has(node, sim::Impairment::Kind::no_power)) view.state = "power is off";
+    view.state = past.of(node).has_started ? past.of(node).ending : Label("not started");
+    if (sight.impairments.has(node, sim::Impairment::Kind::empty_disk)) view.state = Label("disk replaced");
+    if (sight.impairments.has(node, sim::Impairment::Kind::no_power)) view.state = Label("power is off");
   } else if (sight.world.is_paused(node)) {
-    view.look = view.state = "paused";
+    view.look = "paused";
+    view.state = Label("paused");
   }
   view.marks = sight.marks_of(node);
   return view;
@@ -43,14 +46,16 @@ ServerView process_view(const Sight& sight, const ServerPast& past, NodeId node)
 void show_office(bool believes, bool holds, ServerView& view) {
   if (!believes) return;
   view.is_zombie = !holds;
-  view.badge = holds ? "controller" : "zombie controller";
+  view.badge = holds ? Label("controller") : Label("zombie controller");
 }
 
 // A healthy broker reports three times within a timeout, so half a timeout of silence is trouble.
 void add_session_ring(const Sight& sight, NodeId broker, NodeId registry, Ring ring, ServerView& view) {
   const sim::Time half_over = ring.due - ring.span / 2;
   ring.is_urgent = !sight.can_talk(broker, registry) || sight.now > half_over;
-  ring.label = !ring.is_urgent ? "session timer" : ring.due < sight.now ? "has timed out" : "expires in";
+  ring.label = !ring.is_urgent        ? Label("session timer")
+               : ring.due < sight.now ? Label("has timed out")
+                                      : Label("expires in");
   if (ring.is_urgent) {
     ring.says = fmt::format("{} does not hear from {}, and waits for the session to expire.", sight.name(registry),
                             sight.name(broker));
@@ -81,7 +86,10 @@ void add_zookeeper_rings(const Sight& sight, const model::ZooKeeper& server, std
     const sim::Time timeout = sight.after(model::kZooKeeper, server.memory.live[i].touched, session.timeout);
     const std::int64_t ticks = timeout < *tick ? 0 : (timeout - *tick).us / period + 1;
     const sim::Time due{tick->us + ticks * period};
-    add_session_ring(sight, session.owner, model::kZooKeeper, {due, session.timeout + (due - timeout), false, {}},
+    Ring ring{due, session.timeout + (due - timeout), false, {}};
+    if (due - sight.now > session.timeout && !sight.can_talk(session.owner, model::kZooKeeper))
+      ring.note = Label("{}, then ZooKeeper's next check", short_seconds(session.timeout));
+    add_session_ring(sight, session.owner, model::kZooKeeper, std::move(ring),
                      views[static_cast<std::size_t>(session.owner)]);
   }
 }
@@ -107,9 +115,9 @@ std::optional<Progress> reload_of(const Sight& sight, NodeId broker) {
   if (work == nullptr || work->min.us == 0 || work->min != others.read * charged || !sight.is_awake(broker))
     return std::nullopt;
   const model::Duration left = sight.world.due(broker, {model::TimerKind::take_time}).value_or(sight.now) - sight.now;
-  return Progress{
-      std::clamp<std::int64_t>(100 - 100 * left.us / work->min.us, 0, 100),
-      "loads " + counted(charged + (charged > others.count ? model::kPartitionsOfUsualFailover : 0), "partition")};
+  const std::int64_t all = charged + (charged > others.count ? model::kPartitionsOfUsualFailover : 0);
+  return Progress{std::clamp<std::int64_t>(100 - 100 * left.us / work->min.us, 0, 100),
+                  Label("loads {} partition{}", all, plural(all))};
 }
 
 void add_zookeeper_mode(const Sight& sight, const ServerPast& past, std::vector<ServerView>& views) {
@@ -118,14 +126,18 @@ void add_zookeeper_mode(const Sight& sight, const ServerPast& past, std::vector<
   for (std::size_t i = 1; i <= config.brokers.size(); ++i) {
     const NodeId id = model::node_id(i);
     ServerView& view = views[i];
-    const bool believes = std::get<model::Broker>(sight.node(id)).memory.controller.active_id == id;
+    const model::Controller& own = broker_in(sight.world, id).memory.controller;
+    const bool believes = own.active_id == id;
     // A running broker is the controller from the moment at which ZooKeeper has stored that.
     const bool has_won = controller == id && view.state.empty();
     show_office(has_won || (believes && sight.world.is_running(id)), controller == id, view);
-    view.session = "/brokers/ids/" + std::to_string(config.kafka_id(id));
+    view.session = Label::verbatim("/brokers/ids/" + std::to_string(config.kafka_id(id)));
     view.is_registered = sim::is_registered(sight.world.view(), id);
     if (!view.is_registered) view.session_note = past.of(id).session_ending;
-    if (controller == id) view.holds = fmt::format("/controller epoch {}", past.epoch);
+    if (controller == id)
+      view.holds =
+          Label("/controller epoch {}", past.epoch).in(Layer::controller_epochs, Label::verbatim("/controller"));
+    if (!view.badge.empty()) view.term = controller_epoch_label(view.is_zombie ? own.epoch : past.epoch);
     view.progress = reload_of(sight, id);
   }
   add_watches(std::get<model::ZooKeeper>(sight.node(model::kZooKeeper)), views);
@@ -142,9 +154,10 @@ void add_kraft_mode(const Sight& sight, const ServerPast& past, std::vector<Serv
     }
     if (!config.is_broker(id)) continue;
     const model::BrokerRegistration* registration = model::find_broker(sight.world.view().committed->image(), id);
-    views[i].session = "live session";
+    views[i].session = Label("live session");
     views[i].is_registered = registration != nullptr && !registration->fenced;
-    if (!views[i].is_registered) views[i].session_note = registration == nullptr ? "not registered" : "fenced";
+    if (!views[i].is_registered)
+      views[i].session_note = registration == nullptr ? Label("not registered") : Label("fenced");
   }
   const NodeId leader = sight.world.controller();
   if (leader == model::kNoNode || !sight.is_awake(leader)) return;
@@ -164,19 +177,27 @@ void add_kraft_mode(const Sight& sight, const ServerPast& past, std::vector<Serv
 void ServerPast::on_start(NodeId node) {
   Life& life = lives[static_cast<std::size_t>(node)];
   life.has_started = true;
-  life.ending = "down";
+  life.ending = Label("down");
 }
 
 void ServerPast::on_fact(NodeId node, const model::Fact& fact) {
   if (const auto* closed = std::get_if<model::ZkSessionClosed>(&fact)) {
     lives[static_cast<std::size_t>(closed->owner)].session_ending =
-        closed->expired ? "session expired" : "session closed";
+        closed->expired ? Label("session expired") : Label("session closed");
   } else if (std::holds_alternative<model::Stopped>(fact)) {
-    lives[static_cast<std::size_t>(node)].ending = "shut down";
+    lives[static_cast<std::size_t>(node)].ending = Label("shut down");
   } else if (std::holds_alternative<model::Halted>(fact)) {
-    lives[static_cast<std::size_t>(node)].ending = "halted";
+    lives[static_cast<std::size_t>(node)].ending = Label("halted");
   } else if (std::holds_alternative<model::StartFailed>(fact)) {
-    lives[static_cast<std::size_t>(node)].ending = "failed to start";
+    lives[static_cast<std::size_t>(node)].ending = Label("failed to start");
+  } else if (const auto* assigned = std::get_if<model::PartitionAssigned>(&fact)) {
+    Life& life = lives[static_cast<std::size_t>(node)];
+    if (std::exchange(life.generation, assigned->generation) != assigned->generation) life.owned.clear();
+    if (std::ranges::count(life.owned, assigned->partition) == 0) life.owned.push_back(assigned->partition);
+  } else if (std::holds_alternative<model::PartitionsRevoked>(fact)) {
+    lives[static_cast<std::size_t>(node)].owned.clear();
+  } else if (const auto* removed = std::get_if<model::MemberRemoved>(&fact)) {
+    lives[static_cast<std::size_t>(removed->consumer)].owned.clear();
   } else if (const auto* raised = std::get_if<model::ControllerEpochChanged>(&fact)) {
     epoch = std::max(epoch, raised->epoch);
   } else if (const auto* changed = std::get_if<model::QuorumRoleChanged>(&fact)) {
@@ -195,6 +216,7 @@ std::vector<ServerView> server_views(const Sight& sight, const ServerPast& past)
   } else {
     add_zookeeper_mode(sight, past, views);
   }
+  add_members(sight, past, views);
   return views;
 }
 
@@ -215,15 +237,15 @@ BoardView brokers_board(const Sight& sight, const std::vector<ServerView>& serve
     if (brokers > kBrokersWithoutTilesMax && row.node != controller && server.badge.empty()) continue;
     if (!show_stopped(server, row)) {
       const NodeId known = std::get<model::Broker>(sight.node(row.node)).memory.controller.active_id;
-      row.role = server.state.empty() ? "running" : server.state;
-      if (known == model::kNoNode && server.badge.empty()) row.detail = "knows no controller";
-      if (known != model::kNoNode && server.badge.empty()) row.detail = "obeys " + sight.name(known);
+      row.role = server.state.empty() ? Label("running") : server.state;
+      if (known == model::kNoNode && server.badge.empty()) row.detail = Label("knows no controller");
+      if (known != model::kNoNode && server.badge.empty()) row.detail = Label("obeys {}", sight.name(known));
     }
     board.rows.push_back(std::move(row));
   }
-  if (controller == model::kNoNode) board.alarm = "no controller";
-  board.summary = controller == model::kNoNode ? "The cluster has no controller."
-                                               : fmt::format("{} holds /controller.", sight.name(controller));
+  if (controller == model::kNoNode) board.alarm = Label("no controller");
+  board.summary = controller == model::kNoNode ? Label("The cluster has no controller.")
+                                               : Label("{} holds /controller.", sight.name(controller));
   return board;
 }
 

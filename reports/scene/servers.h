@@ -15,8 +15,11 @@ inline constexpr std::size_t kBrokersWithoutTilesMax = 9;
 struct ServerPast {
   struct Life {
     bool has_started = false;
-    std::string_view ending = "down";  // how its last process ended
-    std::string_view session_ending = "not registered";
+    Label ending = Label("down");  // how its last process ended
+    Label session_ending = Label("not registered");
+    // A member's partitions, and the generation that assigned them. They outlast a crash of the member.
+    std::vector<model::PartitionId> owned;
+    std::int32_t generation = 0;
   };
   std::vector<Life> lives;       // by NodeId
   model::LeaderEpoch epoch = 0;  // of the latest controller, or of the latest leader of the quorum
@@ -26,7 +29,7 @@ struct ServerPast {
   void on_fact(model::NodeId node, const model::Fact& fact);
 };
 
-// By NodeId. The view of a client tells only the state of its process.
+// By NodeId. The view of a client tells only the state of its process, and its place in a group.
 std::vector<ServerView> server_views(const Sight& sight, const ServerPast& past);
 
 // Returns false if the server is awake. Otherwise the row gets the look and the role of a paused or dead process.

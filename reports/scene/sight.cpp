@@ -1,7 +1,5 @@
 #include "reports/scene/sight.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <map>
 #include <tuple>
@@ -18,18 +16,18 @@ std::string node_name(const model::ClusterConfig& config, model::NodeId node) {
   return node == model::kZooKeeper ? "ZooKeeper" : config.name_of(node);
 }
 
-std::string side_name(const model::ClusterConfig& config, const Nodes& nodes, const Nodes& other_side) {
+Label side_name(const model::ClusterConfig& config, const Nodes& nodes, const Nodes& other_side) {
   constexpr std::size_t kNamedMax = 4;
   if (nodes.size() > 2 && nodes.size() + other_side.size() >= nodes_of(config).size() &&
       nodes.size() > other_side.size()) {
-    return "all other nodes";
+    return Label("all other nodes");
   }
   if (nodes.size() > kNamedMax) {
-    return fmt::format("{} + {} more", node_name(config, nodes.front()), nodes.size() - 1);
+    return Label("{} + {} more", node_name(config, nodes.front()), std::ssize(nodes) - 1);
   }
   std::vector<std::string> names;
   for (const model::NodeId node : nodes) names.push_back(node_name(config, node));
-  return joined(names, " + ");
+  return Label::verbatim(joined(names, " + "));
 }
 
 // Senders with the same receivers form one side. Each link comes with its row of Plan::faults.
@@ -66,16 +64,15 @@ std::vector<LinkView> impaired_links(const sim::Plan& plan, const std::vector<si
     const sim::Fault& fault = plan.faults[entry.first];
     LinkView& link = entry.second;
     link.is_cut = fault.kind == sim::FaultKind::cut;
-    const std::string from = side_name(plan.config, link.from, link.to);
-    const std::string to = side_name(plan.config, link.to, link.from);
-    const std::string where =
-        link.is_one_way ? fmt::format("from {} to {}", from, to) : fmt::format("between {} and {}", from, to);
+    const Label from = side_name(plan.config, link.from, link.to);
+    const Label to = side_name(plan.config, link.to, link.from);
+    const Label where = link.is_one_way ? Label("from {} to {}", from, to) : Label("between {} and {}", from, to);
     if (link.is_cut) {
-      link.text = (link.is_one_way ? "One-way cut " : "Cut ") + where;
+      link.text = link.is_one_way ? Label("One-way cut {}", where) : Label("Cut {}", where);
     } else if (fault.kind == sim::FaultKind::delay) {
-      link.text = fmt::format("{} delay {}", short_seconds(fault.by), where);
+      link.text = Label("{} delay {}", short_seconds(fault.by), where);
     } else {
-      link.text = fmt::format("{} packet loss {}", per_mille_text(fault.per_mille), where);
+      link.text = Label("{} packet loss {}", per_mille_text(fault.per_mille), where);
     }
     const auto is_same = [&](const LinkView& other) { return other.text == link.text; };
     if (std::none_of(links.begin(), links.end(), is_same)) links.push_back(std::move(link));
@@ -83,15 +80,18 @@ std::vector<LinkView> impaired_links(const sim::Plan& plan, const std::vector<si
   return links;
 }
 
-std::vector<std::string> Sight::marks_of(model::NodeId node) const {
-  std::vector<std::string> marks;
-  if (impairments.has(node, sim::Impairment::Kind::slow_disk)) marks.emplace_back("slow disk");
-  if (impairments.has(node, sim::Impairment::Kind::failed_disk)) marks.emplace_back("failed disk");
-  if (impairments.has(node, sim::Impairment::Kind::hung_disk)) marks.emplace_back("hung disk");
-  if (impairments.has(node, sim::Impairment::Kind::stalled)) marks.emplace_back("stalled");
-  if (impairments.has(node, sim::Impairment::Kind::recovering)) marks.emplace_back("log recovery");
+std::vector<Label> Sight::marks_of(model::NodeId node) const {
+  std::vector<Label> marks;
+  const auto add = [&](sim::Impairment::Kind kind, Label mark) {
+    if (impairments.has(node, kind)) marks.push_back(std::move(mark));
+  };
+  add(sim::Impairment::Kind::slow_disk, Label("slow disk"));
+  add(sim::Impairment::Kind::failed_disk, Label("failed disk"));
+  add(sim::Impairment::Kind::hung_disk, Label("hung disk"));
+  add(sim::Impairment::Kind::stalled, Label("stalled"));
+  add(sim::Impairment::Kind::recovering, Label("log recovery"));
   const sim::LocalClock& clock = world.clock_of(node);
-  if (!clock.is_as_usual()) marks.push_back("clock at " + per_mille_text(clock.per_mille()));
+  if (!clock.is_as_usual()) marks.emplace_back("clock at {}", per_mille_text(clock.per_mille()));
   return marks;
 }
 

@@ -27,7 +27,7 @@ struct Sight {
   std::string name(model::NodeId node) const;  // "b1", "ZooKeeper"
   const model::Node& node(model::NodeId id) const { return world.nodes()[static_cast<std::size_t>(id)]; }
   bool is_awake(model::NodeId node) const { return world.is_running(node) && !world.is_paused(node); }
-  std::vector<std::string> marks_of(model::NodeId node) const;  // "slow disk"
+  std::vector<Label> marks_of(model::NodeId node) const;  // "slow disk"
   // Both nodes are awake, and their link is cut in neither direction.
   bool can_talk(model::NodeId a, model::NodeId b) const;
   // The mean one-way latency, such as "75 ms". It is empty if the nodes are close together.

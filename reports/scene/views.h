@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "model/ids.h"
+#include "reports/scene/label.h"
 #include "sim/kernel/plan.h"
 #include "sim/run/impact/impact.h"
 
@@ -20,34 +21,40 @@ struct Ring {
   sim::Time due;
   model::Duration span;     // of a full ring
   bool is_urgent = false;   // nothing resets the timer now
-  std::string_view label;   // "expires in"
+  Label label;              // "expires in"
   std::string says = {};    // the sentence of a moment at which only an urgent timer runs
   std::string rule = {};    // a sentence that says why the cluster waits for this timer
   std::string expiry = {};  // a clause that says what happens when an urgent timer runs out
+  Label note = {};          // explains a remaining time that exceeds the timeout
   bool operator==(const Ring&) const = default;
 };
 
 // Work that takes long: a controller's reload, or the copy of a reassignment.
 struct Progress {
   std::int64_t percent = 0;
-  std::string text;
+  Label text;
   bool operator==(const Progress&) const = default;
 };
 
-// ZooKeeper, a broker or a controller, apart from any log.
+// A node, apart from any log.
 struct ServerView {
-  std::string_view look;                // "plain", "paused" or "down"
-  std::string_view state;               // "paused", "starting"; empty while it simply runs
-  std::string_view badge;               // "controller"
-  bool is_zombie = false;               // it has lost the role on its badge
-  std::vector<std::string> marks = {};  // "slow disk"
+  std::string_view look;          // "plain", "paused" or "down"
+  Label state;                    // "paused", "starting"; empty while it simply runs
+  Label badge;                    // "controller"
+  bool is_zombie = false;         // it has lost the role on its badge
+  std::vector<Label> marks = {};  // "slow disk"
   // A broker's registration: its ephemeral node, or its session at the active controller.
-  std::string session = {}, session_note = {};
+  Label session = {}, session_note = {};
   bool is_registered = false;
-  std::string holds = {};  // "/controller"
+  Label holds = {};  // "/controller"
   std::optional<Ring> ring = {};
   std::string_view watches = {};  // "/controller"
   std::optional<Progress> progress = {};
+  Label term = {};  // the controller epoch in which a broker believes that it is the controller
+  // Only a member of a consumer group has these. Its ring is its session at the group coordinator.
+  std::string group = {};
+  std::vector<model::PartitionId> owned = {};
+  Label duty = {};  // "owns t-0"
   bool operator==(const ServerView&) const = default;
 };
 
@@ -62,7 +69,7 @@ struct Span {
 // Words that begin at the left edge of a column.
 struct Note {
   std::size_t at = 0;
-  std::string text = {};
+  Label text = {};
   std::string_view tone = {};  // "bad" or empty
   model::LeaderEpoch epoch = model::kNoEpoch;
 };
@@ -75,14 +82,15 @@ struct GhostView {
 struct ClientView {
   model::NodeId node{};
   bool reads = false;
-  std::string setting = {}, status = {};  // "acks=1", "15 acknowledged"
-  std::string alarm = {};                 // "10 lost"
+  Label setting = {}, status = {};  // "acks=1", "15 acknowledged"
+  Label alarm = {};                 // "10 lost"
   bool is_stopped = false;
-  std::optional<std::size_t> at = {};     // the column that a reader reads next
-  std::int64_t waiting = 0;               // a producer's records for this partition that have no outcome
-  std::vector<std::string> queue = {};    // the names of the oldest of them
-  std::string delay = {}, obstacle = {};  // if they are late: "2.6 s", "leader b2 does not answer"
-  std::string distance = {};              // to a broker in another rack: "75 ms"
+  std::optional<std::size_t> at = {};   // the column that a reader reads next
+  std::int64_t waiting = 0;             // a producer's records for this partition that have no outcome
+  std::vector<std::string> queue = {};  // the names of the oldest of them
+  std::string delay = {};               // if they are late: "2.6 s"
+  Label obstacle = {};                  // "b2 does not answer"
+  std::string distance = {};            // to a broker in another rack: "75 ms"
   // The broker to which the client sends its requests for this partition, even if that broker no longer leads.
   model::NodeId broker = model::kNoNode;
   bool prefers_broker = false;  // the leader has sent this reader to that replica
@@ -94,33 +102,34 @@ struct RowView {
   // "leader", "elected", "zombie", "candidate", "plain", "paused" or "down"
   std::string_view look = "plain";
   model::LeaderEpoch epoch = 0;
-  std::string role = {}, detail = {};
+  Label role = {}, detail = {};
+  Label term = {};  // the epoch of a leader
   std::vector<Span> spans = {};
   std::vector<Note> epochs = {};
   std::optional<Note> note = {}, high_watermark = {};
   std::vector<GhostView> ghosts = {};  // those at offsets that the log uses again
   std::optional<Ring> ring = {};
-  std::vector<std::string> asides = {};  // "1 vote of 2 needed", "its own"
+  std::vector<Label> asides = {};  // "1 vote of 2 needed", "its own"
   std::vector<ClientView> clients = {};
-  std::string distance = {};  // "75 ms from b1"
+  std::vector<Label> distances = {};  // "75 ms from b1"
   std::optional<Progress> progress = {};
 };
 
 struct MessageView {
   model::NodeId from{}, to{};
-  std::string text = {};
+  Label text = {};
   bool waits = false;      // it has no answer, and cannot get one now
   bool is_parked = false;  // a fetch that the leader holds until it has a record
-  std::string token = {};  // what the page moves from the sender to the receiver: "C", "fetch", "vote"
+  Label token = {};        // what the page moves from the sender to the receiver: "C", "fetch", "vote"
 };
 
 struct BoardView {
   std::vector<model::Offset> edges = {};  // a column holds the offsets between two neighbouring edges
   std::vector<RowView> rows = {};
-  std::string summary = {};  // a sentence
-  std::string rule = {};     // "min.insync.replicas=2"
-  std::string alarm = {};    // "no leader"
-  std::vector<std::string> losses = {};
+  Label summary = {};     // a sentence
+  std::string rule = {};  // "min.insync.replicas=2"
+  Label alarm = {};       // "no leader"
+  std::vector<Label> losses = {};
   std::vector<MessageView> messages = {};
   std::vector<std::string> reasons = {};  // sentences for "Why?"
   std::string headline = {};              // replaces the summary as the sentence of a moment; may be empty
@@ -137,7 +146,7 @@ struct BoardView {
 struct LinkView {
   std::vector<model::NodeId> from, to;
   bool is_cut = false, is_one_way = false;
-  std::string text = {};
+  Label text = {};
 };
 
 // What belongs to a moment and to no server or board.
@@ -147,7 +156,7 @@ struct FrameView {
   model::NodeId registry = model::kNoNode;  // where brokers have their sessions
   std::vector<LinkView> links = {};
   std::vector<MessageView> messages = {};
-  std::vector<std::string> alarms = {};
+  std::vector<Label> alarms = {};
 };
 
 enum class ReplicaState : std::uint8_t { leader, absent_leader, elected, in_sync, behind, being_added, down };

@@ -1,12 +1,19 @@
 // The Cluster view of a report, and the page of `compare`.
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { AxeBuilder } from '@axe-core/playwright';
+import type { Locator } from '@playwright/test';
+import { afterCauses, CHARTS, pointsOf } from '../../reports/page/src/charts/curves.ts';
+import type { RunData } from '../../reports/page/src/data.ts';
+import { clusterAt } from '../../reports/page/src/picture/scene.ts';
 import {
   diceOf, drawnScenario, expectClearPicture, expectImpact, expectPeaks, expectSample, RACK_OUTAGE, recordNames, runJson,
 } from './drawn.ts';
-import { expect, expectAccessible, fencepost, picturePath, scratchPath, test, writeReport } from './fixture.ts';
+import {
+  expect, expectAccessible, fencepost, picturePath, scratchPath, test, writePlayground, writeReport,
+} from './fixture.ts';
 import { labelFaults } from './label_faults.ts';
-import { button, clock, curtain, press, sentence } from './stage.ts';
+import { button, clock, curtain, momentOf, press, sentence } from './stage.ts';
 
 test.beforeEach(({ page }) => page.emulateMedia({ reducedMotion: 'reduce' }));
 
@@ -172,4 +179,82 @@ test('`compare` writes both runs, names the timeouts of the modes, and keeps a t
     expect(await labelFaults(page)).toEqual([]);
     await expectAccessible(page);
   }
+});
+
+/** The seconds at which a curve first leaves zero and returns to it, in a run of 600 s. */
+async function raisedSeconds(line: Locator): Promise<number[]> {
+  const points = [...(await line.getAttribute('d') ?? '').matchAll(/(-?[\d.]+),([\d.]+)/g)]
+    .map(([, x, y]) => ({ second: 6 * Number(x), isRaised: Number(y) < 96 }));
+  const rise = points.findIndex(({ isRaised }) => isRaised);
+  const fall = points.findIndex(({ isRaised }, i) => i > rise && !isRaised);
+  return [points[rise - 1].second, points[fall].second];
+}
+
+for (const second of [60, 62]) {
+  test(`no curve rises before a fault at ${second} s, and an outage has its exact length`, async ({ page }) => {
+    const { url, words, data } = writeReport({
+      cluster: { mode: 'kraft', brokers: 3, topics: { t: [[2, 3, 1]] } }, clients: [{ producer: 'p1', rate: '10/s' }],
+      faults: [{ at: `${second}s`, crash: 'b2', for: '20s' }], until: '10m',
+    });
+    await page.goto(url);
+    await press(page, 'c');
+    const lineOf = (name: string) => page.locator('.plot', { hasText: `${name}: peak` }).locator('.line').first();
+    for (const name of ['waiting', 'latency', 'offline']) {
+      expect((await raisedSeconds(lineOf(name)))[0], name).toBeCloseTo(second, 1);
+    }
+    const outage = runJson(...words).impact.episodes.find(({ kind }) => kind === 'no_leader')!;
+    expect((await raisedSeconds(lineOf('offline')))[1]).toBeCloseTo(outage.until_us / 1e6, 1);
+    // The page of `compare` has only the samples.
+    const chart = CHARTS.find(({ hasSteps }) => hasSteps)!;
+    const sampled = afterCauses(data.overview, chart, chart.curves[0], pointsOf(data.overview, chart.curves[0]));
+    expect(sampled.find(([, value]) => value > 0)?.[0]).toBe(second * 1e6);
+  });
+}
+
+const groupWith = (fault: object) => ({
+  cluster: { mode: 'kraft', brokers: 3, topics: { t: { partitions: [[1, 2, 3], [2, 3, 1]] } } },
+  clients: [{ producer: 'p1', acks: 'all', rate: '0.5/s', keys: 100 },
+    ...['r1', 'r2', 'r3'].map((consumer) => ({ consumer, subscribe: true, props: { 'group.id': 'g' } }))],
+  faults: [{ at: '12s', ...fault }], until: '70s',
+});
+
+for (const [member, partition] of [['r1', 't-0'], ['r2', 't-1']]) {
+  test(`each view shows the group, and the session of the crashed ${member}`, async ({ page }) => {
+    await page.goto(writeReport(groupWith({ crash: member })).url);
+    await page.getByRole('slider', { name: 'Time' }).fill('30000000');
+    await expect(page.locator('.racks [data-state]')).toHaveCount(6);
+    await expect(page.locator('.summary')).toContainText('All 2 partitions');
+    for (const view of ['Cluster', 'Charts', 'Partition']) {
+      await button(page, view).click();
+      await expect(page.locator('[data-node^=r]')).toHaveCount(3);
+      await expect(page.locator('.timer.urgent')).toHaveText(/^session expires in 2\d\.\d\ss$/);
+      await page.screenshot({ path: picturePath(`group-${member}-${view}`) });
+      await expectClearPicture(page);
+      await expectAccessible(page);
+    }
+    await expect(page.locator(`[data-partition="${partition}"] [data-node=${member}]`)).toBeVisible();
+  });
+}
+
+test('a member\'s countdown ends with its removal, also after a restart, and a member that leaves has none', () => {
+  const duesOf = ({ scene, moments }: RunData, from: number, until: number) => [...new Set(
+    moments.flatMap(({ t }, at) => (from < t && t < until ? [clusterAt(scene, at).countdown?.due] : [])))];
+  for (const fault of [{ crash: 'r1' }, { crash: 'r1', for: '5s' }, { pause: 'r1' }]) {
+    const { data } = writeReport(groupWith(fault));
+    const removal = data.moments[momentOf(data, 'removes r1')].t;
+    expect(duesOf(data, 12e6, removal)).toEqual([removal]);
+    expect(duesOf(data, removal, Infinity)).toEqual([undefined]);
+  }
+  expect(duesOf(writeReport(groupWith({ stop: 'r1' })).data, 0, Infinity)).toEqual([undefined]);
+});
+
+test('each button of the picture has its visible words in its name, and the slider is easy to hit', async ({ page }) => {
+  await page.goto(`${writePlayground().url}#new`);
+  for (const view of ['Partition', 'Cluster']) {
+    await button(page, view).click();
+    const { violations } = await new AxeBuilder({ page }).setLegacyMode().include('.view-picture').include('.scrubber')
+      .withRules(['label-content-name-mismatch', 'target-size']).analyze();
+    expect(violations.flatMap(({ id, nodes }) => nodes.map(({ html }) => `${id}: ${html}`))).toEqual([]);
+  }
+  expect((await page.locator('.scrubber').boundingBox())?.height).toBeGreaterThanOrEqual(24);
 });

@@ -168,7 +168,7 @@ test('the picture says who leads, what is lost and why, and lost records stay to
   await open(page, report);
   for (const moment of [report.data.key, report.data.moments.length - 1]) {
     await goTo(page, moment);
-    await expect(page.locator('.card.leader')).toHaveAccessibleName(/^b3, leads, epoch 1/);
+    await expect(page.locator('.card.leader')).toHaveAccessibleName(/^b3, leads, leader epoch 1/);
     await expect(rowOf(page, 'b2')).toContainText('1,102 acknowledged records lost');
     await expect(rowOf(page, 'b2').locator('.cell.lost').first()).toBeVisible();
     await expect(rowOf(page, 'b3').locator('.cell.lost')).toHaveCount(0);
@@ -209,7 +209,7 @@ test('the picture follows the story until the reader chooses a log', async ({ pa
   await expect(rowOf(page, 'c2')).toContainText('1 vote of 2 needed');
   await choice.selectOption({ label: 't-0' });
   await goTo(page, report.data.key + 1);
-  await expect(rowOf(page, 'b1')).toContainText('leads, epoch 0');
+  await expect(rowOf(page, 'b1')).toContainText('leads, leader epoch 0');
   await expect(page.locator('.others [data-node=c2]')).toContainText('candidate');
   await goTo(page, report.data.key);
   await expect(rowOf(page, 'c2')).toHaveCount(0);

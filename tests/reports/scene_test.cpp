@@ -74,7 +74,23 @@ class Shown {
   }
 
  private:
-  Json part(const Json& number) const { return resolved(data_["scene"]["parts"][number.index()]); }
+  Json part(const Json& number) const { return resolved(worded(data_["scene"]["parts"][number.index()])); }
+  static std::string english(const Json& label) {
+    if (label.is<std::string>()) return label.text();
+    std::string words = label["kind"].text();
+    if (!label.contains("values")) return words;
+    for (const Json& value : label["values"]) words.replace(words.find("{}"), 2, english(value));
+    return words;
+  }
+  Json worded(Json held) const {
+    if (held.contains("says")) return english(data_["scene"]["parts"][held["says"].index()]);
+    if (auto* items = std::get_if<Json::Items>(&held.value)) {
+      for (Json& item : *items) item = worded(item);
+    } else if (auto* members = std::get_if<Json::Members>(&held.value)) {
+      for (auto& member : *members) member.second = worded(member.second);
+    }
+    return held;
+  }
   Json resolved(Json held) const {
     for (const char* name : {"spans", "epochs", "edges", "links"}) {
       if (held.contains(name)) held.at(name) = part(held[name]);
@@ -276,8 +292,8 @@ TEST_CASE("the key moment is neither the trigger of a fault, nor a planned hando
 TEST_CASE("an expected repair of diverged logs is the key moment, and names the epoch that the leader lacks") {
   const Shown shown = library("logs-part-and-meet");
   CHECK(shown.moments()[shown.key()]["t"] == shown.time_of("truncates 50"));
-  CHECK(shown.moments()[shown.key()]["remark"] == "The logs had diverged: b2 has no epoch 2.");
-  CHECK(shown.row(0, shown.key())["epochs"][1]["text"] == "epoch 2");
+  CHECK(shown.moments()[shown.key()]["remark"] == "The logs had diverged: b2 has no leader epoch 2.");
+  CHECK(shown.row(0, shown.key())["epochs"][1]["text"] == "leader epoch 2");
   // An unclean leader lacks an epoch too, but its own records are later ones. The loss stays the point.
   const Shown unclean = library("all-isr-die-unclean");
   CHECK(unclean.moments()[unclean.key()]["t"] == unclean.time_of("lacks 300 acknowledged"));
@@ -329,7 +345,7 @@ TEST_CASE("truncated records stay as a ghost until the log has the same records 
   fates.acknowledged.add(kProducer, 0, 3);
   LogCopy copy;
   copy.follow(log_of({0, 1, 2, 3}));
-  copy.cut(1, "truncated", fates);
+  copy.cut(1, reports::scene::Label("truncated"), fates);
   REQUIRE(copy.ghosts().size() == 1);
   CHECK(copy.ghosts()[0].acknowledged == 2);
   SUBCASE("the same records") {

@@ -3,7 +3,7 @@ import { type ComponentChildren, Fragment, type JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { Header } from '../stage/header.tsx';
 import { lengthText } from '../stage/words.ts';
-import { CHARTS, peakOf, pointsOf, valueText } from './curves.ts';
+import { afterCauses, CHARTS, peakOf, pointsOf, valueText } from './curves.ts';
 import type { Comparison, Overview } from './overview.ts';
 import { Axis, FaultSpans, PhaseBar, Plot, type TimeScale, timeScale } from './plot.tsx';
 
@@ -21,7 +21,7 @@ function zoomOf(runs: Overview[], until: number): [number, number] {
 
 function BothCharts({ runs, titles, x }: { runs: Overview[]; titles: string[]; x: TimeScale }): JSX.Element {
   const pairs = CHARTS.flatMap((chart) => chart.curves.filter(({ isRate }) => !isRate).map((curve) => {
-    const both = runs.map((run) => pointsOf(run, curve));
+    const both = runs.map((run) => afterCauses(run, chart, curve, pointsOf(run, curve)));
     return { chart, curve, both, top: peakOf(both.flat()) };
   })).filter(({ top }) => top > 0);
   const moving = pairs.filter(({ curve }) => curve.column === 'bytes_to_move');

@@ -22,6 +22,7 @@ export interface Curve {
 export interface Chart {
   title: string;
   curves: Curve[];
+  /** Each point holds until the next one. The curves are in the order of Scene.countChanges. */
   hasSteps?: true;
   /** The least height of the scale, so that a healthy run does not look like trouble. */
   floor?: number;
@@ -70,6 +71,28 @@ export function pointsOf({ series, step, rateSamples }: Overview, { column, peak
   const sumAt = (i: number) => series[column].slice(Math.max(0, i + 1 - rateSamples), i + 1).reduce((a, b) => a + b);
   return series[column].map((value, i) =>
     [i * step, isRate ? (sumAt(i) * SECOND) / (step * rateSamples) : Math.max(value, series[peaks][i])]);
+}
+
+/**
+ * A sample sums up the time since the previous one. If a fault begins in that time, the curve keeps its earlier value
+ * up to the fault, so that no harm is drawn before its cause.
+ */
+export function afterCauses(run: Overview, chart: Chart, curve: Curve, samples: Point[]): Point[] {
+  const lastFaultIn = (from: number, to: number) =>
+    run.bands.filter((band) => from < band.from && band.from <= to).at(-1)?.from;
+  const values = run.series[curve.column];
+  const points = [...samples];
+  const [end, peak] = points.at(-1) ?? [run.until, 0];
+  // The last sample also has the peaks up to the end of the run.
+  if (!curve.isRate && points.length === values.length && lastFaultIn(end, run.until) !== undefined) {
+    points.splice(-1, 1, [end, values[values.length - 1]], [run.until, peak]);
+  }
+  return points.flatMap(([t, value], i): Point[] => {
+    const [since, before] = points[Math.max(0, i - 1)];
+    const fault = lastFaultIn(since, t);
+    if (chart.hasSteps) return [[fault ?? t, value], [t, values.at(i) ?? value]];
+    return fault !== undefined && (curve.isRate || value > before) ? [[fault, before], [t, value]] : [[t, value]];
+  });
 }
 
 export const peakOf = (points: Point[]): number => Math.max(0, ...points.map(([, value]) => value));

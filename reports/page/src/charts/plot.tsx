@@ -1,6 +1,6 @@
 // The parts that the charts of one run and of two runs share. A scale maps a time to a percentage of the width.
 import { type ScaleLinear, scaleLinear } from 'd3-scale';
-import { area, curveLinear, curveStepBefore } from 'd3-shape';
+import { area, curveLinear, curveStepAfter, curveStepBefore } from 'd3-shape';
 import type { JSX } from 'preact';
 import { useRef } from 'preact/hooks';
 import './charts.css';
@@ -36,7 +36,7 @@ export function Plot({ chart, drawn, x }: { chart: Chart; drawn: Drawn[]; x: Tim
         {drawn.map(({ curve, points, look, top, note }) => {
           const y = scaleLinear([0, Math.max(top, chart.floor ?? 1)], [98, 3]);
           const shape = area<Point>().x(([t]) => unclamped(t)).y0(y(0)).y1(([, value]) => y(value))
-            .curve(curve.isRate || chart.hasSteps ? curveStepBefore : curveLinear);
+            .curve(curve.isRate ? curveStepBefore : chart.hasSteps ? curveStepAfter : curveLinear);
           return note && (
             <g key={look} class={look}>
               {!curve.isRate && <path class="area" d={shape(points) ?? ''} />}

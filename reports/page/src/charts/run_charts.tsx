@@ -5,7 +5,7 @@ import { clusterAt, type WholeCluster } from '../picture/scene.ts';
 import type { FaultEditor } from '../stage/band.tsx';
 import { cursorAtTime } from '../stage/cursor.ts';
 import { lengthText, SECOND } from '../stage/words.ts';
-import { type Chart, CHARTS, type Curve, peakOf, type Point, pointsOf, valueText } from './curves.ts';
+import { afterCauses, type Chart, CHARTS, type Curve, peakOf, type Point, pointsOf, valueText } from './curves.ts';
 import type { Overview } from './overview.ts';
 import { Axis, type Drawn, FaultSpans, periodStyle, Plot, timeScale } from './plot.tsx';
 
@@ -42,6 +42,14 @@ function withReadings(run: Overview, curve: Curve, readings: Reading[]): Point[]
   return points;
 }
 
+/** One count of partitions, from the exact times of its changes. */
+function countPoints({ scene, moments }: RunData, horizon: number, count: number): Point[] {
+  if (moments[horizon].t < 0) return [];
+  const points = scene.countChanges.filter(([, moment]) => moment <= horizon)
+    .map(([t, , ...counts]): Point => [t, counts[count]]);
+  return [...points, [moments[horizon].t, points.at(-1)?.[1] ?? 0]];
+}
+
 interface RunChartsProps {
   data: RunData;
   moment: number;
@@ -60,9 +68,11 @@ export function RunCharts({ data, moment, horizon, editor, onMoment }: RunCharts
   const allReadings = useMemo(() =>
     data.moments.map(({ t }, at): Reading => [t, clusterAt(data.scene, at).gauges]), [data]);
   const readings = allReadings.filter(([t], at) => t >= 0 && at <= horizon);
-  const drawnOf = ({ curves }: Chart): Drawn[] => {
-    const all = curves.filter(({ column }) => column !== 'lag' || run.hasConsumers)
-      .map((curve) => ({ curve, points: withReadings(run, curve, readings) }));
+  const drawnOf = (chart: Chart): Drawn[] => {
+    const all = chart.curves.filter(({ column }) => column !== 'lag' || run.hasConsumers).map((curve, i) => {
+      if (chart.hasSteps) return { curve, points: countPoints(data, horizon, i) };
+      return { curve, points: afterCauses(run, chart, curve, withReadings(run, curve, readings)) };
+    });
     const shared = peakOf(all.flatMap(({ curve, points }) => (curve.hasOwnScale ? [] : points)));
     return all.map(({ curve, points }) => {
       const peak = peakOf(points);
@@ -88,7 +98,7 @@ export function RunCharts({ data, moment, horizon, editor, onMoment }: RunCharts
         return (
           <Fragment key={chart.title}>
             <div class="chart-key">
-              <b>{chart.title}</b>
+              <b>{chart.title}{chart.hasSteps && data.scene.internalPartitions > 0 && ', also internal ones'}</b>
               {drawn.map((one) => (
                 <span key={one.look}>
                   <b class={one.look} data-column={one.curve.column}>{valueText(one.curve, present(one))}</b>{' '}

@@ -35,7 +35,7 @@ export function useSubjectInView(
     const show = () => {
       const names = given.length > 0 ? given : sentence.match(/\b[bc]\d+\b/g) ?? [];
       const named = names.flatMap((name) => nodeIn(picture, name) ?? []);
-      const rows = named.flatMap((node) => node.closest('.replica, .broker-line') ?? []);
+      const rows = named.flatMap((node) => node.closest('.replica, .broker-line, .client-box') ?? []);
       makeRoom(picture, given.length > 0 ? rows : [], [...named, ...rows]);
       // Each screen of a lesson starts at the top, so that the ruler is in sight if there is room.
       if (given.length > 0) picture.scrollTop = 0;
@@ -57,9 +57,11 @@ export function useSubjectInView(
 }
 
 /** Lets the messages of a moment fly from their senders to their receivers, one after the other. */
-export function useFlights(box: RefObject<HTMLElement | null>, data: RunData, moment: number, speed: number): void {
+export function useFlights(
+  box: RefObject<HTMLElement | null> | undefined, data: RunData, moment: number, speed: number,
+): void {
   useLayoutEffect(() => {
-    const picture = box.current;
+    const picture = box?.current;
     if (!picture || matchMedia('(prefers-reduced-motion: reduce)').matches) return undefined;
     const { board, messages = [] } = frameAt(data.scene, moment);
     const { top, bottom } = picture.getBoundingClientRect();

@@ -3,7 +3,7 @@ import { type Columns, exactCount } from './columns.ts';
 import { Bolt, Pick } from './pick.tsx';
 import { Ruler } from './ruler.tsx';
 import type { Board } from './scene.ts';
-import { classes, nameOf, nodeTarget, serverOf, useSight } from './sight.ts';
+import { classes, nameOf, nodeTarget, say, serverOf, useSight } from './sight.ts';
 
 interface ChoiceProps {
   index: number;
@@ -13,23 +13,24 @@ interface ChoiceProps {
 }
 
 function BoardChoice({ index, isPinned, onChoose }: ChoiceProps): JSX.Element {
-  const { partitions, allPartitions, otherPartitions, hasQuorum } = useSight().data.scene;
-  const names = hasQuorum ? [...partitions, 'metadata log'] : partitions;
+  const sight = useSight();
+  const { partitions, userBoards, allPartitions, otherPartitions, hasQuorum } = sight.data.scene;
+  const names = hasQuorum ? [...partitions, say(sight, 'metadata log')] : partitions;
   const all = allPartitions + otherPartitions;
-  if (names.length === 0) return <div class="choice">no topics</div>;
+  if (names.length === 0) return <div class="choice">{say(sight, 'no topics')}</div>;
   return (
     <div class="choice">
       {names.length === 1 ? <b>{names[0]}</b> : (
         <div class={classes('log-menu', isPinned && 'pinned')}>
           <b aria-hidden="true">{names[index]}</b>
-          <select aria-label="The log that is shown" value={index}
+          <select aria-label={say(sight, 'The log that is shown')} value={index}
             onChange={({ currentTarget: { value } }) => onChoose(value === '' ? undefined : Number(value))}>
-            {isPinned && <option value="">Follow the story</option>}
+            {isPinned && <option value="">{say(sight, 'Follow the story')}</option>}
             {names.map((name, i) => <option key={i} value={i}>{name}</option>)}
           </select>
         </div>
       )}
-      <span>{all > 1 && index < partitions.length && `of ${exactCount(all)} `}· offset</span>
+      <span>{all > 1 && index < userBoards && `${say(sight, 'of {}', exactCount(all))} `}· offset</span>
     </div>
   );
 }
@@ -38,16 +39,17 @@ function BoardChoice({ index, isPinned, onChoose }: ChoiceProps): JSX.Element {
 function Registry({ isQuorum }: { isQuorum: boolean }): JSX.Element {
   const sight = useSight();
   const { registry } = sight.frame;
-  if (isQuorum) return <b class="registry">Election timers</b>;
+  if (isQuorum) return <b class="registry">{say(sight, 'Election timers')}</b>;
   if (sight.data.scene.hasQuorum) {
-    return <b class="registry">{registry < 0 ? 'No active controller' : `Sessions at ${nameOf(sight, registry)}`}</b>;
+    if (registry < 0) return <b class="registry">{say(sight, 'No active controller')}</b>;
+    return <b class="registry">{say(sight, 'Sessions at {}', nameOf(sight, registry))}</b>;
   }
   const { look, state, marks = [] } = serverOf(sight, registry);
   const words = [state, ...marks].filter(Boolean).join(', ');
   return (
     <Pick class={classes('registry', look)} target={nodeTarget(sight, registry)}
       label={words ? `ZooKeeper, ${words}` : 'ZooKeeper'}>
-      <b>ZooKeeper</b>{words && <b class="bad">{words}</b>}<Bolt />
+      <b>ZooKeeper</b> {words && <b class="bad">{words}</b>}<Bolt />
     </Pick>
   );
 }

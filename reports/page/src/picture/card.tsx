@@ -12,15 +12,19 @@ export function Card({ row, hasBadge }: { row: Row; hasBadge: boolean }): JSX.El
   const sight = useSight();
   const server = serverOf(sight, row.node);
   const name = nameOf(sight, row.node);
+  // A card has room for the controller epoch only if it has no detail. A zombie's card grows instead.
+  const term = hasBadge && (server.zombie ?? !row.detail) ? server.term : undefined;
+  const words = [name, hasBadge && server.badge, row.role, row.term, row.detail, term];
   return (
     <Pick class={classes('card', row.look, epochClass(sight, row.epoch))} target={nodeTarget(sight, row.node)}
-      label={[name, row.role, row.detail, server.badge].filter(Boolean).join(', ')}>
+      label={words.filter(Boolean).join(', ')}>
       <span class="card-head">
-        <b class="name">{name}</b>
+        <b class="name">{name}</b>{' '}
         {hasBadge && <Badge server={server} />}
-      </span>
-      <b class="role">{row.role}</b>
-      <span class="detail">{row.detail}</span>
+      </span>{' '}
+      <b class="role">{row.role}{row.term && <>, <small>{row.term}</small></>}</b>{' '}
+      <span class="detail">{row.detail}</span>{' '}
+      {term && <b class="term">{term}</b>}
       <Bolt />
     </Pick>
   );

@@ -1,12 +1,15 @@
 import { Fragment, type JSX } from 'preact';
+import { useMemo } from 'preact/hooks';
 import type { RunData, Target } from '../data.ts';
 import { BoardHead } from './board_head.tsx';
 import { columnsOf } from './columns.ts';
 import { useFit } from './fit.ts';
+import { withWording } from './layers.ts';
+import { Members } from './members.tsx';
 import { Others, othersOf, Tiles } from './others.tsx';
 import { ReplicaRow } from './replica_row.tsx';
-import { boardAt, frameAt } from './scene.ts';
-import { classes, coloursOf, serverOf, type Sight, SightContext } from './sight.ts';
+import { boardAt, boardNames, frameAt } from './scene.ts';
+import { classes, coloursOf, hasLayer, serverOf, type Sight, SightContext } from './sight.ts';
 import { Gap, gapsOf, gridLineOf, Lines } from './traffic.tsx';
 import './cluster.css';
 import './log.css';
@@ -23,22 +26,28 @@ export interface ClusterProps {
   /** The name of the partition that the user has chosen, or '' for the metadata log. A name survives a new run. */
   pinned?: string;
   onPin?: (name?: string) => void;
+  /** The board that is shown unless the user has chosen one. By default, the picture follows the story. */
+  directed?: number;
+  language?: string;
 }
 
 /** Draws the cluster at one moment. The picture fills its parent's width, and its height if there is room. */
-export function Cluster({ data, moment, onPick, picked, pinned, onPin }: ClusterProps): JSX.Element {
+export function Cluster(props: ClusterProps): JSX.Element {
+  const { moment, onPick, picked, pinned, onPin, directed, language } = props;
+  const data = useMemo(() => (language ? withWording(props.data, language) : props.data), [props.data, language]);
   const { scene } = data;
-  const names = [...scene.partitions, ...(scene.hasQuorum ? [''] : [])];
+  const names = boardNames(scene);
   const chosen = pinned === undefined ? -1 : names.indexOf(pinned);
   const frame = frameAt(scene, moment);
-  const index = chosen < 0 ? frame.board : chosen;
+  const index = chosen < 0 ? directed ?? frame.board : chosen;
   const board = boardAt(scene, index, moment);
   const isQuorum = scene.hasQuorum && index === scene.partitions.length;
   const arrived = index === frame.board ? frame.messages ?? [] : [];
   const pending = (board.messages ?? [])
     .filter((one) => !arrived.some(({ from, to }) => from === one.from && to === one.to));
   const messages = [...arrived, ...pending];
-  const sight: Sight = { data, moment, frame, messages, colours: coloursOf(board), onPick, picked };
+  const sight: Sight = { data, moment, frame, messages, onPick, picked };
+  if (hasLayer(sight, isQuorum ? 'controller-epochs' : 'epochs')) sight.colours = coloursOf(board);
   const columns = columnsOf(board.edges);
   const others = othersOf(sight, index, board);
   const gaps = gapsOf(sight, board);
@@ -46,10 +55,10 @@ export function Cluster({ data, moment, onPick, picked, pinned, onPin }: Cluster
   const isRegistryStopped = !isQuorum && frame.registry >= 0 && serverOf(sight, frame.registry).look !== 'plain';
   return (
     <SightContext.Provider value={sight}>
-      <div class="cluster">
+      <div class="cluster" lang={scene.wording?.language ?? 'en'}>
         <div class={classes('drawing', board.rows.length > 3 && 'crowded')} ref={drawing}>
           {frame.alarms?.map((text) => <p key={text} class="pill loss">{text}</p>)}
-          <div class="board" role="group" aria-label={board.summary}>
+          <div class="board" role="group" aria-label={board.summary} data-partition={names[index]}>
             <i class={classes('lead-panel', isRegistryStopped && 'stopped')}
               style={{ gridRow: `${gridLineOf(0)} / span ${Math.max(1, 2 * board.rows.length - 1)}` }} />
             <BoardHead {...{ board, columns, index, isQuorum }} isPinned={chosen >= 0}
@@ -62,6 +71,7 @@ export function Cluster({ data, moment, onPick, picked, pinned, onPin }: Cluster
             ))}
             <Lines board={board} />
           </div>
+          <Members drawn={board.rows.flatMap(({ clients = [] }) => clients.map(({ node }) => node))} />
           {others.length > 0 && <Others {...{ others, isQuorum }} />}
           {scene.hasTiles && <Tiles board={board} />}
         </div>

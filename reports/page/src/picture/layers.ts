@@ -1,12 +1,10 @@
-// Leaves the details out of the picture that a lesson has not explained yet. layers.css hides whole elements, and this
-// file removes the words that share a label with something else.
+// What a lesson chooses of the picture: the log, the nodes, and the layers of detail that it has explained.
 import type { RunData } from '../data.ts';
-import type { Board, Row, Server } from './scene.ts';
+import { boardAt, boardNames, frameAt } from './scene.ts';
+import { type Layer, LAYERS, pictureLanguage } from './wording.ts';
 import './layers.css';
 
-/** The same as kLayers in scenarios/lab/staging.h. */
-export const LAYERS = ['epochs', 'fetches', 'isr', 'sessions', 'watches', 'watermarks'] as const;
-export type Layer = (typeof LAYERS)[number];
+export { type Layer, LAYERS };
 
 /** What a lesson says about one screen. Without a headline, the stage uses the sentence of the story. */
 export interface Direction {
@@ -14,40 +12,28 @@ export interface Direction {
   /** The names of the nodes that must be in sight. */
   subjects: string[];
   layers: readonly Layer[];
+  /** The log of the Partition view: the name of a partition, or '' for the metadata log. */
+  partition?: string;
+  picture?: 'partition' | 'cluster' | 'leaders';
 }
 
 export function classOfLayers(layers: readonly Layer[]): string {
   return LAYERS.filter((layer) => !layers.includes(layer)).map((layer) => `without-${layer}`).join(' ');
 }
 
-type WordedPart = Partial<
-  Pick<Row, 'role' | 'detail' | 'asides'> & Pick<Server, 'holds' | 'badge'> & Pick<Board, 'messages'>
->;
-
-/** A label loses the `clause` of a hidden layer. If it still has a `word` of that layer, the whole label goes. */
-const WORDS: Partial<Record<Layer, { word: RegExp; clause?: RegExp }>> = {
-  epochs: { word: /epoch/i, clause: /(,| in| of|(?<=\/controller)) epoch \d+/g },
-  fetches: { word: /^Fetch/ },
-  isr: { word: /ISR/, clause: /, ISR( b\d+)+/g },
-  watermarks: { word: /high watermark/, clause: /, high watermark \d+/g },
-};
-
-function reducedPart(part: WordedPart, layers: readonly Layer[]): WordedPart {
-  const hidden = LAYERS.flatMap((layer) => (layers.includes(layer) ? [] : WORDS[layer] ?? []));
-  const reduce = (text = '') => {
-    const rest = hidden.reduce((left, { clause }) => (clause ? left.replace(clause, '') : left), text);
-    return hidden.some(({ word }) => word.test(rest)) ? '' : rest;
-  };
-  const reduced = { ...part };
-  for (const key of ['role', 'detail', 'holds', 'badge'] as const) reduced[key] &&= reduce(part[key]);
-  reduced.asides &&= reduced.asides.map((text) => reduce(text)).filter(Boolean);
-  reduced.messages &&= reduced.messages.map((one) => ({ ...one, text: reduce(one.text) })).filter(({ text }) => text);
-  return reduced;
+/** The same run, whose picture has that language and only those layers. */
+export function withWording(data: RunData, language?: string, layers: readonly Layer[] = LAYERS): RunData {
+  return { ...data, scene: { ...data.scene, wording: { language: pictureLanguage(language), layers } } };
 }
 
-export function withLayers(data: RunData, layers: readonly Layer[]): RunData {
-  if (LAYERS.every((layer) => layers.includes(layer))) return data;
-  const isWorded = (part: unknown): part is WordedPart => typeof part === 'object' && !Array.isArray(part);
-  const parts = data.scene.parts.map((part) => (isWorded(part) ? reducedPart(part, layers) : part));
-  return { ...data, scene: { ...data.scene, parts } };
+/** The board that the direction names, or else a board with its first client, or else the board of the story. */
+export function directedBoard({ scene, nodes }: RunData, moment: number, direction?: Direction): number {
+  const named = boardNames(scene).findIndex((name) => name === direction?.partition);
+  if (named >= 0) return named;
+  const { board } = frameAt(scene, moment);
+  const client = direction?.subjects.find((name) => nodes.some((one) => one.name === name && one.kind === 'client'));
+  if (client === undefined) return board;
+  const hasClient = (index: number) =>
+    boardAt(scene, index, moment).rows.some(({ clients }) => clients?.some(({ node }) => nodes[node].name === client));
+  return [board, ...scene.partitions.keys()].find(hasClient) ?? board;
 }

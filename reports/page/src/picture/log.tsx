@@ -2,15 +2,16 @@ import type { JSX } from 'preact';
 import { type Columns, exactCount, recordsIn, shortCount, spanStyle } from './columns.ts';
 import { type Label, Labels } from './labels.tsx';
 import type { Ghost, Row, Span } from './scene.ts';
-import { classes, epochClass, nameOf, type Sight, troubleOf, useSight } from './sight.ts';
+import { cellLook, classes, epochClass, nameOf, say, type Sight, troubleOf, useSight } from './sight.ts';
 
 /** An epoch's full name needs this much of the log's width, in percent. */
-const EPOCH_ROOM = 11;
+const EPOCH_ROOM = 19;
 /** A name and a note both fit after this place. */
 const NOTE_PLACE_MAX = 45;
 
 function CellText({ label, records }: { label: string; records: number }): JSX.Element {
-  if (records > 1) return <span class="count">{shortCount(records)}<small>records</small></span>;
+  const sight = useSight();
+  if (records > 1) return <span class="count">{shortCount(records)}<small>{say(sight, 'records')}</small></span>;
   const [, letter, round] = /^(.)(\d*)$/u.exec(label) ?? [];
   if (!letter) return <span class="word">{label}</span>;
   return <span>{letter}<sub class={classes(round.length > 3 && 'round')}>{round}</sub></span>;
@@ -23,7 +24,7 @@ function Cells({ spans, columns, hasLetters }: { spans: Span[]; columns: Columns
       {spans.flatMap(([at, epoch, look, labels]) => labels.map((label, i) => {
         const records = recordsIn(columns, at + i);
         return (
-          <div key={columns.edges[at + i]} class={classes('cell', look, epochClass(sight, epoch))}
+          <div key={columns.edges[at + i]} class={classes('cell', cellLook(sight, look), epochClass(sight, epoch))}
             style={spanStyle(columns, at + i, at + i + 1)}>
             {hasLetters || records > 1 ? <CellText {...{ label, records }} /> : <span class="word">{label}</span>}
           </div>
@@ -53,7 +54,7 @@ function epochLabels(sight: Sight, { places }: Columns, row: Row): Label[] {
 
 function lowerLabels(sight: Sight, { edges, places }: Columns, row: Row): Label[] {
   const labels = (row.clients ?? []).flatMap(({ node, at }): Label[] => at === undefined ? [] :
-    [{ place: places[at], text: `${nameOf(sight, node)} at ${exactCount(edges[at])}`, class: 'reads' }]);
+    [{ place: places[at], text: say(sight, '{} at {}', nameOf(sight, node), exactCount(edges[at])), class: 'reads' }]);
   const { highWatermark } = row;
   if (!highWatermark) return labels.slice(0, 2);
   const place = places[highWatermark.at];
@@ -62,24 +63,27 @@ function lowerLabels(sight: Sight, { edges, places }: Columns, row: Row): Label[
   return [{ place, text: highWatermark.text, class: 'watermark', ends }, ...labels.slice(0, 2)];
 }
 
-function describe({ edges }: Columns, spans: Span[]): string {
+function describe(sight: Sight, { edges }: Columns, spans: Span[]): string {
   const stretches = spans.map(([at, epoch, look, labels]) => {
-    const offsets = `offsets ${exactCount(edges[at])} to ${exactCount(edges[at + labels.length] - 1)}`;
-    return look === 'missing' ? `${offsets} missing` : `${offsets} of epoch ${epoch}, ${look}`;
+    const offsets = say(sight, 'offsets {} to {}', exactCount(edges[at]), exactCount(edges[at + labels.length] - 1));
+    if (look === 'missing') return say(sight, '{} missing', offsets);
+    const named = sight.colours ? say(sight, '{} of epoch {}', offsets, epoch) : offsets;
+    return `${named}, ${say(sight, cellLook(sight, look))}`;
   });
-  return stretches.join('; ') || 'empty';
+  return stretches.join('; ') || say(sight, 'empty');
 }
 
 const endOf = (spans: Span[]) => Math.max(0, ...spans.map(([at, , , labels]) => at + labels.length));
 
 /** Records that were removed from offsets which the log has filled again. */
 function GhostStrip({ ghost, columns }: { ghost: Ghost; columns: Columns }): JSX.Element {
+  const sight = useSight();
   const [from, to] = [columns.places[ghost.note.at], columns.places[endOf(ghost.spans)]];
   const beside = from > 100 - to ? { marginRight: `${100 - from}%`, textAlign: 'right' } : { marginLeft: `${to}%` };
   const hasRoom = Math.max(from, 100 - to) >= 22;
   return (
     <div class={classes('ghost', hasRoom && 'beside')}>
-      <div class="cells" role="img" aria-label={`Removed: ${describe(columns, ghost.spans)}`}>
+      <div class="cells" role="img" aria-label={say(sight, 'Removed: {}', describe(sight, columns, ghost.spans))}>
         <Cells spans={ghost.spans} columns={columns} hasLetters />
       </div>
       <p style={hasRoom ? beside : undefined}>
@@ -100,9 +104,10 @@ export function Log({ row, columns, hasLetters }: { row: Row; columns: Columns; 
   return (
     <div class="log">
       {upperLines(sight, columns, row).map((labels, i) => <Labels key={i} labels={labels} />)}
-      <div class="cells" role="img" aria-label={`Log of ${nameOf(sight, row.node)}: ${describe(columns, row.spans)}`}>
+      <div class="cells" role="img"
+        aria-label={say(sight, 'Log of {}: {}', nameOf(sight, row.node), describe(sight, columns, row.spans))}>
         <Cells spans={row.spans} {...{ columns, hasLetters }} />
-        {row.spans.length === 0 && <span class="empty">empty log</span>}
+        {row.spans.length === 0 && <span class="empty">{say(sight, 'empty log')}</span>}
         {writer && row.spans.length > 0 && (
           <i class={classes('inflow', trouble, (isWaiting || writer.flow !== 'flows') && 'silent')}
             style={{ left: `${places[endOf(row.spans)]}%` }}>

@@ -4,10 +4,10 @@ import { Badge } from './card.tsx';
 import { Pick, Rack } from './pick.tsx';
 import { type Board, boardAt, type Row } from './scene.ts';
 import {
-  classes, epochClass, nameOf, nodesOfKind, nodeTarget, serverOf, type Sight, troubleOf, useSight,
+  classes, epochClass, nameOf, nodesOfKind, nodeTarget, say, serverOf, type Sight, troubleOf, useSight,
 } from './sight.ts';
 import { ringText, TimerRing } from './timer.tsx';
-import { ProgressBar } from './waits.tsx';
+import { ProgressBar, progressText } from './waits.tsx';
 
 /** Of the brokers of a large cluster that are in trouble, this many get a small card beside their tiles. */
 const NOTABLE_MAX = 3;
@@ -43,16 +43,18 @@ function SmallCard({ node, row, isVoter }: Other & { isVoter: boolean }): JSX.El
   const { links, registry } = sight.frame;
   const isCut = links.some(({ cut, from, to }) => cut && (to.length < from.length ? to : from).includes(node))
     || troubleOf(sight, node, registry) === 'cut';
-  const role = row?.role ?? server.state ?? 'running';
-  const notes = [!isVoter && server.sessionNote, isCut && 'link cut', ...(server.marks ?? [])];
-  const words = [role, ...notes].filter(Boolean).join(', ');
+  const role = row?.role ?? server.state ?? say(sight, 'running');
+  const notes = [!isVoter && server.sessionNote, isCut && say(sight, 'link cut'), ...(server.marks ?? [])];
+  const words = [role, row?.term, ...notes].filter(Boolean).join(', ');
+  const work = server.progress && progressText(sight, server.progress);
+  const label = [name, words, !row && server.badge, work, ring?.urgent && ringText(sight, ring)];
   return (
     <Pick class={classes('card small', row?.look ?? server.look, epochClass(sight, row?.epoch ?? 0))}
-      target={nodeTarget(sight, node)} label={[name, words, server.badge].filter(Boolean).join(', ')}>
-      <b class="name">{name}</b>
-      <span class="role">{words}</span>
-      {!row && <Badge server={server} />}
-      <ProgressBar progress={server.progress} />
+      target={nodeTarget(sight, node)} label={label.filter(Boolean).join(', ')}>
+      <b class="name">{name}</b>{' '}
+      <span class="role">{words}</span>{' '}
+      {!row && <Badge server={server} />}{' '}
+      <ProgressBar progress={server.progress} />{' '}
       {ring?.urgent && <b class="urgent" aria-hidden="true">{ringText(sight, ring)}</b>}
       {ring && <TimerRing ring={ring} />}
     </Pick>
@@ -60,10 +62,13 @@ function SmallCard({ node, row, isVoter }: Other & { isVoter: boolean }): JSX.El
 }
 
 export function Others({ others, isQuorum }: { others: Other[]; isQuorum: boolean }): JSX.Element {
-  const { data: { scene }, frame } = useSight();
+  const sight = useSight();
+  const { data: { scene }, frame } = sight;
+  const replicas = say(sight, 'Replicas of {}', scene.partitions[frame.partition]);
+  const hasOtherBrokers = others.some(({ row }) => row) === isQuorum;
   const groups = [
-    { title: isQuorum ? `Replicas of ${scene.partitions[frame.partition]}` : 'Quorum', hasRows: true },
-    { title: others.some(({ row }) => row) === isQuorum ? 'Other brokers' : 'Brokers', hasRows: false },
+    { title: isQuorum ? replicas : say(sight, 'Quorum'), hasRows: true },
+    { title: hasOtherBrokers ? say(sight, 'Other brokers') : say(sight, 'Brokers'), hasRows: false },
   ];
   return (
     <div class="others">
@@ -98,7 +103,7 @@ export function Tiles({ board }: { board: Board }): JSX.Element {
     <div class="tiles">
       {[...new Set(brokers.map((node) => racks[node]))].map((rack) => (
         <div key={rack} class="tile-rack">
-          {rack ? <Rack name={rack} /> : <b class="group-title">{brokers.length} brokers</b>}
+          {rack ? <Rack name={rack} /> : <b class="group-title">{say(sight, '{} brokers', brokers.length)}</b>}
           {brokers.map((node) => racks[node] === rack &&
             <Tile key={node} node={node} isShown={board.rows.some((row) => row.node === node)} />)}
         </div>

@@ -1,10 +1,10 @@
 import type { ComponentChildren, JSX } from 'preact';
 import type { Target } from '../data.ts';
-import { classes, useSight } from './sight.ts';
+import { classes, say, useSight } from './sight.ts';
 
 interface PickProps {
   target: Target;
-  /** The accessible name. It begins with the name of the target. */
+  /** The accessible name. It contains the visible words in their order, so that voice control finds the target. */
   label: string;
   class: string;
   children?: ComponentChildren;
@@ -34,11 +34,13 @@ export function Bolt(): JSX.Element | null {
 }
 
 export function Rack({ name }: { name: string }): JSX.Element {
-  const { nodes, scene } = useSight().data;
+  const sight = useSight();
+  const { nodes, scene } = sight.data;
+  const label = say(sight, 'rack {}', name);
   const members = nodes.filter((_, node) => scene.racks[node] === name).map((node) => node.name);
   return (
-    <Pick class="rack" label={`rack ${name}`} target={{ kind: 'rack', name, nodes: members }}>
-      <span>rack {name}</span><Bolt />
+    <Pick class="rack" label={label} target={{ kind: 'rack', name, nodes: members }}>
+      <span>{label}</span><Bolt />
     </Pick>
   );
 }

@@ -1,9 +1,10 @@
 // Every replica by broker and rack. Many partitions fold into counts for each broker, and many brokers for each rack.
 import type { JSX } from 'preact';
 import { exactCount } from './columns.ts';
+import { Members } from './members.tsx';
 import { Pick, Rack } from './pick.tsx';
 import { clusterAt, REPLICA_STATES, type Replicas, replicasAt } from './scene.ts';
-import { classes, nameOf, nodesOfKind, nodeTarget, serverOf, useSight } from './sight.ts';
+import { classes, nameOf, nodesOfKind, nodeTarget, say, serverOf, useSight } from './sight.ts';
 
 const BROKER_ROWS_MAX = 24;
 const USUAL_STATES = ['leader', 'leader down', 'in sync', 'behind', 'down'];
@@ -15,7 +16,8 @@ export function Office({ node }: { node: number }): JSX.Element {
   const sight = useSight();
   const { look, state, badge, zombie } = serverOf(sight, node);
   const isVoter = sight.data.scene.hasQuorum;
-  const role = zombie || !isVoter ? badge : badge ? 'active controller' : state ? 'controller' : 'standby controller';
+  const standby = state ? say(sight, 'controller') : say(sight, 'standby controller');
+  const role = zombie || !isVoter ? badge : badge ? say(sight, 'active controller') : standby;
   const words = [nameOf(sight, node), role, state].filter(Boolean).join(' ');
   return (
     <Pick class={classes('office', look, badge && !zombie && 'active')} target={nodeTarget(sight, node)} label={words}>
@@ -27,7 +29,7 @@ export function Office({ node }: { node: number }): JSX.Element {
 function Counts({ replicas, onOpen }: Opener & { replicas: Replicas }): JSX.Element {
   const { partitions } = useSight().data.scene;
   return (
-    <div class="counts">
+    <div class="counts" lang="en">
       {replicas.map(([count, ...boards], state) => {
         const content = <><i data-state={REPLICA_STATES[state]} data-count={count} />{exactCount(count)}</>;
         const label = `${exactCount(count)} ${REPLICA_STATES[state]}`;
@@ -55,16 +57,17 @@ function BrokerRow({ node, onOpen }: Opener & { node: number }): JSX.Element {
   const sight = useSight();
   const { scene } = sight.data;
   const replicas = replicasAt(scene, node, sight.moment);
+  const name = nameOf(sight, node);
   // The keyboard reaches each partition through the menu of the Partition view, instead of through hundreds of cells.
   const cells = replicas.flatMap(([, ...boards], state) => boards.map((board, i) => (
     <button key={board} class={i === 0 ? 'first' : ''} data-state={REPLICA_STATES[state]} data-count={1} tabIndex={-1}
-      title={`${scene.partitions[board]} on ${nameOf(sight, node)}: ${REPLICA_STATES[state]}`}
+      title={say(sight, '{} on {}: {}', scene.partitions[board], name, say(sight, REPLICA_STATES[state]))}
       onClick={() => onOpen(board)} />
   )));
   return (
     <div class="broker-row">
       <BrokerName node={node} />
-      {scene.partitions.length < scene.allPartitions ? <Counts {...{ replicas, onOpen }} /> : <div>{cells}</div>}
+      {scene.userBoards < scene.allPartitions ? <Counts {...{ replicas, onOpen }} /> : <div>{cells}</div>}
     </div>
   );
 }
@@ -92,7 +95,8 @@ export function ReplicaGrid({ onOpen }: Opener): JSX.Element {
           return (
             <div key={rack} class={classes('rack-box', racksDown.includes(rack) && 'out')}>
               <div class="rack-head">
-                {rack ? <Rack name={rack} /> : <b>Brokers</b>}{racksDown.includes(rack) && <b>is down</b>}
+                {rack ? <Rack name={rack} /> : <b>{say(sight, 'Brokers')}</b>}
+                {racksDown.includes(rack) && <b>{say(sight, 'is down')}</b>}
                 <div class="offices">{officesIn((own) => own === rack)}</div>
               </div>
               {brokers.length > BROKER_ROWS_MAX ? (
@@ -107,11 +111,12 @@ export function ReplicaGrid({ onOpen }: Opener): JSX.Element {
           );
         })}
       </div>
+      <Members />
       <div class="whole-foot">
-        <p class="summary"><b data-tone={partitions.tone}>{partitions.stress}</b>{partitions.rest}</p>
+        <p class="summary" lang="en"><b data-tone={partitions.tone}>{partitions.stress}</b>{partitions.rest}</p>
         <p class="states">
           {sumOf(brokers).map(([count], state) => (count > 0 || USUAL_STATES.includes(REPLICA_STATES[state])) &&
-            <span key={state}><i data-state={REPLICA_STATES[state]} />{REPLICA_STATES[state]}</span>)}
+            <span key={state}><i data-state={REPLICA_STATES[state]} />{say(sight, REPLICA_STATES[state])}</span>)}
         </p>
       </div>
     </>

@@ -5,7 +5,7 @@ import { Log } from './log.tsx';
 import { Pick, Rack } from './pick.tsx';
 import type { Client, Row } from './scene.ts';
 import { Session, SessionWire } from './session.tsx';
-import { classes, nameOf, nodeTarget, serverOf, troubleOf, useSight } from './sight.ts';
+import { classes, nameOf, nodeTarget, say, serverOf, troubleOf, useSight } from './sight.ts';
 import { Timer } from './timer.tsx';
 import { ProgressBar, Queue } from './waits.tsx';
 
@@ -14,20 +14,23 @@ const CLIENTS_BESIDE_MAX = 3;
 function ClientPill({ client, broker }: { client: Client; broker: number }): JSX.Element {
   const sight = useSight();
   const { racks } = sight.data.scene;
-  const name = nameOf(sight, client.node);
+  const [name, host] = [nameOf(sight, client.node), nameOf(sight, broker)];
   const rack = racks[client.node];
-  const place = rack && rack !== racks[broker] && `in ${rack}`;
+  const place = rack && rack !== racks[broker] && say(sight, 'in {}', rack);
   const setting = client.reads ? [place || (name !== client.setting && client.setting)] : [client.setting, place];
+  const words = setting.filter(Boolean).join(' ');
+  const { ring } = serverOf(sight, client.node);
   const isCut = client.flow === 'broken' || troubleOf(sight, client.node, broker) === 'cut';
   return (
     <div class="client">
-      {client.distance && <span class="distance">{client.distance} from {nameOf(sight, broker)}</span>}
+      {client.distance && <span class="distance">{say(sight, '{} from {}', client.distance, host)}</span>}
       <Pick class={classes('client-pill', client.reads && 'reads', client.stopped && 'stopped', isCut && 'cut')}
-        target={nodeTarget(sight, client.node)} label={`${name}, ${client.setting}, ${client.status}`}>
-        <b>{name}</b> <span>{setting.filter(Boolean).join(' ')}</span>
+        target={nodeTarget(sight, client.node)} label={`${name}, ${words || client.setting}, ${client.status}`}>
+        <b>{name}</b> <span>{words}</span>
       </Pick>
       <span class={classes('status', client.at !== undefined && 'placed')}>{client.status}</span>
       <Queue client={client} />
+      {ring && <Timer ring={ring} />}
       {client.alarm && <b class="status bad">{client.alarm}</b>}
     </div>
   );
@@ -49,6 +52,8 @@ export function ReplicaRow({ row, columns, isQuorum, line }: ReplicaRowProps): J
   const [clients, distant] = [false, true].map((isDistant) => (row.clients ?? [])
     .filter(({ distance }) => Boolean(distance) === isDistant)
     .map((one) => <ClientPill key={one.node} client={one} broker={row.node} />));
+  // A member's countdown would make the row much higher beside the log.
+  const fit = clients.length <= CLIENTS_BESIDE_MAX && !row.clients?.some(({ node }) => serverOf(sight, node).ring);
   return (
     <div class="replica" style={{ gridRow: line }}>
       <div class="lead">{isQuorum ? row.ring && <Timer ring={row.ring} /> : <Session node={row.node} />}</div>
@@ -58,15 +63,15 @@ export function ReplicaRow({ row, columns, isQuorum, line }: ReplicaRowProps): J
         {columns.edges.length > 0 && <Log {...{ row, columns }} hasLetters={!isQuorum} />}
         <div class="beside-log">
           {rack && <Rack name={rack} />}
-          {row.distance && <span class="distance">{row.distance}</span>}
+          {row.distances?.map((text) => <span key={text} class="distance">{text}</span>)}
           <div class="asides">
             <ProgressBar progress={row.progress ?? serverOf(sight, row.node).progress} />
             {asides.map((text) => <span key={text} class="aside">{text}</span>)}
             {!isQuorum && row.ring && <Timer ring={row.ring} />}
-            {clients.length <= CLIENTS_BESIDE_MAX && clients}
+            {fit && clients}
           </div>
         </div>
-        {clients.length > CLIENTS_BESIDE_MAX && <div class="clients-below">{clients}</div>}
+        {!fit && <div class="clients-below">{clients}</div>}
       </div>
       {distant.length > 0 && <div class="clients-below distant">{distant}</div>}
     </div>

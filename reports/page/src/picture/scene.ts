@@ -1,7 +1,9 @@
 // What the picture draws at each moment, as reports/scene writes it. reports/scene/views.h explains the members. Empty
-// texts and lists and false flags are left out. A node is an index into `RunData.nodes`.
+// texts and lists and false flags are left out. A node is an index into `RunData.nodes`. The functions below return
+// each label as a text in the wording of the scene.
 import type { Column } from '../charts/overview.ts';
 import type { RunData } from '../data.ts';
+import { FULL_ENGLISH, type Label, type Wording, wordsOf } from './wording.ts';
 
 /** Pairs of a moment and the index of the part that is shown from that moment on. */
 type Track = number[];
@@ -11,7 +13,11 @@ export interface Scene {
   racks: string[];
   /** The partitions that have a board. One more board follows, for the quorum or for brokers without logs. */
   partitions: string[];
+  /** How many of those are not internal. They come first. */
+  userBoards: number;
+  /** Without the internal partitions, which keep the offsets of groups. */
   allPartitions: number;
+  internalPartitions: number;
   otherPartitions: number;
   hasQuorum: boolean;
   hasTiles: boolean;
@@ -24,9 +30,13 @@ export interface Scene {
   frames: Track;
   servers: Track[];
   boards: Track[];
+  /** Each change of the counts of all partitions, with the first moment that shows it. */
+  countChanges: [t: number, moment: number, leaderless: number, underReplicated: number, belowMinIsr: number][];
+  /** Only the page sets it. */
+  wording?: Wording;
 }
 
-export interface Ring { due: number; span: number; urgent?: true; label: string }
+export interface Ring { due: number; span: number; urgent?: true; label: string; note?: string }
 export interface Note { at: number; text: string; tone?: 'bad'; epoch?: number }
 export type Span = [at: number, epoch: number, look: string, labels: string[]];
 export interface Ghost { spans: Span[]; note: Note }
@@ -46,6 +56,9 @@ export interface Server {
   registered?: true;
   holds?: string;
   watches?: string;
+  term?: string;
+  group?: string;
+  duty?: string;
   progress?: Progress;
   ring?: Ring;
 }
@@ -72,6 +85,7 @@ export interface Row {
   look: Server['look'] | 'leader' | 'elected' | 'zombie' | 'candidate';
   epoch: number;
   role: string;
+  term?: string;
   detail?: string;
   spans: Span[];
   epochs: Note[];
@@ -81,7 +95,7 @@ export interface Row {
   ring?: Ring;
   asides?: string[];
   clients?: Client[];
-  distance?: string;
+  distances?: string[];
   progress?: Progress;
 }
 
@@ -127,6 +141,24 @@ type Stored<T, K extends keyof T> = Omit<T, K> & Record<K, number>;
 type StoredRow = Stored<Omit<Row, 'ghosts'>, 'spans' | 'epochs'> & { ghosts?: Stored<Ghost, 'spans'>[] };
 type StoredBoard = Stored<Omit<Board, 'rows'>, 'edges'> & { rows: number[] };
 
+/** Replaces each reference to a label by its words. A hidden label takes its message, note or ring with it. */
+function worded(scene: Scene, stored: unknown): unknown {
+  if (typeof stored !== 'object' || stored === null) return stored;
+  if (Array.isArray(stored)) return stored.map((item) => worded(scene, item)).filter((item) => item !== undefined);
+  if ('says' in stored) return wordsOf(scene.parts[stored.says as number] as Label, scene.wording ?? FULL_ENGLISH);
+  const members = Object.entries(stored).map(([name, value]): [string, unknown] => [name, worded(scene, value)]);
+  const isHidden = members.some(([name, value]) => (name === 'text' || name === 'label') && value === undefined);
+  return isHidden ? undefined : Object.fromEntries(members);
+}
+
+const wordedParts = new WeakMap<Scene, unknown[]>();
+
+function partOf(scene: Scene, index: number): unknown {
+  const known = wordedParts.get(scene) ?? [];
+  wordedParts.set(scene, known);
+  return (known[index] ??= worded(scene, scene.parts[index]));
+}
+
 function partAt<T>(scene: Scene, track: Track, moment: number): T | undefined {
   let [low, high] = [0, track.length / 2];
   while (low < high) {
@@ -134,12 +166,15 @@ function partAt<T>(scene: Scene, track: Track, moment: number): T | undefined {
     if (track[2 * middle] <= moment) low = middle + 1;
     else high = middle;
   }
-  return scene.parts[track[2 * low - 1]] as T | undefined;
+  return low === 0 ? undefined : partOf(scene, track[2 * low - 1]) as T;
 }
+
+/** The metadata log has the empty name. */
+export const boardNames = (scene: Scene): string[] => [...scene.partitions, ...(scene.hasQuorum ? [''] : [])];
 
 export function frameAt(scene: Scene, moment: number): Frame {
   const frame = partAt<Stored<Frame, 'links'>>(scene, scene.frames, moment)!;
-  return { ...frame, links: scene.parts[frame.links] as Link[] };
+  return { ...frame, links: partOf(scene, frame.links) as Link[] };
 }
 
 export function clusterAt(scene: Scene, moment: number): WholeCluster {
@@ -160,9 +195,9 @@ export function serverAt(scene: Scene, node: number, moment: number): Server | u
 export function boardAt(scene: Scene, index: number, moment: number): Board {
   const board = partAt<StoredBoard>(scene, scene.boards[index], moment)!;
   const rows = board.rows.map((part): Row => {
-    const row = scene.parts[part] as StoredRow;
+    const row = partOf(scene, part) as StoredRow;
     const ghosts = (row.ghosts ?? []).map((ghost) => ({ ...ghost, spans: scene.parts[ghost.spans] as Span[] }));
-    return { ...row, ghosts, spans: scene.parts[row.spans] as Span[], epochs: scene.parts[row.epochs] as Note[] };
+    return { ...row, ghosts, spans: scene.parts[row.spans] as Span[], epochs: partOf(scene, row.epochs) as Note[] };
   });
   return { ...board, rows, edges: scene.parts[board.edges] as number[] };
 }

@@ -3,6 +3,7 @@ import { createContext } from 'preact';
 import { useContext } from 'preact/hooks';
 import type { NodeInfo, RunData, Target } from '../data.ts';
 import { type Board, type Frame, type Link, type Message, type Server, serverAt } from './scene.ts';
+import { FULL_ENGLISH, type Layer, shows, wordsOf } from './wording.ts';
 
 const COLOURS = 6;
 
@@ -12,14 +13,26 @@ export interface Sight {
   frame: Frame;
   /** Those of the moment and those of the board that is shown. */
   messages: Message[];
-  /** By leader epoch. */
-  colours: Map<number, number>;
+  /** By epoch. It is missing if the epochs of the board are hidden. */
+  colours?: Map<number, number>;
   onPick?: (target: Target, place: DOMRect) => void;
   picked?: Target;
 }
 
 export const SightContext = createContext<Sight | undefined>(undefined);
 export const useSight = (): Sight => useContext(SightContext)!;
+
+/** Words of the page's own, in the picture's language. `kind` is as in a Label. */
+export function say({ data }: Sight, kind: string, ...values: (string | number)[]): string {
+  return wordsOf({ kind, values: values.map(String) }, data.scene.wording ?? FULL_ENGLISH) ?? '';
+}
+
+export const hasLayer = ({ data }: Sight, layer: Layer): boolean => shows(data.scene.wording ?? FULL_ENGLISH, layer);
+
+/** Without the high watermark, nothing would explain why some records are hollow, so all are simply "stored". */
+export function cellLook(sight: Sight, look: string): string {
+  return (look === 'open' || look === 'committed') && !hasLayer(sight, 'watermarks') ? 'stored' : look;
+}
 
 export function nameOf({ data }: Sight, node: number): string {
   return data.nodes[node].kind === 'zookeeper' ? 'ZooKeeper' : data.nodes[node].name;
@@ -64,6 +77,7 @@ export function coloursOf({ rows }: Board): Map<number, number> {
 
 /** The class that colours a leader epoch. Neighbouring colours differ in lightness too. */
 export function epochClass({ colours }: Sight, epoch: number): string {
+  if (!colours) return 'epoch-0';
   return `epoch-${colours.get(epoch) ?? epoch % COLOURS}`;
 }
 

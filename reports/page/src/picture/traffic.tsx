@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import { Bolt, Pick } from './pick.tsx';
 import type { Board, Link, Message, Row } from './scene.ts';
-import { classes, joins, linkTarget, nameOf, type Sight, useSight } from './sight.ts';
+import { classes, joins, linkTarget, nameOf, say, type Sight, useSight } from './sight.ts';
 
 const LANES = 3;
 /** About this many letters fit on one line of a gap. */
@@ -32,11 +32,11 @@ function gapOfLink(board: Board, link: Link): number {
 
 function MessagePill({ message }: { message: Message }): JSX.Element {
   const sight = useSight();
-  const receiver = message.to === message.from ? 'itself' : nameOf(sight, message.to);
+  const receiver = message.to === message.from ? say(sight, 'itself') : nameOf(sight, message.to);
   return (
     <p class={classes('pill', message.waits && 'waits', message.parked && 'parked')}>
-      <b>{nameOf(sight, message.from)} <i class="to" role="img" aria-label="to" /> {receiver}</b>{' '}
-      {message.text}{message.waits && ': no answer'}
+      <b>{nameOf(sight, message.from)} <i class="to" role="img" aria-label={say(sight, 'to')} /> {receiver}</b>{' '}
+      {message.waits ? say(sight, '{}: no answer', message.text) : message.text}
     </p>
   );
 }
@@ -56,8 +56,8 @@ function LinkButton({ board, gap }: { board: Board; gap: number }): JSX.Element 
   const [from, to] = [board.rows[leader].node, board.rows[gap < leader ? gap : gap + 1].node];
   const names = [nameOf(sight, from), nameOf(sight, to)];
   return (
-    <Pick class="link" target={linkTarget(sight, from, to)} label={`link ${names.join(' ')}`}>
-      link {names.join('–')}<Bolt />
+    <Pick class="link" target={linkTarget(sight, from, to)} label={say(sight, 'link {}', names.join(' '))}>
+      {say(sight, 'link {}', names.join(' – '))}<Bolt />
     </Pick>
   );
 }

@@ -5,23 +5,23 @@ import type { ClusterProps } from './cluster.tsx';
 import { Matrix } from './matrix.tsx';
 import { ReplicaGrid } from './replica_grid.tsx';
 import { frameAt } from './scene.ts';
-import { type Sight, SightContext } from './sight.ts';
+import { say, type Sight, SightContext } from './sight.ts';
 
 const LINKS_MAX = 3;
 
 /** "leaders" is like "records", but leaves out the followers. */
 export type Layout = 'cells' | 'records' | 'leaders';
 
-export function WholeCluster(props: ClusterProps & { layout: Layout }): JSX.Element {
+export function WholeCluster(props: Omit<ClusterProps, 'language' | 'directed'> & { layout: Layout }): JSX.Element {
   const { data, moment, onPick, picked, onPin, layout } = props;
   const frame = frameAt(data.scene, moment);
-  const sight: Sight = { data, moment, frame, messages: frame.messages ?? [], colours: new Map(), onPick, picked };
+  const sight: Sight = { data, moment, frame, messages: frame.messages ?? [], onPick, picked };
   const open = (board: number) => onPin?.(data.scene.partitions[board]);
-  const more = frame.links.length > LINKS_MAX ? [`and ${frame.links.length - LINKS_MAX} more`] : [];
+  const more = frame.links.length > LINKS_MAX ? [say(sight, 'and {} more', frame.links.length - LINKS_MAX)] : [];
   const troubles = [...(frame.alarms ?? []), ...frame.links.slice(0, LINKS_MAX).map(({ text }) => text), ...more];
   return (
     <SightContext.Provider value={sight}>
-      <div class="whole">
+      <div class="whole" lang={data.scene.wording?.language ?? 'en'}>
         {troubles.length > 0 && <p class="troubles">{troubles.map((text) => <b key={text}>{text}</b>)}</p>}
         {layout === 'cells' ? <ReplicaGrid onOpen={open} />
           : <Matrix onOpen={open} hasFollowers={layout === 'records'} />}

@@ -2,6 +2,7 @@ import type { JSX } from 'preact';
 import type { Moment, RunData, StoryLine } from '../data.ts';
 import { clusterAt } from '../picture/scene.ts';
 import { isRoutine, isSkipped } from './pace.ts';
+import { Unbroken } from './unbroken.tsx';
 import { clockText } from './words.ts';
 
 export function sentenceOf(line: StoryLine): string {
@@ -12,6 +13,8 @@ export interface Headline {
   text: string;
   stress: string;
   ink?: string;
+  /** The language of a text that is not the story's English. */
+  language?: string;
   /** Replaces the headline of a routine moment while Play runs. */
   steady?: Headline;
 }
@@ -37,14 +40,16 @@ interface SentenceProps extends Headline {
 
 /** Says in large type what happens now. A longer sentence gets smaller type, so that the picture stays in place. */
 export function Sentence({ t, playing, steady, ...own }: SentenceProps): JSX.Element {
-  const { text, stress, ink } = playing && steady ? steady : own;
+  const { text, stress, ink, language = 'en' } = playing && steady ? steady : own;
   const at = stress ? text.indexOf(stress) : -1;
   const size = text.length > 190 ? 'longest' : text.length > 78 ? 'long' : 'short';
   return (
     <p class={`sentence ${size}`} role="status" aria-live={playing ? 'off' : 'polite'}>
       <time>{clockText(t)}</time>{' '}
-      <span>
-        {at < 0 ? text : <>{text.slice(0, at)}<b data-ink={ink}>{stress}</b>{text.slice(at + stress.length)}</>}
+      <span lang={language}>
+        <Unbroken text={at < 0 ? text : text.slice(0, at)} />
+        {at >= 0 && <b data-ink={ink}><Unbroken text={stress} /></b>}
+        {at >= 0 && <Unbroken text={text.slice(at + stress.length)} />}
       </span>
     </p>
   );

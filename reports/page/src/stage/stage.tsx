@@ -9,7 +9,8 @@ import { Lanes } from '../lanes/lanes.tsx';
 import { Run } from '../lanes/run.js';
 import { useFlights, useSubjectInView } from '../picture/attention.ts';
 import { Cluster, type ClusterProps } from '../picture/cluster.tsx';
-import { classOfLayers, type Direction, LAYERS, withLayers } from '../picture/layers.ts';
+import { classOfLayers, type Direction, directedBoard, LAYERS, withWording } from '../picture/layers.ts';
+import { boardAt, frameAt } from '../picture/scene.ts';
 import { WholeCluster } from '../picture/whole_cluster.tsx';
 import type { FaultEditor } from './band.tsx';
 import { type Cursor, cursorAt, cursorAtRow, stopsOf } from './cursor.ts';
@@ -24,7 +25,7 @@ import { StorySheet } from './story_sheet.tsx';
 import { useViews, type ViewProps, type Views } from './views.tsx';
 import { AskWhy, type Explain, WhySheet } from './why.tsx';
 
-export interface StageProps extends ViewProps, Pick<ClusterProps, 'onPick' | 'picked'> {
+export interface StageProps extends ViewProps, Pick<ClusterProps, 'onPick' | 'picked' | 'language'> {
   cursor: Cursor;
   onCursor: (cursor: Cursor) => void;
   /** While the curtain is down, the stage hides everything after the cursor. The slots must do the same. */
@@ -81,17 +82,22 @@ function Picture({ data, cursor: { moment }, onPick, picked, views, player, ...s
   const { layout, pinned, onPin } = views;
   const box = useRef<HTMLDivElement>(null);
   const { headline: text = '', subjects, layers = LAYERS } = slots.direction ?? {};
-  const headline = text ? { text, stress: '' } : headlineAt(data, moment, layout !== undefined, views.skips);
-  const drawn = useMemo(() => withLayers(data, layers), [data, layers.join()]);
-  useSubjectInView(box, headline.text, `${layout} ${moment}`, subjects);
-  useFlights(box, drawn, moment, player.speed);
+  const drawn = useMemo(() => withWording(data, slots.language, layers), [data, slots.language, layers.join()]);
+  const directed = directedBoard(data, moment, slots.direction);
+  // The story's sentence and its messages may be about another log than the one that a lesson has chosen.
+  const isElsewhere = !layout && directed !== frameAt(data.scene, moment).board;
+  const headline = text ? { text, stress: '', language: slots.language }
+    : isElsewhere && data.moments[moment].line < 0 ? { text: boardAt(data.scene, directed, moment).summary, stress: '' }
+      : headlineAt(data, moment, layout !== undefined, views.skips);
+  useSubjectInView(box, headline.text, `${layout} ${moment} ${directed}`, subjects);
+  useFlights(isElsewhere ? undefined : box, drawn, moment, player.speed);
   const shared = { data: drawn, moment, onPick, picked, pinned, onPin };
   return (
     <main class={`view ${classOfLayers(layers)}`}>
       <Sentence {...headline} t={data.moments[moment].t} playing={player.playing} />
       {slots.toolbar}
-      <div class="view-picture" ref={box} tabIndex={0} role="group" aria-label="The cluster">
-        {layout ? <WholeCluster {...shared} layout={layout} /> : <Cluster {...shared} />}
+      <div class="view-picture" ref={box} tabIndex={0} role="group" aria-label="The cluster" lang="en">
+        {layout ? <WholeCluster {...shared} layout={layout} /> : <Cluster {...shared} directed={directed} />}
         {slots.charts}
       </div>
       {slots.side}
@@ -103,7 +109,7 @@ export function Stage(props: StageProps): JSX.Element {
   const { data, cursor, onCursor, lifted, onLift, limit, side, screen, explain, editor, isHeld = false } = props;
   const run = runOf(data);
   const stops = useMemo(() => stopsOf(data), [data]);
-  const views = useViews(props);
+  const views = useViews({ ...props, picture: props.direction?.picture ?? props.picture });
   const { lanes, skips } = views;
   const isNarrow = useIsNarrow();
   const [sheet, setSheet] = useState<'story' | { of: RunData; asked: Cursor }>();
