@@ -9,11 +9,15 @@
 
 namespace cli {
 
-// Returns the lesson's file if `path` is NAME.LANGUAGE.jsonc beside NAME.json and holds no scenario. Otherwise the
-// result is empty.
+// Judges by the content, whatever the file is called.
+bool holds_translation(const std::string& path);
+
+// Returns NAME.json if `path` is meant as its translation: NAME.LANGUAGE.jsonc without a scenario, or a translation
+// with a similar name. Otherwise the result is empty.
 std::string lesson_of_translation(const std::string& path);
 
-// Reads the translations of the lesson in the file `path`, in the order of their languages.
+// Reads the translations of the lesson in the file `path`, in the order of their languages. Each translation that is
+// left out gets a problem that says why.
 scenarios::Result<std::vector<playground::EmbeddedTranslation>> load_translations(const std::string& path);
 
 // Runs the lesson with this text, and returns the errors of scenarios::check_answer_key(). The result is empty for a

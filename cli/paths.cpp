@@ -29,10 +29,11 @@ std::string normal(const fs::path& path) {
 }
 
 // Why a file of a folder is not among the scenarios.
-enum class Place : std::uint8_t { taken, no_content, a_copy, a_session, passed_over };
+enum class Place : std::uint8_t { taken, no_content, a_copy, a_session, a_translation, passed_over };
 
 std::string_view reason_of(Place place) {
   if (place == Place::a_session) return " (a saved session)";
+  if (place == Place::a_translation) return " (a translation without its lesson)";
   return place == Place::a_copy ? " (does not end with .json)" : " (holds no scenario or answer sheet)";
 }
 
@@ -46,7 +47,7 @@ Place place_of(const fs::path& path) {
   const bool has_extension = name.find('.') != std::string::npos;
   if (name.ends_with(kExtension) || ((is_text || !has_extension) && holds_own_kind(path.string())))
     return holds_session(path.string()) ? Place::a_session : Place::taken;
-  if (is_text) return Place::no_content;
+  if (is_text) return holds_translation(path.string()) ? Place::a_translation : Place::no_content;
   return name.find(kExtension) == std::string::npos ? Place::passed_over : Place::a_copy;  // leader.json.bak
 }
 

@@ -43,6 +43,14 @@ ScenarioFile load_file_and_lesson(const std::string& path) {
   RunArguments unchanged;
   unchanged.replays = true;
   ScenarioFile file = load_file(lesson.empty() ? path : lesson, unchanged);
+  if (!file.plan && holds_translation(file.path)) {
+    scenarios::Problem orphan;
+    orphan.file = path;
+    orphan.code = "translation-file";
+    orphan.message = "this is a translation without its lesson";
+    orphan.hint = "put it beside the lesson NAME.json, as NAME.LANGUAGE.jsonc";
+    file.problems = {problem_of(orphan)};
+  }
   if (!file.plan) return file;
   auto translations = load_translations(file.path);
   const auto key_errors = answer_key_errors(file.plan->file, text_of_file(file.path));

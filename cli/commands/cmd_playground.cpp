@@ -130,6 +130,8 @@ Wrong read_playground(const Texts& texts, PlaygroundArguments& arguments) {
     std::error_code error;
     if (std::filesystem::is_directory(path, error) || is_lesson_file(path)) {
       arguments.lessons.push_back(path);
+    } else if (const std::string lesson = lesson_of_translation(path); !lesson.empty()) {
+      arguments.lessons.push_back(lesson);
     } else if (!arguments.run.files.empty()) {
       return "the page opens on one scenario, but neither " + arguments.run.files.front() + " nor " + path +
              " is a lesson";

@@ -12,6 +12,20 @@
 namespace scenarios {
 namespace {
 
+struct TranslatableText {
+  std::string key;
+  std::string numbered_key;  // older translations number the answers; for other texts it equals `key`
+  std::string* text;
+};
+
+// Leaves out the punctuation that a key would have to escape or nest: ["b1", "b2"] becomes b1, b2.
+std::string answer_in_key(const Value& answer) {
+  if (answer.is_string()) return answer.text;
+  std::string words = json_of(answer);
+  std::erase_if(words, [](char c) { return std::string_view("\"[]{}").find(c) != std::string_view::npos; });
+  return words;
+}
+
 // The texts that the page shows, by their keys in a translation.
 class LessonTexts {
  public:
@@ -26,15 +40,25 @@ class LessonTexts {
     for (Question& question : lesson.questions) add_question(question.id + ".", question);
     add("usually", lesson.usually);
     add("precisely", lesson.precisely);
+    add("conclusion", lesson.conclusion);
+    add("kafka4", lesson.kafka4);
     add("measure.label", lesson.measure.label);
     add("measure.first_run", lesson.measure.first_run);
   }
 
-  const std::vector<std::pair<std::string, std::string*>>& all() const { return texts_; }
+  const std::vector<TranslatableText>& all() const { return texts_; }
 
  private:
-  void add(std::string key, std::string& text) {
-    if (!text.empty()) texts_.emplace_back(std::move(key), &text);
+  void add(const std::string& key, std::string& text) {
+    if (!text.empty()) texts_.push_back({key, key, &text});
+  }
+
+  // The key names the answer, so the text stays with that answer when the lesson changes their order.
+  void add_answer(const std::string& list, std::size_t index, const std::string& answer, std::string& text) {
+    const std::string named = list + "[" + answer + "]", numbered = list + "." + std::to_string(index + 1);
+    const bool is_usable =
+        named.size() <= kKeyBytesMax && std::ranges::count(texts_, named, &TranslatableText::key) == 0;
+    if (!text.empty()) texts_.push_back({is_usable ? named : numbered, numbered, &text});
   }
 
   void add_show(const std::string& prefix, Show& show) {
@@ -47,31 +71,35 @@ class LessonTexts {
   void add_question(const std::string& prefix, Question& question) {
     add(prefix + "ask", question.ask);
     add(prefix + "because", question.because);
+    add(prefix + "kafka4", question.kafka4);
     add_show(prefix, question.show);
     for (std::size_t i = 0; i < question.choices.size(); ++i) {
       Choice& choice = question.choices[i];
       // The page has its own words for these two.
-      if (choice.word != "yes" && choice.word != "no") add(prefix + "choices." + std::to_string(i + 1), choice.label);
+      if (choice.word != "yes" && choice.word != "no") add_answer(prefix + "choices", i, choice.word, choice.label);
     }
     for (std::size_t i = 0; i < question.wrong.size(); ++i) {
-      add(prefix + "wrong." + std::to_string(i + 1), question.wrong[i].because);
+      add_answer(prefix + "wrong", i, answer_in_key(question.wrong[i].answer), question.wrong[i].because);
     }
   }
 
-  std::vector<std::pair<std::string, std::string*>> texts_;
+  std::vector<TranslatableText> texts_;
 };
 
 void replace_texts(const Value& given, Lesson& lesson, Problems& problems) {
   const LessonTexts texts(lesson);
   std::vector<std::string_view> keys;
-  for (const auto& [key, text] : texts.all()) {
+  for (const auto& [named, numbered, text] : texts.all()) {
+    const std::string& key = given.find(named) == nullptr && given.find(numbered) != nullptr ? numbered : named;
     keys.push_back(key);
-    if (given.find(key) != nullptr) {
-      *text = read_optional_text(given, key, problems);
-    } else {
-      problems.warning("untranslated", given.at, given.at.offset + 1, json_string(key) + " has no translation",
-                       "the page shows " + json_string(*text));
+    if (std::string translated = read_optional_text(given, key, problems); !translated.empty()) {
+      *text = std::move(translated);
+      continue;
     }
+    const bool is_step = key.find("steps.") != std::string::npos;
+    problems.warning("untranslated", given.at, given.at.offset + 1, json_string(key) + " has no translation",
+                     "the page shows " + json_string(*text) +
+                         (is_step ? "; if the lesson has a new step, renumber the steps after it" : ""));
   }
   check_keys(given, keys, "the lesson's texts", problems);
 }

@@ -13,7 +13,7 @@ namespace scenarios {
 void read_language_and_terms(const Value& object, Lesson& lesson, Problems& problems);
 
 // Puts the texts of the translation that is the source of `problems` into the lesson. A text that the lesson lacks is
-// an error. A text that the translation lacks is a warning, and stays as it is.
+// an error. A text that the translation lacks or leaves empty is a warning, and stays as it is.
 void translate(Lesson& lesson, Problems& problems);
 
 }  // namespace scenarios

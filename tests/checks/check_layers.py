@@ -73,7 +73,8 @@ ROOMS = {
 
     "cli": ["model", "sim/kernel", "sim/run", "scenarios/json", "scenarios/plan", "scenarios/lab", "scenarios",
             "tools/cluster_files", "scenarios/write", "reports/text", "reports/test",
-            "reports/describe", "reports/lesson", "tools/audit/report", "reports/run", "playground/file", "tools/remedies"],
+            "reports/describe", "reports/lesson", "tools/audit/report", "reports/run", "playground", "playground/file",
+            "tools/remedies"],
     "cli/arguments": ["model", "sim/run", "sim/search", "scenarios/json", "scenarios/plan", "reports/text", "cli"],
     "cli/process": ["model"],
     "cli/collect": ["model", "scenarios/json", "scenarios/plan", "tools/cluster_files", "tools/audit/report", "cli",
