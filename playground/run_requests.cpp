@@ -113,8 +113,9 @@ ProblemList answer_run(const scenarios::Value& request, Session& session, report
   write_mode_switch(json, plan, *root, source);
   const auto start = std::ranges::find(plan.starts, plan.config.producer_id(0), &sim::Start::node);
   if (!plan.config.producers.empty() && start != plan.starts.end()) json.member("first_write", start->at.us);
-  if (!plan.config.topics.empty()) {
-    const model::TopicConfig& topic = plan.config.topics.front();
+  const auto is_ordinary = [](const model::TopicConfig& one) { return one.name != model::kOffsetsTopic; };
+  if (const auto first = std::ranges::find_if(plan.config.topics, is_ordinary); first != plan.config.topics.end()) {
+    const model::TopicConfig& topic = *first;
     json.key("topic");
     json.begin_object();
     json.member("name", topic.name);

@@ -79,7 +79,7 @@ test('Next follows a written record after a failover, and a new broker leaves th
     .toEqual(['appends', 'commits', 'copies', 'gets', 'reads']);
   await button(page, 'More brokers').click();
   await expect(curtain(page)).toContainText('more brokers');
-  await expect(page.locator('.replica [data-node="b3"]')).toHaveAccessibleName(/leads, epoch 1/);
+  await expect(page.locator('.replica [data-node="b3"]')).toHaveAccessibleName(/leads, leader epoch 1/);
 });
 
 test('a change of size moves only the replicas that it must', () => {

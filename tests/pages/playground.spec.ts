@@ -187,7 +187,7 @@ test('a fault that the loader refuses is explained, and changes nothing', async 
   await page.getByRole('checkbox', { name: 'b3' }).uncheck();
   await button(page, 'Add').click();
   await expect(page.getByRole('alert')).toContainText('The change was not made');
-  await expect(button(page, 'Undo')).toBeDisabled();
+  await expect(button(page, 'Undo')).toHaveCount(0);
 });
 
 test('removing faults keeps the comments between them, and quick undos all count', async ({ page }) => {

@@ -3,9 +3,9 @@ import type { Edit } from '../engine/requests.ts';
 import { clockText, SECOND } from '../stage/words.ts';
 import type { Change, Shown } from './experiment.ts';
 import {
-  type FaultMembers, type Timing, timeAfter, timeText, valueAt, withEdits, withFault, withTiming,
+  clientsOf, type FaultMembers, hasGroup, type Timing, timeAfter, timeText, valueAt, withEdits, withFault, withTiming,
 } from './scenario_text.ts';
-import { clientsOf, editsToResize, type Size } from './sizes.ts';
+import { editsToResize, editsToToggleGroup, type Size } from './sizes.ts';
 
 const RESTARTED = 'The run restarted';
 const FAULT_IS_NEXT = 'What will happen now? Press Play or Next to find out.';
@@ -60,10 +60,23 @@ export function restarting(shown: Shown, edits: Edit[], what: string): Change {
   return { text: withEdits(shown.text, edits), notice: { ...notice, timeouts: shown.answer.run.timeouts } };
 }
 
+const ONE_OWNER = 'Each partition goes to one member, so spare members read nothing.';
+
+export function togglingGroup(shown: Shown): Change {
+  const notice = hasGroup(shown.text)
+    ? noticeOf(shown, RESTARTED, 'Without a group, each consumer reads all partitions.')
+    : noticeOf(shown, RESTARTED, 'The consumers now form a group.', 'The plus button adds members.');
+  const edits = editsToToggleGroup(shown);
+  return { text: edits.length > 0 ? withEdits(shown.text, edits) : shown.text, t: timeOf(shown), notice };
+}
+
 export function resizing(shown: Shown, size: Size, by: number): Change {
   const title = `The run now has ${by > 0 ? 'more' : 'fewer'} ${size.toLowerCase()}.`;
-  const note = size === 'Brokers' && by > 0 ? 'Kafka moves no replica to a new broker.' : '';
-  const notice = noticeOf(shown, RESTARTED, title, note);
+  const notes: Partial<Record<Size, string>> = {
+    Brokers: 'Kafka moves no replica to a new broker.',
+    Consumers: hasGroup(shown.text) ? ONE_OWNER : 'Each reads all partitions. Tick Group to share them.',
+  };
+  const notice = noticeOf(shown, RESTARTED, title, by > 0 ? notes[size] : '');
   const edits = editsToResize(shown, size, by);
   return { text: edits.length > 0 ? withEdits(shown.text, edits) : shown.text, t: timeOf(shown), notice };
 }

@@ -8,6 +8,7 @@ import { FaultList, TimingForm } from './fault_list.tsx';
 import { FaultMenu } from './fault_menu.tsx';
 import { Library } from './library.tsx';
 import { Settings } from './menus.tsx';
+import { subscriberNames } from './scenario_text.ts';
 import { Share } from './share.tsx';
 
 /** The popup that is open, and the place that it belongs to. */
@@ -37,6 +38,7 @@ export function Dialogs({ dialog, embedded, shown, onChange, onDialog }: Dialogs
   if (dialog.name === 'Break') {
     return (
       <FaultMenu kinds={catalogue.faults} data={answer.run} row={cursor.row} target={dialog.target} place={place}
+        subscribers={subscriberNames(shown.text)}
         onFault={(members, restarts) => onChange((now) => addingFault(now, members, restarts))} onClose={close} />
     );
   }

@@ -35,7 +35,7 @@ function linkOffers(sides: string[][]): Offer[] {
 }
 
 /** The common faults that can have an effect on the chosen nodes at a row. */
-function nodeOffers(data: RunData, row: number, sides: [string[], string[]]): Offer[] {
+function nodeOffers(data: RunData, row: number, sides: [string[], string[]], subscribers: string[]): Offer[] {
   const { fields } = runOf(data);
   const nodes = data.nodes.flatMap((node, id) => {
     const field = fields.find(id, 'process');
@@ -46,7 +46,8 @@ function nodeOffers(data: RunData, row: number, sides: [string[], string[]]): Of
   const crash = { title: 'Crash', note: 'the process dies', members: { crash: who } };
   if (allAre('down')) return [{ title: 'Start', note: 'the process starts again', members: { start: who } }];
   if (allAre('paused')) return [{ title: 'Resume', note: 'the process goes on', members: { resume: who } }, crash];
-  const canStop = nodes.every((node) => node.kind === 'broker' || node.kind === 'controller');
+  const canStop = nodes.every(({ kind, name }) =>
+    kind === 'broker' || kind === 'controller' || subscribers.includes(name));
   return [
     crash,
     { title: 'Pause for 20 s', note: 'freezes, then goes on', members: { pause: who, for: '20s' } },
@@ -62,13 +63,16 @@ interface FaultMenuProps {
   data: RunData;
   /** The row at the cursor. A node that is down there is offered Start, and a paused node is offered Resume. */
   row: number;
+  /** The members of groups, which are the only clients that can shut down cleanly. */
+  subscribers?: string[];
   target: Target;
   place: DOMRect;
   onFault: (members: FaultMembers, restarts: boolean) => void;
   onClose: () => void;
 }
 
-export function FaultMenu({ kinds, data, row, target, place, onFault, onClose }: FaultMenuProps): JSX.Element {
+export function FaultMenu(props: FaultMenuProps): JSX.Element {
+  const { kinds, data, row, subscribers = [], target, place, onFault, onClose } = props;
   const [page, setPage] = useState<'common' | 'all' | FaultKind>('common');
   const sides = sidesOf(data, target);
   const label = `Break ${nameOf(target)}`;
@@ -76,7 +80,7 @@ export function FaultMenu({ kinds, data, row, target, place, onFault, onClose }:
     onClose();
     onFault(members, restarts);
   };
-  const offers = target.kind === 'link' ? linkOffers(sides) : nodeOffers(data, row, sides);
+  const offers = target.kind === 'link' ? linkOffers(sides) : nodeOffers(data, row, sides, subscribers);
   const ofMode = kinds.filter((kind) => kind.modes.some((mode) => mode === data.mode));
   return (
     <Popup label={label} near={page === 'common' ? place : undefined} onClose={onClose} key={String(page)}>

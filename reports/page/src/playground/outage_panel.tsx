@@ -7,6 +7,7 @@ import { Panel } from '../stage/panel.tsx';
 import { lengthText, SECOND } from '../stage/words.ts';
 import { addingFault } from './changes.ts';
 import type { Experiment, Shown } from './experiment.ts';
+import { subscriberNames } from './scenario_text.ts';
 
 /** A periodic check notices an expired timer within about this time. */
 const TIME_TO_NOTICE = 5 * SECOND;
@@ -22,12 +23,16 @@ interface TurnProps {
   shown: Shown;
 }
 
-/** Starts or resumes the first server that does not run. */
-export function RepairButton({ experiment, shown: { answer, cursor } }: TurnProps): JSX.Element | null {
+/** Starts or resumes the first server or member of a group that does not run. */
+export function RepairButton({ experiment, shown: { text, answer, cursor } }: TurnProps): JSX.Element | null {
   const { nodes, scene, moments } = answer.run;
+  const members = subscriberNames(text);
+  const hasRun = (node: number) =>
+    moments.some((_, at) => at < cursor.moment && serverAt(scene, node, at)?.look === 'plain');
   const [absent] = nodes.flatMap(({ name, kind }, node) => {
     const look = serverAt(scene, node, cursor.moment)?.look;
-    return kind !== 'client' && (look === 'down' || look === 'paused') ? [{ name, isPaused: look === 'paused' }] : [];
+    if (look !== 'down' && look !== 'paused') return [];
+    return kind !== 'client' || (members.includes(name) && hasRun(node)) ? [{ name, isPaused: look === 'paused' }] : [];
   });
   if (!absent || moments[cursor.moment].t < 0) return null;
   const { name, isPaused } = absent;
@@ -42,7 +47,7 @@ export function isOutage({ answer: { run }, cursor: { moment } }: Shown): boolea
 
 export function OutagePanel(props: TurnProps & { curtain: ComponentChildren }): JSX.Element {
   const { experiment, shown: { answer: { run }, cursor: { moment } }, curtain } = props;
-  const { countdown, reasons, partitions, gauges } = clusterAt(run.scene, moment);
+  const { countdown, reasons, partitions, headline, gauges } = clusterAt(run.scene, moment);
   const now = run.moments[moment].t;
   // Without a timer, the distance to the next event would give away what the curtain hides.
   const to = countdown ? momentOfExpiry(run, countdown.due)
@@ -53,8 +58,9 @@ export function OutagePanel(props: TurnProps & { curtain: ComponentChildren }): 
     </button>
   );
   const isAboutState = run.moments[moment].line < 0 && !run.moments[moment].kind;
+  const state = partitions.stress ? partitions : headline;
   const title = countdown ? `In ${lengthText(countdown.due - now)}, ${countdown.expiry}.`
-    : (isAboutState && reasons[0]) || `${partitions.stress ?? ''}${partitions.rest ?? ''}`;
+    : (isAboutState && reasons[0]) || `${state.stress ?? ''}${state.rest ?? ''}`;
   return (
     <Panel tag={gauges.leaderless ? 'Outage' : 'Trouble'} tone="bad" title={title}
       actions={<>{skip}<RepairButton {...props} />{curtain}</>} />

@@ -99,8 +99,8 @@ function Running({ engine, embedded, name, first, experiment, shown, draft, setD
   const menus = <><Chips {...{ catalogue, answer }} onRestart={restart} />{isNarrow && toolbar}</>;
   const tools = (
     <>
-      <button class="quiet" aria-pressed={isEditing} onClick={() => setIsEditing(!isEditing)}>Text</button>
       <History experiment={experiment} />
+      <button class="quiet" aria-pressed={isEditing} onClick={() => setIsEditing(!isEditing)}>Text</button>
       <button class="quiet" onClick={() => saveFile(`${revealed ? name : 'playground'}.json`, draft)}>Save</button>
       <button class="quiet" {...opener('Share')}>Share</button>
     </>

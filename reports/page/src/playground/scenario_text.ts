@@ -12,6 +12,8 @@ export type FaultMembers = Record<string, Json>;
 
 /** With Kafka's default settings, a cluster notices any failure within this time. */
 const TIME_TO_REACT = 45 * SECOND;
+/** A group waits 45 s for a silent member, and then needs a rebalance. */
+const TIME_FOR_GROUP = 60 * SECOND;
 const MILLISECOND = 1000;
 
 export function timeText(us: number): string {
@@ -30,6 +32,28 @@ export function valueAt(text: string, path: Path): Json | undefined {
   const node = nodeAt(text, path);
   return node && (getNodeValue(node) as Json);
 }
+
+type Members = Partial<Record<string, Json>>;
+
+export interface ListedClient {
+  index: number;
+  client: Members;
+}
+
+export const listAt = (text: string, key: string): Members[] => (valueAt(text, [key]) ?? []) as Members[];
+
+export function clientsOf(text: string, kind: 'producer' | 'consumer'): ListedClient[] {
+  return listAt(text, 'clients').map((client, index) => ({ index, client })).filter(({ client }) => kind in client);
+}
+
+export function subscribersOf(text: string): ListedClient[] {
+  return clientsOf(text, 'consumer').filter(({ client }) => client.subscribe === true);
+}
+
+export const subscriberNames = (text: string): string[] =>
+  subscribersOf(text).map(({ client }) => client.consumer as string);
+
+export const hasGroup = (text: string): boolean => subscribersOf(text).length > 0;
 
 function oneLine(value: Json): string {
   if (Array.isArray(value)) return `[${value.map(oneLine).join(', ')}]`;
@@ -91,8 +115,8 @@ export function withEdits(text: string, edits: Edit[]): string {
 }
 
 /** Makes the run long enough to show what follows from a fault that ends at `end`. */
-function longerRun(end: number, until: number): Edit[] {
-  const wanted = Math.ceil((end + TIME_TO_REACT) / SECOND) * SECOND;
+function longerRun(text: string, end: number, until: number): Edit[] {
+  const wanted = Math.ceil((end + (hasGroup(text) ? TIME_FOR_GROUP : TIME_TO_REACT)) / SECOND) * SECOND;
   return wanted > until ? [{ path: ['until'], value: timeText(wanted) }] : [];
 }
 
@@ -101,7 +125,7 @@ export function withFault(text: string, members: FaultMembers, at: number, until
   const fault = { at: timeText(at), ...members };
   const listed = withEdits(text, [
     ...(nodeAt(text, ['faults']) ? [] : [{ path: ['faults'], value: [] }]),
-    ...longerRun(at + parseFloat(String(members.for ?? 0)) * SECOND, until),
+    ...longerRun(text, at + parseFloat(String(members.for ?? 0)) * SECOND, until),
   ]);
   const list = nodeAt(listed, ['faults']);
   if (!list || list.children?.length) return withEdit(listed, { path: ['faults', -1], value: fault });
@@ -119,7 +143,7 @@ export function withTiming(text: string, index: number, { at, lasts }: Timing, u
     { path: ['faults', index, 'at'], value: timeText(at) },
     { path: ['faults', index, 'for'], value: lasts === undefined ? undefined : timeText(lasts) },
     ...['when', 'since', 'after', 'times'].map((key) => ({ path: ['faults', index, key] })),
-    ...longerRun(at + (lasts ?? 0), until),
+    ...longerRun(text, at + (lasts ?? 0), until),
   ]);
 }
 

@@ -1,24 +1,21 @@
-// The edits behind the plus and minus buttons. Partitions, replicas and new clients belong to the first topic.
+// The edits behind the plus and minus buttons and the Group checkbox. Partitions, replicas and new clients belong to
+// the first topic that is not internal.
 import type { Edit, Json } from '../engine/requests.ts';
 import type { Shown } from './experiment.ts';
 import { type Assignment, type Broker, placed } from './placement.ts';
-import { valueAt } from './scenario_text.ts';
+import {
+  clientsOf, hasGroup, listAt, type ListedClient, subscriberNames, subscribersOf, valueAt,
+} from './scenario_text.ts';
 
 export const SIZES = ['Producers', 'Brokers', 'Partitions', 'Replicas', 'Consumers'] as const;
 export type Size = (typeof SIZES)[number];
-
-type Members = Partial<Record<string, Json>>;
 
 /** Without keys, a slow producer would stick to one partition for the whole run. */
 const KEYS = 100;
 /** The picture draws at most this many clients of a kind for each partition. */
 const CLIENTS_MAX = 4;
-
-const listAt = (text: string, key: string) => (valueAt(text, [key]) ?? []) as Members[];
-
-export function clientsOf(text: string, kind: 'producer' | 'consumer'): { index: number; client: Members }[] {
-  return listAt(text, 'clients').map((client, index) => ({ index, client })).filter(({ client }) => kind in client);
-}
+const OFFSETS_TOPIC = '__consumer_offsets';
+const OFFSETS_REPLICAS = 3;
 
 /** The present number, and whether a step from there is possible. */
 export function sizeOf({ text, answer: { run, topic } }: Shown, size: Size, by = 0): [number, boolean] {
@@ -33,8 +30,11 @@ export function sizeOf({ text, answer: { run, topic } }: Shown, size: Size, by =
   return [count, (topic !== undefined || size === 'Brokers') && (by < 0 ? count > least : count < most)];
 }
 
-/** Takes the names out of the faults' lists, and removes each fault that has no target left. */
-function forgetting(text: string, names: Json[]): Edit[] {
+/**
+ * Takes the names out of the faults' lists, and removes each fault that has no target left. The
+ * `unstoppable` nodes lose only their "stop" faults.
+ */
+function forgetting(text: string, names: Json[], unstoppable: Json[] = []): Edit[] {
   const isNamedIn = (target: string) => target.split(/[(), ]/).some((word) => names.includes(word));
   const without = (value: Json): Json | undefined => {
     if (typeof value === 'string') return isNamedIn(value) ? undefined : value;
@@ -47,7 +47,8 @@ function forgetting(text: string, names: Json[]): Edit[] {
     return members.some(([, member]) => member === undefined) ? undefined : Object.fromEntries(members) as Json;
   };
   return listAt(text, 'faults').flatMap((fault, index) => {
-    const value = without(fault as Json);
+    const isImpossible = [fault.stop ?? []].flat().some((name) => unstoppable.includes(name));
+    const value = isImpossible ? undefined : without(fault as Json);
     return JSON.stringify(value) === JSON.stringify(fault) ? [] : [{ path: ['faults', index], value }];
   }).reverse();
 }
@@ -61,7 +62,7 @@ const sizesOf = (assignment: Assignment) => assignment.map(({ length }) => lengt
 
 /** Lists the brokers of each partition, because the loader would spread a mere count differently in another size. */
 function placing({ text, answer }: Shown, topic: string, sizes: number[], brokers: Broker[]): Edit[] {
-  const before = answer.assignments[topic];
+  const before = answer.assignments[topic] ?? [];
   const partitions = placed(before, sizes, brokers);
   const path = ['cluster', 'topics', topic];
   const written = valueAt(text, path);
@@ -70,12 +71,66 @@ function placing({ text, answer }: Shown, topic: string, sizes: number[], broker
   return [{ path: [...path, 'partitions'], value: partitions }, ...outdated.map((key) => ({ path: [...path, key] }))];
 }
 
-function withClients({ text, answer: { run, topic } }: Shown, kind: 'producer' | 'consumer', by: number): Edit[] {
+const configKey = ({ client }: ListedClient) => ('props' in client ? 'props' : 'config');
+const settingPath = (one: ListedClient, key: string) => ['clients', one.index, configKey(one), key];
+
+/** One partition of offsets is enough for one group, and keeps the run small. */
+function withGroup(shown: Shown): Edit[] {
+  const { text, answer: { topic, assignments } } = shown;
+  const consumers = clientsOf(text, 'consumer');
+  if (!topic || consumers.length === 0) return [];
+  const id = consumers.map((one) => valueAt(text, settingPath(one, 'group.id'))).find(Boolean) ?? 'app';
+  const offsets = OFFSETS_TOPIC in assignments ? sizesOf(assignments[OFFSETS_TOPIC]) : [OFFSETS_REPLICAS];
+  return [
+    ...placing(shown, topic.name, sizesOf(assignments[topic.name]), brokersOf(shown)),
+    ...placing(shown, OFFSETS_TOPIC, offsets, brokersOf(shown)),
+    ...consumers.flatMap((one) => [
+      { path: ['clients', one.index, 'subscribe'], value: true },
+      { path: ['clients', one.index, 'seek'] },
+      { path: settingPath(one, 'group.id'), value: id },
+    ]),
+  ];
+}
+
+/** Also removes the faults that need a group, and the faults of the nodes that are `gone`. */
+function withoutGroup({ text, answer: { assignments } }: Shown, gone: Json[] = []): Edit[] {
+  const needsOffsets = clientsOf(text, 'consumer')
+    .some((one) => one.client.subscribe !== true && valueAt(text, settingPath(one, 'group.id')));
+  const offsets = assignments[OFFSETS_TOPIC].map((_, partition) => `${OFFSETS_TOPIC}-${partition}`);
+  return [
+    ...forgetting(text, needsOffsets ? gone : [...gone, 'coordinator', ...offsets], subscriberNames(text)),
+    ...(needsOffsets ? [] : [{ path: ['cluster', 'topics', OFFSETS_TOPIC] }]),
+    ...subscribersOf(text).flatMap((one) => [
+      { path: ['clients', one.index, 'subscribe'] },
+      ...['group.id', 'group.instance.id'].map((key) => ({ path: settingPath(one, key) })),
+    ]),
+  ];
+}
+
+export const editsToToggleGroup = (shown: Shown): Edit[] => (hasGroup(shown.text) ? withoutGroup : withGroup)(shown);
+
+/** A static member needs an id of its own, or it would fence the member that it was copied from. */
+function memberLike(model: ListedClient, name: string): Json {
+  const config = { ...model.client[configKey(model)] as Record<string, Json> };
+  if ('group.instance.id' in config) config['group.instance.id'] = name;
+  const shared = Object.entries(model.client).filter(([key]) => key !== 'start' && key !== 'note');
+  return { ...Object.fromEntries(shared) as Record<string, Json>, consumer: name, [configKey(model)]: config };
+}
+
+function withClients(shown: Shown, kind: 'producer' | 'consumer', by: number): Edit[] {
+  const { text, answer: { run, topic } } = shown;
   const last = clientsOf(text, kind).at(-1);
-  if (last && by < 0) return [...forgetting(text, [last.client[kind] ?? '']), { path: ['clients', last.index] }];
-  const stem = kind === 'producer' ? 'p' : 'reader';
+  const members = kind === 'consumer' ? subscribersOf(text) : [];
+  if (last && by < 0) {
+    const gone = [last.client[kind] ?? ''];
+    const endsGroup = members.at(0)?.index === last.index;
+    return [...(endsGroup ? withoutGroup(shown, gone) : forgetting(text, gone)), { path: ['clients', last.index] }];
+  }
+  const model = members.at(-1);
+  const stem = kind === 'producer' ? 'p' : String(model?.client.consumer ?? 'reader').replace(/\d+$/, '');
   let number = clientsOf(text, kind).length + 1;
   while (run.nodes.some(({ name }) => name === `${stem}${number}`)) number++;
+  if (model) return [{ path: ['clients', -1], value: memberLike(model, `${stem}${number}`) }];
   const own: Json = kind === 'producer' ? { acks: last?.client.acks ?? 'all', rate: '0.5/s', start: '0s', keys: KEYS }
     : { props: { 'auto.offset.reset': 'earliest' } };
   return [{ path: ['clients', -1], value: { [kind]: `${stem}${number}`, topic: topic?.name ?? '', ...own } }];
@@ -98,8 +153,10 @@ function withBrokers(shown: Shown, count: number, by: number): Edit[] {
   });
   const list = by > 0 ? [...ids, last + 1] : ids.filter((id) => id !== last);
   const staying = brokers.filter(({ id }) => list.includes(id));
+  // An unlisted offsets topic would move its coordinators, and would not be created on fewer than three brokers.
+  const pinned = [topic?.name, hasGroup(text) && OFFSETS_TOPIC];
   const topicEdits = Object.entries(assignments)
-    .filter(([name]) => name === topic?.name || valueAt(text, ['cluster', 'topics', name]) !== undefined)
+    .filter(([name]) => pinned.includes(name) || valueAt(text, ['cluster', 'topics', name]) !== undefined)
     .flatMap(([name, assignment]) => placing(shown, name, sizesOf(assignment), staying));
   return [
     { path: ['cluster', 'brokers'], value: list.every((id, i) => id === i + 1) ? count : list }, ...rackEdits,

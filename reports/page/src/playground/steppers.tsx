@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
-import { resizing, writingRecord } from './changes.ts';
+import { resizing, togglingGroup, writingRecord } from './changes.ts';
 import type { Experiment, Shown } from './experiment.ts';
+import { hasGroup } from './scenario_text.ts';
 import { type Size, sizeOf, SIZES } from './sizes.ts';
 
 /** The buttons that build the cluster and write a record. */
@@ -12,6 +13,13 @@ export function Steppers({ shown, apply }: { shown: Shown; apply: Experiment['ap
         onClick={() => apply((now) => resizing(now, size, by))}>{by < 0 ? '−' : '+'}</button>
     );
   };
+  const group = (
+    <label>
+      <input type="checkbox" checked={hasGroup(shown.text)} disabled={sizeOf(shown, 'Consumers')[0] === 0}
+        onChange={() => apply(togglingGroup)} />
+      Group
+    </label>
+  );
   return (
     <>
       <button class="btn go" disabled={sizeOf(shown, 'Producers')[0] === 0} onClick={() => apply(writingRecord)}>
@@ -20,6 +28,7 @@ export function Steppers({ shown, apply }: { shown: Shown; apply: Experiment['ap
       {SIZES.map((size) => (
         <div key={size} class="stepper" role="group" aria-label={size}>
           {size}<span>{step(size, -1)}<b>{sizeOf(shown, size)[0]}</b>{step(size, 1)}</span>
+          {size === 'Consumers' && group}
         </div>
       ))}
     </>

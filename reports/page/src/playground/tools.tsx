@@ -4,7 +4,7 @@ import type { Experiment } from './experiment.ts';
 import { problemText } from './explain.ts';
 
 /** Undo and Redo, as buttons and with the usual keys. Text fields keep those keys for themselves. */
-export function History({ experiment: { shown, undo, redo } }: { experiment: Experiment }): JSX.Element {
+export function History({ experiment: { shown, undo, redo } }: { experiment: Experiment }): JSX.Element | null {
   useLayoutEffect(() => {
     const pressed = (event: KeyboardEvent) => {
       const key = event.key.toLowerCase();
@@ -16,10 +16,11 @@ export function History({ experiment: { shown, undo, redo } }: { experiment: Exp
     addEventListener('keydown', pressed);
     return () => removeEventListener('keydown', pressed);
   });
+  if (!shown || shown.past.length + shown.future.length === 0) return null;
   return (
     <>
-      <button class="quiet" aria-disabled={!shown?.past.length} onClick={undo}>Undo</button>
-      <button class="quiet" aria-disabled={!shown?.future.length} onClick={redo}>Redo</button>
+      <button class="quiet" aria-disabled={!shown.past.length} onClick={undo}>Undo</button>
+      <button class="quiet" aria-disabled={!shown.future.length} onClick={redo}>Redo</button>
     </>
   );
 }

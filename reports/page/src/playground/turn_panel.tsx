@@ -41,7 +41,8 @@ export function TurnPanel({ experiment, shown, isRevealed, lifted, onLifted, onC
         actions={<button class="btn go" onClick={remove}>Remove the expectations</button>} />
     );
   }
-  const [role, target] = data.partitions.length > 0 ? ['leader', `leader(${data.partitions[0]})`] : ['controller'];
+  const { topic } = shown.answer;
+  const [role, target] = topic ? ['leader', `leader(${topic.name}-0)`] : ['controller'];
   const crash = (
     <button class="btn" onClick={() => experiment.apply((now) => addingFault(now, { crash: target ?? role }))}>
       Crash the {role}
