@@ -11,8 +11,8 @@ const TOPICS = LESSONS.filter(({ lesson }) => lesson.course);
 const KOREAN_WORDS: Partial<Record<string, string>> = { yes: '예', no: '아니요', none: '없음' };
 /** The words by which the picture would betray a layer. */
 const LAYER_WORDS = {
-  epochs: /epoch \d/, fetches: /Fetch/, isr: /ISR|lag limit/, sessions: /session|\/brokers/, watches: /watches/,
-  watermarks: /high watermark/,
+  epochs: /(leader|리더) epoch/, 'controller-epochs': /epoch \d/, fetches: /Fetch/, isr: /ISR|lag limit/,
+  sessions: /session|세션|\/brokers/, watches: /watch/, watermarks: /high watermark|워터마크/,
 };
 
 /** Runs in the page. Lists the subjects that are out of sight, and the texts around the picture that do not fit. */
@@ -47,7 +47,8 @@ async function expectClearScreen(page: Page, name: string, { subjects = [], laye
       if (controls.length > 8) faults.push(`too many controls: ${controls.join(', ')}`);
       const drawn = await page.evaluate(() => document.querySelector<HTMLElement>('.view-picture')?.innerText ?? '');
       for (const [layer, words] of Object.entries(LAYER_WORDS)) {
-        if (!layers?.includes(layer) && words.test(drawn)) faults.push(`the layer ${layer} is drawn`);
+        const isWanted = layers?.some((one) => one === layer || `controller-${one}` === layer);
+        if (!isWanted && words.test(drawn)) faults.push(`the layer ${layer} is drawn`);
       }
     }
     if (process.env.LESSON_PICTURES) await page.screenshot({ path: picturePath(`course-${size.width}-${name}`) });
@@ -81,11 +82,11 @@ async function walkTopic(page: Page, { path, name, lesson }: (typeof TOPICS)[num
     for (const round of new Set(part.questions.map(({ show }) => show?.headline))) {
       const questions = part.questions.filter(({ show }) => show?.headline === round);
       for (const question of questions) {
-        const { id, ask, answer, choices = {}, show } = question;
+        const { id, ask, answer, show } = question;
         await expect(curtain(page)).toContainText(text(`${id}.ask`, ask));
         await visit(`${id}.headline`, { ...opening, ...show });
         const word = typeof answer === 'string' ? answer : '';
-        const korean = KOREAN_WORDS[word] ?? texts[`${id}.choices.${Object.keys(choices).indexOf(word) + 1}`];
+        const korean = KOREAN_WORDS[word] ?? texts[`${id}.choices[${word}]`];
         await (await rightAnswer(page, question, language === 'ko' ? korean : undefined)).click();
       }
       for (const { id, because, show } of questions) {

@@ -1,6 +1,7 @@
 // The lessons as their files have them, and the ways in which a learner answers.
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
+import { deflateSync } from 'node:zlib';
 import type { Locator, Page } from '@playwright/test';
 import { expect, fencepost, scenariosIn, scratchPath } from './fixture.ts';
 import { curtain } from './stage.ts';
@@ -9,7 +10,7 @@ export interface Shown {
   headline?: string;
   subjects?: string[];
   layers?: string[];
-  steps?: Shown[];
+  steps?: (Shown & { at?: string; when?: unknown })[];
 }
 export interface Question {
   id: string;
@@ -17,16 +18,20 @@ export interface Question {
   answer: string | number | string[] | object[];
   because?: string;
   budget?: number;
-  choices?: object;
+  choices?: Record<string, object[]>;
+  predict?: object[];
   show?: Shown;
 }
 export interface Part {
   show?: Shown;
   questions: Question[];
 }
-interface LessonFile {
+export interface LessonFile {
   title: string;
-  lesson: Part & { course?: { precisely: string }; switch: Part; measure?: { label: string } };
+  clients?: { producer?: string; consumer?: string; topic: string }[];
+  lesson: Part & {
+    course?: { precisely: string }; conclusion?: string; extends?: number; switch: Part; measure?: { label: string };
+  };
 }
 
 export const LESSONS = scenariosIn('scenarios/lessons').map((path) => ({
@@ -34,6 +39,27 @@ export const LESSONS = scenariosIn('scenarios/lessons').map((path) => ({
 }));
 
 const answerButton = (page: Page, name: string) => curtain(page).getByRole('button', { name, exact: true });
+
+/** Waits until a click has led to another step. */
+export async function advance(page: Page, control: Locator): Promise<void> {
+  const text = await page.locator('.panel-text').elementHandle();
+  await control.click();
+  await page.waitForFunction((before) => !before?.isConnected, text);
+}
+
+/** Presses Next until the panel has another text. */
+export async function goOn(page: Page): Promise<void> {
+  await page.locator('.calm-footer .panel-text').evaluate(async (text) => {
+    // The page ignores the key while the engine works, so the loop cannot pass the next screen.
+    while (text.isConnected) {
+      dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowRight' }));
+      await new Promise((done) => setTimeout(done, 4));
+    }
+  });
+}
+
+/** The address of a lesson that was shared as a link, which no command has checked. */
+export const linkTo = (lesson: string): string => `#s=${deflateSync(lesson).toString('base64url')}`;
 
 /** Saves the sheet from the last screen of a lesson, and returns what `lab grade` says about each lesson in it. */
 export async function gradeSheets(page: Page, name: string, sentence: string): Promise<Record<string, unknown>[]> {

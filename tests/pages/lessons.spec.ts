@@ -1,12 +1,11 @@
 // The first screen and the lessons in the playground's page.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { deflateSync } from 'node:zlib';
 import type { Locator, Page } from '@playwright/test';
 import {
   expect, expectAccessible, expectNoSidewaysScroll, fencepost, picturePath, scratchPath, test, writePlayground,
 } from './fixture.ts';
-import { controlsOf, gradeSheets, holdPlayback, LESSONS, rightAnswer } from './lesson_files.ts';
+import { advance, controlsOf, goOn, gradeSheets, holdPlayback, LESSONS, linkTo, rightAnswer } from './lesson_files.ts';
 import { button, clock, curtain, sentence } from './stage.ts';
 
 const fileOf = (number: string) => LESSONS.filter(({ name }) => name.startsWith(`${number}-`))[0];
@@ -14,27 +13,6 @@ const fileOf = (number: string) => LESSONS.filter(({ name }) => name.startsWith(
 async function open(page: Page, address: string): Promise<void> {
   await page.goto(writePlayground().url + address);
 }
-
-/** Waits until a click has led to another step. */
-async function advance(page: Page, control: Locator): Promise<void> {
-  const text = await page.locator('.panel-text').elementHandle();
-  await control.click();
-  await page.waitForFunction((before) => !before?.isConnected, text);
-}
-
-/** Presses Next until the panel has another text. */
-async function goOn(page: Page): Promise<void> {
-  await page.locator('.calm-footer .panel-text').evaluate(async (text) => {
-    // The page ignores the key while the engine works, so the loop cannot pass the next screen.
-    while (text.isConnected) {
-      dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowRight' }));
-      await new Promise((done) => setTimeout(done, 4));
-    }
-  });
-}
-
-/** The address of a lesson that was shared as a link, which no command has checked. */
-const linkTo = (lesson: string) => `#s=${deflateSync(lesson).toString('base64url')}`;
 
 test.beforeEach(async ({ page }, { title }) => {
   if (!title.includes('by itself')) await holdPlayback(page);
@@ -44,9 +22,13 @@ test('the first screen lists the course in order, and crashes the leader in one 
   await open(page, '');
   await expect(page.getByRole('heading', { level: 1 })).toHaveText('What happens when the leader dies?');
   const titles = (areTopics: boolean) =>
-    LESSONS.filter(({ lesson }) => Boolean(lesson.course) === areTopics).map(({ title }) => title);
+    LESSONS.filter(({ lesson }) => Boolean(lesson.course) === areTopics && !lesson.extends).map(({ title }) => title);
   await expect(page.locator('.topics b')).toHaveText(titles(true));
   await expect(page.locator('.longer b')).toHaveText(titles(false));
+  for (const { title, lesson } of LESSONS.filter((one) => one.lesson.extends)) {
+    const topic = page.getByRole('listitem').filter({ hasText: fileOf(String(lesson.extends)).title });
+    await expect(topic.getByRole('link', { name: title })).toBeVisible();
+  }
   await expect(page.locator('.live .cluster')).toContainText('b2');
   await expect(page.getByRole('link', { name: 'Break a cluster yourself' })).toBeInViewport();
   await expectAccessible(page);
@@ -121,6 +103,28 @@ test('a learner predicts by mouse, sees the proof, changes acks and hands in a s
   await page.getByRole('button', { name: 'Open in the playground' }).click();
   await expect(page).toHaveURL(/#s=/);
   await expect(page.locator('.cluster')).toContainText('acks=all');
+});
+
+test('a topic names its Kafka, says where Kafka 4 differs, and ends in free play', async ({ page }) => {
+  await open(page, '#lesson=106&question');
+  await expect(page.getByRole('heading', { level: 1 })).toContainText('Kafka 3.9 · KRaft');
+  await expect(curtain(page)).not.toContainText('Kafka 4');
+  await advance(page, button(page, 'no'));
+  await expect(curtain(page)).toContainText('In Kafka 4: c2 first asks for a pre-vote');
+  await open(page, '#lesson=105&question');
+  const { questions, switch: part2 } = fileOf('105').lesson;
+  for (const [mode, asked] of [['ZooKeeper', questions], ['KRaft', part2.questions]] as const) {
+    await expect(page.locator('.lesson-release')).toHaveText(`Kafka 3.9 · ${mode}`);
+    if (mode === 'KRaft') await goOn(page);
+    for (const question of asked) {
+      await advance(page, await rightAnswer(page, question));
+      await goOn(page);
+    }
+  }
+  await expect(page.getByRole('main')).toContainText('Kafka 4 has no ZooKeeper. Every cluster runs in KRaft mode');
+  await page.getByRole('link', { name: 'Play with this cluster' }).click();
+  await expect(button(page, 'Write a record')).toBeVisible();
+  await expect(page.getByRole('heading', { level: 1 })).toContainText(fileOf('105').title);
 });
 
 test('a lesson works with the keyboard alone', async ({ page }) => {
@@ -218,7 +222,7 @@ test('the first screen offers Korean, and the choice holds in the lessons', asyn
   await page.getByRole('link', { name: '한국어' }).click();
   await expect(page.locator('.home')).toContainText('번역은 언어 모델이 만들었고');
   await page.screenshot({ path: picturePath('home-ko') });
-  await page.getByRole('link', { name: 'leader 죽여 보기' }).click();
+  await page.getByRole('link', { name: '리더 다운시켜 보기' }).click();
   await page.reload();
   await advance(page, button(page, '1초 안에'));
   await expect(curtain(page)).toContainText('내 답: 1초 안에 · 실행 결과: 몇 초 뒤에');
@@ -314,6 +318,7 @@ test('every question of the longer lessons is asked before its proof, and can be
     for (let step = 0; ; step++) {
       const tag = await page.locator('.panel-tag').innerText();
       const isEnd = tag.endsWith('first attempt');
+      if (isEnd) await expect(page.locator('.ending h2')).toHaveText(lesson.conclusion ?? 'a conclusion');
       if (isEnd && !lesson.questions[0].budget) {
         await expect(page.locator('.ending-measure')).toContainText(lesson.measure?.label ?? 'With the change, ');
       }

@@ -5,7 +5,7 @@ import { clusterAt } from '../picture/scene.ts';
 import { cursorAtTime } from '../stage/cursor.ts';
 import { linesBehind, sentencesIn } from '../stage/plain_why.tsx';
 import type { Causes } from '../stage/why.tsx';
-import type { Part, PlayedStep, Round, Verdict } from './requests.ts';
+import type { Part, PlayedStep, Round, Subjects, Verdict } from './requests.ts';
 import { momentShowing, momentUpTo, type QuestionStep } from './steps.ts';
 
 export interface Beat extends Direction {
@@ -15,8 +15,14 @@ export interface Beat extends Direction {
 
 const PLAYED_CAUSES_MAX = 5;
 
-const beatAt = (moment: number, { headline, subjects, layers }: Direction): Beat =>
-  ({ moment, headline, subjects, layers });
+const beatAt = (moment: number, { headline, subjects, layers, partition }: Direction): Beat =>
+  ({ moment, headline, subjects, layers, partition });
+
+/** Fills in what the lesson has not named. */
+function withSubjects(beat: Beat, { partition, nodes }: Subjects): Beat {
+  const subjects = beat.subjects.length > 0 ? beat.subjects : nodes;
+  return { ...beat, subjects, partition: beat.partition ?? partition };
+}
 
 const curtainOf = (data: RunData, { curtain }: Round) =>
   (curtain ? momentUpTo(data, curtain) : cursorAtTime(data, 0).moment);
@@ -36,11 +42,22 @@ function namedBeats(data: RunData, steps: PlayedStep[], last: number): Beat[] {
 
 export function beatsOfIntro(data: RunData, part: Part): Beat[] {
   const curtain = curtainOf(data, part.rounds[0]);
-  return [beatAt(Math.min(cursorAtTime(data, 0).moment, curtain), part), ...namedBeats(data, part.steps, curtain)];
+  const opening = beatAt(Math.min(cursorAtTime(data, 0).moment, curtain), part);
+  opening.partition ??= part.subjects.length > 0 ? undefined : part.rounds[0].questions[0].about.partition;
+  return [opening, ...namedBeats(data, part.steps, curtain)];
 }
 
 export function beatOfQuestion(data: RunData, { round, question }: QuestionStep): Beat {
-  return beatAt(curtainOf(data, round), question);
+  return withSubjects(beatAt(curtainOf(data, round), question), question.about);
+}
+
+/** Whether a sentence names partitions or clients, but none of those that the answer is about. */
+function isAboutOthers(data: RunData, sentence: string, { partition, nodes }: Subjects): boolean {
+  const words = new Set(sentence.match(/[\w.-]*\w/g));
+  const differs = (all: string[], own: (string | undefined)[]) => all.some((name) => own.includes(name))
+    && all.some((name) => words.has(name)) && !all.some((name) => words.has(name) && own.includes(name));
+  const clients = data.nodes.filter(({ kind }) => kind === 'client').map(({ name }) => name);
+  return differs(data.partitions, [partition]) || differs(clients, nodes);
 }
 
 /** What the run shows at the proof, if the sentence of that moment is about the whole cluster instead. */
@@ -55,8 +72,15 @@ export function findingAtProof(data: RunData, verdict: Verdict): string | undefi
 
 /** The proof's own line of the story, or else the latest line behind the proof. Its causes are the steps to play. */
 export function rowToExplain(data: RunData, verdict: Verdict): number | undefined {
-  const lines = linesBehind(data, momentShowing(data, verdict.proof));
+  const lines = linesBehind(data, momentShowing(data, verdict.proof))
+    .filter((line) => !isAboutOthers(data, data.story[line].sentence, verdict.about));
   return lines.length > 0 ? data.story[Math.max(...lines)].row : undefined;
+}
+
+/** A proof draws the nodes of its expectation, in addition to the subjects that the lesson names. */
+function asProof(beat: Beat, { headline, about }: Verdict): Beat {
+  const subjects = [...new Set([...about.nodes, ...beat.subjects])];
+  return { ...withSubjects(beat, about), subjects, headline: beat.headline || headline };
 }
 
 interface AnswerBeats {
@@ -75,10 +99,12 @@ export function beatsOfAnswer(data: RunData, { step, verdict, next, causes }: An
   const unnamed = { ...step.question, headline: '' };
   const curtain = curtainOf(data, step.round);
   const lines = new Set([...linesBehind(data, proof, causes), ...causes?.lines ?? []]);
-  const found = [...lines].map((line) => data.moments.findIndex((one) => one.line === line))
+  const found = [...lines].filter((line) => !isAboutOthers(data, data.story[line].sentence, verdict.about))
+    .map((line) => data.moments.findIndex((one) => one.line === line))
     .filter((moment) => curtain < moment && moment < proof).slice(0, PLAYED_CAUSES_MAX).sort((a, b) => a - b);
-  const beats = named.length > 0 ? named
-    : [...found.map((moment) => beatAt(moment, unnamed)), { ...beatAt(proof, unnamed), isProof: true }];
-  const finding = findingAtProof(data, verdict) ?? '';
-  return beats.map((beat) => (beat.isProof && !beat.headline ? { ...beat, headline: finding } : beat));
+  const beats = named.length > 0 ? named : [
+    ...found.map((moment) => withSubjects(beatAt(moment, unnamed), { ...verdict.about, nodes: [] })),
+    { ...beatAt(proof, unnamed), isProof: true },
+  ];
+  return beats.map((beat) => (beat.isProof ? asProof(beat, verdict) : beat));
 }

@@ -9,20 +9,26 @@ export interface Entry extends EmbeddedScenario {
   /** Topics are counted from 1, and a longer lesson has the number of its file. */
   number: number;
   minutes: number;
+  /** The name of the topic under which a longer lesson is listed. */
+  topic?: string;
   /** In the language that the learner has chosen, if the lesson has it. */
   translation?: { title: string; text: string };
 }
 
 interface LessonMember {
-  lesson: { minutes: number; course?: object };
+  lesson: { minutes: number; course?: object; extends?: number };
 }
 
 /** Returns the teacher's own lessons, the topics of the course, and then the longer lessons. */
 export function contentsOf(embedded: Embedded): Entry[] {
   const entries = embedded.lessons.map((file) => {
-    const { minutes, course } = (parse(file.text) as LessonMember).lesson;
+    const { minutes, course, extends: extended } = (parse(file.text) as LessonMember).lesson;
     const translation = file.translations?.find(({ language }) => language === chosenLanguage());
-    return { ...file, minutes, translation, isTopic: course !== undefined, number: parseInt(file.name, 10) || 0 };
+    const number = parseInt(file.name, 10) || 0;
+    return { ...file, minutes, translation, isTopic: course !== undefined, number, extended };
+  }).map(({ extended, ...entry }, _, all) => {
+    const topic = entry.isTopic ? undefined : all.find(({ isTopic, number }) => isTopic && number === extended);
+    return { ...entry, topic: topic?.name };
   }).sort((a, b) => a.number - b.number);
   const counted = (some: Entry[]) => some.map((entry, at) => ({ ...entry, number: at + 1 }));
   const others = entries.filter(({ own }) => !own);

@@ -4,11 +4,12 @@ import { useEffect, useState } from 'preact/hooks';
 import { ComparisonPage } from '../charts/comparison.tsx';
 import type { Comparison } from '../charts/overview.ts';
 import type { Engine } from '../engine/client.ts';
+import { addressOf } from '../playground/address.ts';
 import { HOME } from '../playground/unrunnable.tsx';
 import { useKeys } from '../stage/hooks.ts';
 import { type Entry, fileOf, lessonAddress } from './contents.ts';
 import { answerOf, type Progress } from './progress.ts';
-import type { Measure } from './requests.ts';
+import type { Lesson, Measure } from './requests.ts';
 import { questionsOf } from './steps.ts';
 import { Explained } from './terms.tsx';
 import { answerText, ENGLISH, useTexts } from './texts.ts';
@@ -55,6 +56,13 @@ function MeasureBars({ measure: { label, runs } }: { measure: Measure }): JSX.El
   );
 }
 
+function Kafka4Note({ lesson: { parts, kafka4 } }: { lesson: Lesson }): JSX.Element | null {
+  const texts = useTexts();
+  const hasZooKeeper = parts.some(({ mode }) => mode === 'zookeeper');
+  if (!hasZooKeeper && !kafka4) return null;
+  return <p class="ending-kafka4"><b>{hasZooKeeper ? texts.noZooKeeper : texts.kafka4}</b> {kafka4}</p>;
+}
+
 export function Ending({ engine, entry, next, progress, header, isDetailed, ...on }: EndingProps): JSX.Element {
   const texts = useTexts();
   const { lesson, rightAtFirst } = progress;
@@ -65,6 +73,7 @@ export function Ending({ engine, entry, next, progress, header, isDetailed, ...o
   const both = { text: first.text, label: ENGLISH.firstRun, other: second.text, other_label: ENGLISH.theChange };
   const compared = useAnswer(canCompare && (isDetailed || !lesson.has_measure), async (): Promise<Comparison> =>
     answerOf(await engine.ask('compare', both)).comparison);
+  const freePlay = useAnswer(true, () => addressOf(first.text, 0));
   useKeys({ ArrowLeft: on.onBack });
   if (isDetailed && compared.answer) {
     return <ComparisonPage comparison={compared.answer} header={header} chooser={lesson.switch_label} />;
@@ -78,10 +87,13 @@ export function Ending({ engine, entry, next, progress, header, isDetailed, ...o
         <p class="panel-tag">{texts.score(rightAtFirst, questionsOf(lesson).length)}</p>
         {lesson.usually && <p class="ending-usually"><span>{texts.usually}</span> <q>{lesson.usually}</q></p>}
         <h2>
-          {lesson.usually ? <><span>{texts.precisely}</span> <Explained text={lesson.precisely} /></> : texts.finished}
+          {lesson.usually && <><span class="ending-label">{texts.precisely}</span>{' '}</>}
+          <Explained text={`${lesson.precisely} ${lesson.conclusion}`.trim() || texts.finished} buttons={2} />
         </h2>
         {measured.answer && <MeasureBars measure={measured.answer} />}
         {!lesson.has_measure && compared.answer && <p class="ending-measure">{compared.answer.headline}</p>}
+        <Kafka4Note lesson={lesson} />
+        <a class="btn ending-play" href={freePlay.answer}>{texts.freePlay}</a>
         {problem && <p role="alert">{problem}</p>}
       </main>
       <footer class="calm-footer">

@@ -23,7 +23,14 @@ function stateOf(texts: Texts, entry: Entry): string {
   return !saved ? texts.minutes(entry.minutes) : saved.isFinished ? texts.done : texts.begun;
 }
 
-function Cards({ entries, kind }: { entries: Entry[]; kind: 'topics' | 'longer' }): JSX.Element {
+interface CardsProps {
+  entries: Entry[];
+  /** Those among them that extend an entry are listed under that entry. */
+  deeper?: Entry[];
+  kind: 'topics' | 'longer';
+}
+
+function Cards({ entries, deeper = [], kind }: CardsProps): JSX.Element {
   const texts = useTexts();
   return (
     <ol class={`home-cards ${kind}`}>
@@ -34,6 +41,13 @@ function Cards({ entries, kind }: { entries: Entry[]; kind: 'topics' | 'longer' 
             <b>{titleOf(entry)}</b>
             <span>{stateOf(texts, entry)}</span>
           </a>
+          {deeper.filter(({ topic }) => topic === entry.name).map((lesson) => (
+            <a key={lesson.name} class="home-deeper" href={lessonAddress(lesson)}>
+              <span>{texts.deeper}</span>
+              <cite>{lesson.number}. {titleOf(lesson)}</cite>
+              <span>{stateOf(texts, lesson)}</span>
+            </a>
+          ))}
         </li>
       ))}
     </ol>
@@ -67,11 +81,11 @@ function Course({ engine, embedded, language }: HomeProps & { language: string }
           <a class="btn" href="#new">{texts.breakIt}</a>
         </div>
       </header>
-      {own.length > 0 && <><h2>{texts.own}</h2><Cards kind="topics" entries={own} /></>}
-      {opening && <LiveCluster engine={engine} embedded={embedded} scenario={opening.text} />}
+      {own.length > 0 && <><h2>{texts.own}</h2><Cards kind="topics" entries={own} deeper={contents} /></>}
+      {opening && <LiveCluster engine={engine} embedded={embedded} scenario={opening.text} language={language} />}
       <h2>{texts.course}</h2>
       <p class="home-lead">{texts.courseLead}</p>
-      <Cards kind="topics" entries={others.filter(({ isTopic }) => isTopic)} />
+      <Cards kind="topics" entries={others.filter(({ isTopic }) => isTopic)} deeper={contents} />
       {contents.some(savedOf) && (
         <div class="popup-actions">
           <button class="btn go" onClick={() => setTask('save')}>{texts.saveSheet}</button>
@@ -81,7 +95,7 @@ function Course({ engine, embedded, language }: HomeProps & { language: string }
       {task === 'save' && <SaveSheet engine={engine} lessons={contents} onClose={() => setTask(undefined)} />}
       <h2>{texts.longer}</h2>
       <p class="home-lead">{texts.longerLead}</p>
-      <Cards kind="longer" entries={others.filter(({ isTopic }) => !isTopic)} />
+      <Cards kind="longer" entries={others.filter(({ isTopic, topic }) => !isTopic && !topic)} />
       <footer class="home-closing">
         <div><h2>{texts.playground}</h2><p>{texts.playgroundLead}</p></div>
         <a class="btn" href="#new">{texts.openPlayground}</a>

@@ -62,7 +62,7 @@ function whyOf({ lesson, steps, at, verdicts, beats, beat, ran: { run } }: Progr
 /** A headline belongs to its moment. The whole stage has every layer, and follows the story's own subjects. */
 function directionOf({ beats, beat, cursor }: Progress, isCalm: boolean): Direction {
   const here = [beats[beat], ...beats].find(({ moment }) => moment === cursor.moment);
-  const direction = here ?? { ...beats[beat], headline: '', subjects: [] };
+  const direction = here ?? { ...beats[beat], headline: '', subjects: [], partition: undefined };
   return isCalm ? direction : { ...direction, layers: LAYERS };
 }
 
@@ -84,7 +84,7 @@ function LessonStage(props: Running & { slots: Slots; isCalm: boolean }): JSX.El
         screen={2 * at + Number(isCalm)} direction={directionOf(progress, isCalm)} lanes={isCalm ? false : undefined}
         calmFooter={isCalm ? <CalmFooter {...{ progress, moves }}>{panel}</CalmFooter> : undefined}
         why={{ ...(isCalm || !isAway ? whyOf(progress) : {}), words: texts }} explain={explainWith(engine, text)}
-        limit={limitOf(progress)} picture={asked?.question.picture} prefersRecords
+        limit={limitOf(progress)} picture={asked?.question.picture} language={progress.lesson.language} prefersRecords
         onPick={canAddFault(progress) ? (target, place) => { setMenu({ target, place }); } : undefined}
         picked={menu?.target} isHeld={menu !== undefined} />
       {menu && (
@@ -138,8 +138,12 @@ function LessonScreen(props: Running): JSX.Element {
     </>
   );
   const label = entry.isTopic ? texts.topic(entry.number) : texts.lesson(entry.number);
+  const parts = isEnd ? lesson.parts : [lesson.parts[steps[at].part]];
+  const versions = new Set(parts.map(({ kafka }) => kafka));
+  const modes = new Set(parts.map(({ mode }) => (mode === 'kraft' ? 'KRaft' : 'ZooKeeper')));
+  const release = <small class="lesson-release">Kafka {[...versions].join(' / ')} · {[...modes].join(' / ')}</small>;
   const header = {
-    home: HOME, tools, heading: <><span class="lesson-label">{label}</span> {lesson.title}</>,
+    home: HOME, tools, heading: <><span class="lesson-label">{label}</span> {lesson.title} {release}</>,
     pinned: <button class="quiet lesson-more" aria-pressed={!isCalm} onClick={toggleCalm}>{texts.more}</button>,
   };
   const side = sheet === 'situation' && <SituationSheet progress={progress} onClose={close} />;

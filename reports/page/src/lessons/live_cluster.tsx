@@ -1,11 +1,12 @@
 // The picture on the first screen: a healthy cluster that keeps writing records until the visitor breaks it.
 import type { JSX } from 'preact';
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { RunData, Target } from '../data.ts';
 import type { Engine } from '../engine/client.ts';
 import type { Embedded } from '../engine/requests.ts';
 import { useFlights } from '../picture/attention.ts';
 import { Cluster } from '../picture/cluster.tsx';
+import { withWording } from '../picture/layers.ts';
 import { addressOf } from '../playground/address.ts';
 import { FaultMenu } from '../playground/fault_menu.tsx';
 import { type FaultMembers, timeAfter, withEdits, withFault } from '../playground/scenario_text.ts';
@@ -23,9 +24,15 @@ interface LiveProps {
   embedded: Embedded;
   /** A scenario. The picture shows its cluster without its faults. */
   scenario: string;
+  language: string;
 }
 
-function Loop({ embedded, text, data }: { embedded: Embedded; text: string; data: RunData }): JSX.Element {
+interface LoopProps extends Pick<LiveProps, 'embedded' | 'language'> {
+  text: string;
+  data: RunData;
+}
+
+function Loop({ embedded, text, data, language }: LoopProps): JSX.Element {
   const texts = useTexts();
   const first = cursorAtTime(data, LOOP_START).moment;
   const [moment, setMoment] = useState(first);
@@ -37,7 +44,8 @@ function Loop({ embedded, text, data }: { embedded: Embedded; text: string; data
     return () => { clearTimeout(timer); };
   }, [isPlaying, menu, moment]);
   const box = useRef<HTMLDivElement>(null);
-  useFlights(box, data, moment, 1);
+  const worded = useMemo(() => withWording(data, language), [data, language]);
+  useFlights(box, worded, moment, 1);
   const breakIt = async (members: FaultMembers) => {
     const at = timeAfter(data, moment);
     location.hash = await addressOf(withFault(text, members, at, data.until), at);
@@ -47,14 +55,14 @@ function Loop({ embedded, text, data }: { embedded: Embedded; text: string; data
     <>
       <div class="live-head">
         <time>{clockText(t)}</time>
-        <p>{line < 0 ? says : data.story[line].sentence}</p>
+        <p>{language !== 'en' ? texts.liveHeadline : line < 0 ? says : data.story[line].sentence}</p>
         <span>{texts.liveHint}</span>
         <button class="quiet" onClick={() => { setPlaying(!isPlaying); }}>
           {isPlaying ? texts.pause : texts.play}
         </button>
       </div>
       <div class="live-picture" ref={box}>
-        <Cluster data={data} moment={moment} picked={menu?.target}
+        <Cluster data={data} moment={moment} picked={menu?.target} language={language}
           onPick={(target, place) => { setMenu({ target, place }); }} />
       </div>
       {menu && (
@@ -65,7 +73,7 @@ function Loop({ embedded, text, data }: { embedded: Embedded; text: string; data
   );
 }
 
-export function LiveCluster({ engine, embedded, scenario }: LiveProps): JSX.Element {
+export function LiveCluster({ engine, embedded, scenario, language }: LiveProps): JSX.Element {
   const texts = useTexts();
   const [text] = useState(() => withEdits(scenario, [{ path: ['faults'] }, { path: ['$schema'] }]));
   const [data, setData] = useState<RunData | Error>();
@@ -76,7 +84,8 @@ export function LiveCluster({ engine, embedded, scenario }: LiveProps): JSX.Elem
   }, []);
   return (
     <section class="live" aria-label={texts.livePicture}>
-      {data instanceof Error ? <p role="alert">{data.message}</p> : data && <Loop {...{ embedded, text, data }} />}
+      {data instanceof Error ? <p role="alert">{data.message}</p>
+        : data && <Loop {...{ embedded, text, data, language }} />}
     </section>
   );
 }

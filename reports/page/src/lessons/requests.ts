@@ -15,7 +15,15 @@ export interface PlayedStep extends Direction {
   is_watch: boolean;
 }
 
+/** What the expectations concern. The partition '' is the metadata log. */
+export interface Subjects {
+  partition?: string;
+  nodes: string[];
+}
+
 export interface Question extends Direction {
+  /** What all answers have in common. */
+  about: Subjects;
   id: string;
   ask: string;
   /** The answer is one of `options`, a list of them, a number, a list of faults, or any text. */
@@ -37,6 +45,8 @@ export interface Round {
 }
 
 export interface Part extends Direction {
+  mode: 'zookeeper' | 'kraft';
+  kafka: string;
   /** They lead to the first question. */
   steps: PlayedStep[];
   /** The scenario, without the lesson. */
@@ -64,6 +74,8 @@ export interface Lesson {
   /** A topic of the course has both: the usual explanation, and where that explanation simplifies. */
   usually: string;
   precisely: string;
+  conclusion: string;
+  kafka4: string;
   switch_label: string;
   switch_ask: string;
   parts: Part[];
@@ -83,6 +95,11 @@ export interface Verdict {
   reason?: string;
   /** What the run shows at `proof`. */
   finding: string;
+  /** The same in one sentence without a time. */
+  headline: string;
+  about: Subjects;
+  /** How the answer differs in Kafka 4. */
+  kafka4: string;
   proof: RunPoint;
   steps?: PlayedStep[];
   /** The scenario of a design. `proof` is a position in the run of that scenario. */

@@ -4,7 +4,7 @@ import { Panel } from '../stage/panel.tsx';
 import { AnswerControls } from './answer_controls.tsx';
 import { DesignPanel } from './design_panel.tsx';
 import type { Moves, Progress } from './progress.ts';
-import { momentShowing, type QuestionStep, questionsOf } from './steps.ts';
+import { type QuestionStep, questionsOf } from './steps.ts';
 import { Explained, ExplainedTitle } from './terms.tsx';
 import { answerText, useTexts } from './texts.ts';
 
@@ -45,10 +45,8 @@ function Reveal({ progress, moves, problem, onward, step }: StepProps & { step: 
   const texts = useTexts();
   const verdict = progress.verdicts[step.question.id];
   if (!verdict) return null;
-  const { right, said, truth, because, finding, steps = [] } = verdict;
-  const { run } = progress.ran;
-  const isTold = steps.some((one) => one.is_proof && one.headline)
-    || run.story[run.moments[momentShowing(run, verdict.proof)].line]?.sentence === finding;
+  const { right, said, truth, because, finding, headline, kafka4, steps = [] } = verdict;
+  const isTold = steps.some((one) => one.is_proof && one.headline) || finding.startsWith(headline);
   const labelled = (label: string, answer: string) => <span>{label}: <q>{answerText(texts, answer)}</q></span>;
   const designTag = right ? texts.designWorks : texts.designFails;
   const tag = truth === undefined ? designTag : (
@@ -65,6 +63,7 @@ function Reveal({ progress, moves, problem, onward, step }: StepProps & { step: 
       {step.round.questions.length > 1 && <p class="lesson-aside">{step.question.ask}</p>}
       <ExplainedTitle text={because || finding} />
       {because && !isTold && <p class="lesson-aside">{finding}</p>}
+      {kafka4 && <p class="lesson-aside"><b>{texts.kafka4}</b> {kafka4}</p>}
       {problem && <p role="alert">{problem}</p>}
     </Panel>
   );

@@ -2,6 +2,7 @@
 import { type ComponentChildren, createContext, type JSX } from 'preact';
 import { useContext, useState } from 'preact/hooks';
 import { Popup } from '../stage/popup.tsx';
+import { Unbroken } from '../stage/unbroken.tsx';
 import type { Term } from './requests.ts';
 import { useTexts } from './texts.ts';
 
@@ -46,13 +47,14 @@ const BUTTONS_MAX = 3;
 const TAIL_MAX = 6;
 
 /** A text in which the first terms are buttons that show their meanings. */
-export function Explained({ text }: { text: string }): JSX.Element {
+export function Explained({ text, buttons = BUTTONS_MAX }: { text: string; buttons?: number }): JSX.Element {
   const { terms, open } = useContext(Glossary);
-  const uses = usesIn(text, terms).slice(0, BUTTONS_MAX);
+  const uses = usesIn(text, terms).slice(0, buttons);
   // A line could break behind a button, so the punctuation or the particle that follows a term stays with it.
   const ends = uses.map(({ to }, at) =>
     Math.min(to + text.slice(to, to + TAIL_MAX).search(/\s|$/), uses.at(at + 1)?.from ?? Infinity));
-  const plain = (from: number, to?: number) => text.slice(from, to).replace(/(?<=\d) (?=m?s\b)/g, '\u00a0');
+  const plain = (from: number, to?: number) =>
+    <Unbroken text={text.slice(from, to).replace(/(?<=\d) (?=m?s\b)/g, '\u00a0')} />;
   return (
     <>
       {uses.map(({ term, from, to }, at) => [
