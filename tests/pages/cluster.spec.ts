@@ -248,7 +248,7 @@ test('a member\'s countdown ends with its removal, also after a restart, and a m
   expect(duesOf(writeReport(groupWith({ stop: 'r1' })).data, 0, Infinity)).toEqual([undefined]);
 });
 
-test('each button of the picture has its visible words in its name, and the slider is easy to hit', async ({ page }) => {
+test('the name of each button has its visible words, and the slider is easy to hit', async ({ page }) => {
   await page.goto(`${writePlayground().url}#new`);
   for (const view of ['Partition', 'Cluster']) {
     await button(page, view).click();

@@ -44,7 +44,8 @@ function textsOf(data: RunData, layers: readonly Layer[], language = 'en'): stri
 test('each epoch has its full name, and each layer hides its own labels', () => {
   const runs = ['zombie-controller', 'quorum-leader-cut-off'].map((name) => writeReport(name).data);
   const textsWith = (layers: readonly Layer[]) => runs.map((data) => textsOf(data, layers)).join('\n');
-  const epochsWith = (layers: readonly Layer[]) => [...new Set(matchesIn(textsWith(layers), /(\w*) ?epoch \d/g))].sort();
+  const epochsWith = (layers: readonly Layer[]) =>
+    [...new Set(matchesIn(textsWith(layers), /(\w*) ?epoch \d/g))].sort();
   expect(epochsWith(LAYERS)).toEqual(['controller', 'leader', 'quorum']);
   expect(epochsWith(['epochs'])).toEqual(['controller', 'leader', 'quorum']);
   expect(epochsWith(['controller-epochs'])).toEqual(['controller', 'quorum']);
@@ -62,4 +63,12 @@ test('a name is not translated, even if it is also the kind of a label', () => {
     faults: [{ at: '1s', cut: [['reader'], ['b1']] }], until: '2s',
   });
   expect(textsOf(data, LAYERS, 'ko')).toContain('reader, b1 사이 끊김');
+});
+
+test('a race for /controller shows the distances to ZooKeeper and its refusal, and a timer its tick', () => {
+  const textsOfTopic = (name: string) => textsOf(writeReport(`scenarios/lessons/${name}.json`).data, ['sessions']);
+  const race = textsOfTopic('102-electing-the-controller');
+  expect(matchesIn(race, /(\d+ ms from .*)/g).sort()).toEqual(['10 ms from ZooKeeper', '16 ms from ZooKeeper']);
+  expect(race).toContain('Refused: /controller exists');
+  expect(textsOfTopic('104-two-controllers')).toContain("6 s, then ZooKeeper's next check");
 });

@@ -171,7 +171,7 @@ export const KOREAN: Record<string, string> = {
   '{} waiting': '{}개 대기',
   '{} given up': '{}개 포기',
   '{} lost': '{}개 유실',
-  'waiting {}': '{} 동안 대기',
+  'waiting {}': '대기 {}',
   'on the way': '전송 중',
   'at offset {}': 'offset {}',
   '{} at {}': '{} 위치 {}',
