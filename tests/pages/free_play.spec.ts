@@ -175,9 +175,14 @@ test('a change of mode keeps the session timeout, and two runs stand side by sid
   await expect(curtain(page)).toContainText('are now broker.session.timeout.ms=6000');
 });
 
-for (let seed = 1; seed <= 6; seed++) {
+for (let seed = 1; seed <= 8; seed++) {
   test(`random clicks ${seed} leave a clear picture, and a scenario with the same numbers`, async ({ page }) => {
     const dice = diceOf(seed);
+    if (seed > 6) {
+      await page.getByRole('checkbox', { name: 'Group' }).click();
+      await button(page, 'More consumers').click({ clickCount: 2 });
+      await expect(page.locator('[data-node="reader3"]').first()).toBeVisible();
+    }
     const clickAny = async (selector: string) => {
       const all = page.locator(selector);
       await all.nth(dice(await all.count())).click();

@@ -5,7 +5,7 @@ import { runOf } from '../stage/stage.tsx';
 import { addingFault, typing } from './changes.ts';
 import type { Experiment, Shown } from './experiment.ts';
 import { isOutage, OutagePanel, RepairButton } from './outage_panel.tsx';
-import { withoutExpectations } from './scenario_text.ts';
+import { hasGroup, withoutExpectations } from './scenario_text.ts';
 
 interface TurnPanelProps {
   experiment: Experiment;
@@ -52,6 +52,6 @@ export function TurnPanel({ experiment, shown, isRevealed, lifted, onLifted, onC
   if (isRevealed) return <OutcomePanel data={data} moment={shown.cursor.moment} actions={<>{compare}{curtain}</>} />;
   if (isOutage(shown)) return <OutagePanel {...{ experiment, shown, curtain }} />;
   const repair = <RepairButton {...{ experiment, shown }} />;
-  const title = 'Break something. Choose a broker, a link or a rack.';
+  const title = `Break something. Choose a broker, a link or a ${hasGroup(shown.text) ? 'consumer' : 'rack'}.`;
   return <Panel tag="Your turn" title={title} actions={<>{crash}{repair}{curtain}</>} />;
 }
