@@ -37,6 +37,7 @@ test('a paused leader loses records', async ({ page }) => {
   await pause.hover();
   await record(2000);
   await pause.click();
+  await page.mouse.move(0, 0);
   await expect(curtain(page)).toContainText('Fault added');
   await record(2500);
   // The animation ends at the first stop that the narrator marks as a loss.

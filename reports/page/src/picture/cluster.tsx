@@ -71,8 +71,10 @@ export function Cluster(props: ClusterProps): JSX.Element {
             ))}
             <Lines board={board} />
           </div>
-          <Members drawn={board.rows.flatMap(({ clients = [] }) => clients.map(({ node }) => node))} />
-          {others.length > 0 && <Others {...{ others, isQuorum }} />}
+          <div class="below-board">
+            <Members drawn={board.rows.flatMap(({ clients = [] }) => clients.map(({ node }) => node))} />
+            {others.length > 0 && <Others {...{ others, isQuorum }} />}
+          </div>
           {scene.hasTiles && <Tiles board={board} />}
         </div>
       </div>
