@@ -46,6 +46,8 @@ async function expectClearScreen(page: Page, name: string, { subjects = [], laye
       const controls = await controlsOf(page);
       if (controls.length > 8) faults.push(`too many controls: ${controls.join(', ')}`);
       const drawn = await page.evaluate(() => document.querySelector<HTMLElement>('.view-picture')?.innerText ?? '');
+      const isHollow = await page.locator('.view-picture .open').count() > 0;
+      if (isHollow && !layers?.includes('watermarks')) faults.push('a record is hollow');
       for (const [layer, words] of Object.entries(LAYER_WORDS)) {
         const isWanted = layers?.some((one) => one === layer || `controller-${one}` === layer);
         if (!isWanted && words.test(drawn)) faults.push(`the layer ${layer} is drawn`);
@@ -85,6 +87,7 @@ async function walkTopic(page: Page, { path, name, lesson }: (typeof TOPICS)[num
         const { id, ask, answer, show } = question;
         await expect(curtain(page)).toContainText(text(`${id}.ask`, ask));
         await visit(`${id}.headline`, { ...opening, ...show });
+        expect.soft(await page.locator('.view-picture').innerText(), `${name}, ${id}`).not.toContain('expires in');
         const word = typeof answer === 'string' ? answer : '';
         const korean = KOREAN_WORDS[word] ?? texts[`${id}.choices[${word}]`];
         await (await rightAnswer(page, question, language === 'ko' ? korean : undefined)).click();

@@ -124,7 +124,7 @@ test('a topic names its Kafka, says where Kafka 4 differs, and ends in free play
   await expect(page.getByRole('main')).toContainText('Kafka 4 has no ZooKeeper. Every cluster runs in KRaft mode');
   await page.getByRole('link', { name: 'Play with this cluster' }).click();
   await expect(button(page, 'Write a record')).toBeVisible();
-  await expect(page.getByRole('heading', { level: 1 })).toContainText(fileOf('105').title);
+  await expect(page.locator('.view-picture')).toContainText('100,000');
 });
 
 test('a lesson works with the keyboard alone', async ({ page }) => {
