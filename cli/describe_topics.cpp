@@ -147,6 +147,7 @@ std::span<const DescribeTopic> describe_topics() { return kTopics; }
 
 std::vector<std::string> describe_topic_names() {
   std::vector<std::string> names;
+  names.reserve(kTopics.size());
   for (const DescribeTopic& topic : kTopics) names.emplace_back(topic.name);
   return names;
 }
