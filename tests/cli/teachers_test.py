@@ -109,8 +109,12 @@ def test_example_of_the_guide() -> None:
 def test_screens() -> None:
     """The list of screens shows at what time each headline appears"""
     lesson = topic(3)
-    has(PLACE.run("lab", "screens", "3").out, "Part 2: Kafka 3.9 with ZooKeeper", " 1.000  1a question  p1 begins",
-        "80.000  1c proof     The ISR of quiet-0 is b1, b2 and b3.")
+    has(
+        PLACE.run("lab", "screens", "3").out,
+        "Part 2: Kafka 3.9 with ZooKeeper",
+        " 1.000  1a question  p1 begins",
+        "80.000  1c proof     The ISR of quiet-0 is b1, b2 and b3.",
+    )
     del lesson["lesson"]["questions"][0]["curtain"]
     has(PLACE.run("lab", "screens", save("own.json", lesson)).out, " 0.000  1a question  p1 begins")
 
