@@ -124,9 +124,8 @@ class LiveSession {
     check.reads_input = false;
     check.has_own_group = true;
     std::string fed;
-    const std::vector<std::string>& lines = options_.edge.fed_lines;
     for (const std::int32_t number : cluster_.fed_numbers())
-      fed += (lines.empty() ? std::to_string(number) : lines.at(static_cast<std::size_t>(number))) + "\n";
+      fed += wire::fed_value(options_.edge, static_cast<std::size_t>(number)) + "\n";
     check.variables["FENCEPOST_FED"] = folder_.path() + "/fed.txt";
     const bool is_listed = !folder_.path().empty() && write_file(folder_.path() + "/fed.txt", fed);
     if (!is_listed) return;

@@ -148,6 +148,7 @@ Exchange translate(Edge& edge, const Caller& caller, const DescribeConfigsReques
 Exchange translate(Edge& edge, const Caller& caller, ProduceRequest& request);  // takes the records
 Exchange translate(Edge& edge, const Caller& caller, const InitProducerIdRequest& request);
 // fetch.cpp
+std::string fed_value(const EdgeSettings& settings, std::size_t number);  // of the feed's record, from 0
 Exchange translate(Edge& edge, const Caller& caller, const FetchRequest& request);
 Exchange translate(Edge& edge, const Caller& caller, const ListOffsetsRequest& request);
 Exchange translate(Edge& edge, const Caller& caller, const OffsetForLeaderEpochRequest& request);

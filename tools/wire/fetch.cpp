@@ -28,9 +28,9 @@ void append_records(const Edge& edge, model::PartitionId partition, const model:
                   .numbers.value_at(edge.config.partitions[index(partition)].number, first_index(batch) + i)
             : batch.base_offset + i;
     if (batch.has_producer() && is_feed(edge.cluster.plan(), batch.producer)) {
-      const std::vector<std::string>&keys = edge.config.producer(batch.producer).keys, &lines = edge.settings.fed_lines;
+      const std::vector<std::string>& keys = edge.config.producer(batch.producer).keys;
       const auto line = static_cast<std::size_t>(number);
-      records.push_back({keys[line % keys.size()], lines.empty() ? std::to_string(number) : lines.at(line)});
+      records.push_back({keys[line % keys.size()], fed_value(edge.settings, line)});
       continue;
     }
     records.push_back({std::nullopt, fmt::format("{:<{}}", number, std::clamp<std::int64_t>(size, 1, kFetchBytesMax))});
@@ -110,6 +110,10 @@ void fill_offset(const Edge& edge, model::NodeId broker, const model::ListOffset
 }
 
 }  // namespace
+
+std::string fed_value(const EdgeSettings& settings, std::size_t number) {
+  return settings.fed_lines.empty() ? std::to_string(number) : settings.fed_lines.at(number);
+}
 
 Exchange translate(Edge& edge, const Caller& caller, const FetchRequest& request) {
   if (request.session_epoch > 0) return after_round_trip(reply(caller, FetchResponse{0, kFetchSessionIdNotFound}));
