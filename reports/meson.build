@@ -126,6 +126,7 @@ reports_sources = with_nodes + with_rules + files(
   'text/escape.cpp',
   'text/file_problem.cpp',
   'text/json_writer.cpp',
+  'text/junit_xml.cpp',
   'text/words.cpp',
   'text/wrap.cpp',
   'why/episode_history.cpp',

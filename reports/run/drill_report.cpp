@@ -9,6 +9,7 @@
 #include "reports/run/text_run.h"
 #include "reports/run/verdict.h"
 #include "reports/text/escape.h"
+#include "reports/text/junit_xml.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
 #include "sim/kernel/session.h"
@@ -172,37 +173,20 @@ std::string json_of_drill(const DrillReport& report, int exit) {
 }
 
 std::string junit_of_drill(const DrillReport& report) {
-  std::string cases;
-  std::size_t failures = 0;
-  const auto add = [&](std::string_view name, std::string_view file, const std::string& body) {
-    cases += fmt::format(
-        "    <testcase classname=\"drill\" name=\"{}\" file=\"{}\" line=\"1\">\n      {}\n    </testcase>\n", name,
-        xml_attribute(file), body);
-  };
-  const auto failure = [&](sim::Verdict verdict, const std::string& message, const std::string& text) {
-    ++failures;
-    return fmt::format(R"(<failure type="{}" message="{}">{}</failure>)",
-                       verdict == sim::Verdict::vacuous ? "vacuous" : "check", xml_attribute(message), xml_text(text));
-  };
+  JunitSuite suite{"drill"};
   for (const DrilledRow& row : report.rows) {
     std::string text = row.title + ": " + (row.text.empty() ? "ok" : row.text);
     for (const std::string& claim : row.invisible) text += "\nnot visible: " + claim;
-    add(row.name, row.session,
-        row.verdict == sim::Verdict::passed
-            ? "<system-out>" + xml_text(text) + "</system-out>"
-            : failure(row.verdict, row.text, fmt::format("{}\nlog: {}\nagain: {}", text, row.log, row.again)));
+    const JunitResult result = row.verdict == sim::Verdict::passed ? JunitResult::passed : JunitResult::failure;
+    suite.cases.push_back({"drill", std::string(row.name), row.session, 1, result,
+                           row.verdict == sim::Verdict::vacuous ? "vacuous" : "check", row.text,
+                           fmt::format("{}\nlog: {}\nagain: {}", text, row.log, row.again), text});
   }
   const bool is_untried = verdict_of(report) != worst_row(report).verdict;
   for (const auto& [name, reason] : report.left_out)
-    add(name, report.rows.front().session,
-        is_untried ? failure(sim::Verdict::vacuous, reason, reason)
-                   : fmt::format(R"(<skipped message="{}"/>)", xml_attribute(reason)));
-  return fmt::format(
-      "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites name=\"fencepost\" {0}>\n  <testsuite name=\"drill\" "
-      "{0}>\n{1}  </testsuite>\n</testsuites>\n",
-      fmt::format(R"(tests="{}" failures="{}" errors="0" skipped="{}")", report.rows.size() + report.left_out.size(),
-                  failures, is_untried ? 0 : report.left_out.size()),
-      cases);
+    suite.cases.push_back({"drill", std::string(name), report.rows.front().session, 1,
+                           is_untried ? JunitResult::failure : JunitResult::skipped, "vacuous", reason, reason});
+  return junit_xml({suite});
 }
 
 }  // namespace reports

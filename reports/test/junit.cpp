@@ -5,27 +5,10 @@
 #include <algorithm>
 
 #include "model/invariants/invariant.h"
-#include "reports/text/escape.h"
+#include "reports/text/junit_xml.h"
 
 namespace reports {
 namespace {
-
-// Every scenario is one test and every finding a skipped one, so that these figures are those of the text.
-struct Counts {
-  std::size_t tests = 0, failures = 0, errors = 0, skipped = 0;
-
-  void add(const TestedScenario& scenario) {
-    tests += 1 + scenario.findings.size();
-    skipped += scenario.findings.size();
-    if (is_good(scenario)) return;
-    ++(scenario.is_bad ? errors : failures);
-  }
-};
-
-std::string attributes(const Counts& counts) {
-  return fmt::format("tests=\"{}\" failures=\"{}\" errors=\"{}\" skipped=\"{}\"", counts.tests, counts.failures,
-                     counts.errors, counts.skipped);
-}
 
 // Not the name alone: two folders may have a scenario of the same name.
 std::string class_of(const TestedScenario& scenario) {
@@ -63,36 +46,29 @@ int severity(const Check& check) {
   return is_safety ? 3 : 2;
 }
 
-// A scenario's own testcase. Report readers tell cases apart by classname and name.
-struct Case {
-  std::string name = "run";
-  std::int32_t line = 1;
-  std::string_view element;  // "failure", "error"; empty: it passed
-  std::string type, message;
-  std::string text;  // all that is wrong, each with its place
-};
+JunitCase plain_case(const TestedScenario& scenario) { return {class_of(scenario), "run", scenario.file}; }
 
-Case case_of_bad(const TestedScenario& scenario) {
-  Case result;
-  result.element = "error";
+JunitCase case_of_bad(const TestedScenario& scenario) {
+  JunitCase result = plain_case(scenario);
+  result.result = JunitResult::error;
   for (const FileProblem& problem : scenario.problems) {
     if (problem.is_warning) continue;
-    if (result.text.empty()) {
+    if (result.details.empty()) {
       result.name = fmt::format("{}:{} {}", problem.line, problem.column, problem.code);
       result.line = problem.line;
       result.type = problem.code;
       result.message = sentence_of(problem);
     }
-    result.text += (result.text.empty() ? "" : "\n") + problem.text;
+    result.details += (result.details.empty() ? "" : "\n") + problem.text;
   }
   return result;
 }
 
 // Named after the worst that failed, the first of its kind.
-Case case_of_failed(const TestedScenario& scenario) {
-  Case result;
+JunitCase case_of_failed(const TestedScenario& scenario) {
+  JunitCase result = plain_case(scenario);
   result.line = 0;
-  result.element = "failure";
+  result.result = JunitResult::failure;
   result.type = "verdict";
   result.message = verdict_of(scenario);
   const auto worst = std::max_element(scenario.checks.begin(), scenario.checks.end(),
@@ -103,12 +79,12 @@ Case case_of_failed(const TestedScenario& scenario) {
     result.type = failure_type(*worst);
     result.message = sentence_of(scenario, *worst);
   }
-  result.text = fmt::format("{}: {}", place(scenario, result.line), result.message);
+  result.details = fmt::format("{}: {}", place(scenario, result.line), result.message);
   for (auto check = scenario.checks.begin(); check != scenario.checks.end(); ++check) {
     if (check == worst || is_good(*check)) continue;
-    result.text += fmt::format("\n{}: {}", place(scenario, check->line), sentence_of(scenario, *check));
+    result.details += fmt::format("\n{}: {}", place(scenario, check->line), sentence_of(scenario, *check));
   }
-  if (!scenario.repeat.empty()) result.text += "\nagain: " + scenario.repeat;
+  if (!scenario.repeat.empty()) result.details += "\nagain: " + scenario.repeat;
   return result;
 }
 
@@ -121,58 +97,33 @@ std::string output_of(const TestedScenario& scenario) {
   return text;
 }
 
-void append_case(std::string& out, const TestedScenario& scenario) {
-  const Case row = is_good(scenario) ? Case{} : scenario.is_bad ? case_of_bad(scenario) : case_of_failed(scenario);
-  out += fmt::format("    <testcase classname=\"{}\" name=\"{}\" file=\"{}\" line=\"{}\">\n",
-                     xml_attribute(class_of(scenario)), xml_attribute(row.name), xml_attribute(scenario.file),
-                     std::max(row.line, 1));
-  if (!row.element.empty()) {
-    out += fmt::format("      <{0} type=\"{1}\" message=\"{2}\">{3}</{0}>\n", row.element, xml_attribute(row.type),
-                       xml_attribute(row.message), xml_text(row.text));
-  }
-  out += fmt::format("      <system-out>{}</system-out>\n    </testcase>\n", xml_text(output_of(scenario)));
-}
-
-void append_finding(std::string& out, const GateFinding& finding) {
-  out += fmt::format("    <testcase classname=\"findings\" name=\"{0}\" file=\"{0}\" line=\"1\">\n",
-                     xml_attribute(finding.file));
-  out += fmt::format("      <skipped message=\"{}\"/>\n    </testcase>\n", xml_attribute(finding.sentence));
-}
-
-void append_properties(std::string& out, const TestedScenario& scenario) {
-  const auto append = [&](std::string_view name, const std::string& value) {
-    out += fmt::format("      <property name=\"{}\" value=\"{}\"/>\n", name, xml_attribute(value));
-  };
-  out += "    <properties>\n";
-  append("title", scenario.title);
-  append("verdict", std::string(verdict_of(scenario)));
-  if (!scenario.is_bad) {
-    append("seed", scenario.first_seed == scenario.last_seed
-                       ? std::to_string(scenario.first_seed)
-                       : fmt::format("{}:{}", scenario.first_seed, scenario.last_seed));
-    append("events", std::to_string(scenario.events));
-    append("lost by design", std::to_string(scenario.most_lost));
-  }
-  out += "    </properties>\n";
+// Every scenario is one test and every finding a skipped one, so that the counts are those of the text.
+JunitSuite suite_of(const TestedScenario& scenario) {
+  JunitCase own = is_good(scenario) ? plain_case(scenario)
+                  : scenario.is_bad ? case_of_bad(scenario)
+                                    : case_of_failed(scenario);
+  own.output = output_of(scenario);
+  JunitSuite suite{scenario.file, {own}};
+  for (const GateFinding& finding : scenario.findings)
+    suite.cases.push_back({"findings", finding.file, finding.file, 1, JunitResult::skipped, "", finding.sentence});
+  suite.properties.emplace_back("title", scenario.title);
+  suite.properties.emplace_back("verdict", verdict_of(scenario));
+  if (scenario.is_bad) return suite;
+  suite.properties.emplace_back("seed", scenario.first_seed == scenario.last_seed
+                                            ? std::to_string(scenario.first_seed)
+                                            : fmt::format("{}:{}", scenario.first_seed, scenario.last_seed));
+  suite.properties.emplace_back("events", std::to_string(scenario.events));
+  suite.properties.emplace_back("lost by design", std::to_string(scenario.most_lost));
+  return suite;
 }
 
 }  // namespace
 
 std::string junit_of_test(const std::vector<TestedScenario>& scenarios) {
-  Counts all;
-  for (const TestedScenario& scenario : scenarios) all.add(scenario);
-  std::string out = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n";
-  out += fmt::format("<testsuites name=\"fencepost\" {}>\n", attributes(all));
-  for (const TestedScenario& scenario : scenarios) {
-    Counts own;
-    own.add(scenario);
-    out += fmt::format("  <testsuite name=\"{}\" {}>\n", xml_attribute(scenario.file), attributes(own));
-    append_properties(out, scenario);
-    append_case(out, scenario);
-    for (const GateFinding& finding : scenario.findings) append_finding(out, finding);
-    out += "  </testsuite>\n";
-  }
-  return out + "</testsuites>\n";
+  std::vector<JunitSuite> suites;
+  suites.reserve(scenarios.size());
+  for (const TestedScenario& scenario : scenarios) suites.push_back(suite_of(scenario));
+  return junit_xml(suites);
 }
 
 }  // namespace reports
