@@ -168,7 +168,9 @@ std::vector<std::string> session_problems(const sim::Plan& plan, const sim::Outc
                     "the file was edited, or another version of Fencepost saved it{}",
                     hex16(session.fingerprint.value_or(0)),
                     session.stored.verdict.empty() ? "" : "; `run` shows the stored result")};
-  if (session.command_stop == sim::CommandStop::interrupted) {
+  if (session.command_stop == sim::CommandStop::interrupted && session.command_exit) {
+    texts.emplace_back("--check was interrupted before it had ended");
+  } else if (session.command_stop == sim::CommandStop::interrupted) {
     texts.push_back(one_line(session.name) +
                     " was interrupted before it had ended; let it end, or stop it with --until");
   } else if (session.command_stop == sim::CommandStop::killed) {
@@ -204,7 +206,8 @@ std::string stored_result_text(const sim::Plan& plan, const sim::Outcome& outcom
 
 std::string command_stop_text(const sim::Plan& plan) {
   if (!plan.config.has_application() || plan.session->command_stop == sim::CommandStop::none) return "";
-  if (plan.session->command_stop == sim::CommandStop::interrupted) return "the command was interrupted";
+  if (plan.session->command_stop == sim::CommandStop::interrupted)
+    return plan.session->command_exit ? "--check was interrupted" : "the command was interrupted";
   if (!plan.session->drill.empty()) return "the drill stopped the command";
   return plan.session->limit.empty() ? "the command was stopped at --until" : "the command was stopped at a limit";
 }

@@ -105,6 +105,11 @@ def test_interrupted_drill():
     has(second.out, "drill-2/healthy.log")
 
 
+def test_interrupted_check():
+    """The result names the check that a signal has ended, and not the command"""
+    check_all([(["--check", "kill -TERM $PPID; exec sleep 600", *WRITE], 130, "--check was interrupted")])
+
+
 def test_mistakes():
     """A wrong call names its cause"""
     cases = [
