@@ -78,10 +78,14 @@ std::string wrong_text(const Tally& tally) {
 std::string text_of_class(const std::vector<GradedSheet>& sheets, std::size_t broken) {
   std::string out;
   std::vector<std::vector<std::string>> rows{{"name", "lesson", "first", "now", "run", "sentence"}};
+  std::map<std::pair<std::string, std::string>, int> namesakes;
+  for (const GradedSheet& sheet : sheets) ++namesakes[{sheet.name, sheet.lesson}];
   for (const GradedSheet& sheet : sheets) {
+    std::string who = sheet.name;
+    if (who.empty() || namesakes.at({sheet.name, sheet.lesson}) > 1)
+      who += (who.empty() ? "(" : " (") + sheet.file + ")";
     const std::size_t of = sheet.first.size();
-    rows.push_back({sheet.name.empty() ? "(" + one_line(sheet.file) + ")" : one_line(sheet.name), sheet.lesson,
-                    has_first(sheet) ? fmt::format("{}/{}", count_right(sheet), of) : "-",
+    rows.push_back({one_line(who), sheet.lesson, has_first(sheet) ? fmt::format("{}/{}", count_right(sheet), of) : "-",
                     fmt::format("{}/{}", sheet.now, of), one_line(sheet.run), one_line(sheet.sentence)});
   }
   append_table(out, rows);
@@ -92,7 +96,9 @@ std::string text_of_class(const std::vector<GradedSheet>& sheets, std::size_t br
         {"  " + key.first, key.second, fmt::format("{} of {}", tally.right, tally.given), wrong_text(tally)});
   }
   append_table(out, rows);
-  return out + fmt::format("\n{}, {} broken\n", counted(static_cast<std::int64_t>(sheets.size()), "sheet"), broken);
+  out += "\n\"proved\" covers only the stored run. Learners can edit their first answers unnoticed.\n";
+  return out + fmt::format("{}, {} broken, {} not proved\n", counted(static_cast<std::int64_t>(sheets.size()), "sheet"),
+                           broken, std::ranges::count(sheets, false, &GradedSheet::is_proved));
 }
 
 std::string json_of_class(const std::vector<GradedSheet>& sheets, std::size_t broken) {

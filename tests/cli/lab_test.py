@@ -387,7 +387,9 @@ def test_grade():
         for part in parts:
             has(rows[name], part)
     has(result.out, '05-the-price-of-an-unclean-election  1a  0 of 3  instead: ["b2", "b3"] (3 times)')
-    has(result.out, "5 sheets, 0 broken")
+    has(result.out, "5 sheets, 0 broken, 3 not proved")
+    write("other-ben.json", read("class/ben.json"))
+    has(run("lab", "grade", "class", "other-ben.json").out, "Ben (class/ben.json)", "Ben (other-ben.json)")
     found = json.loads(run("lab", "grade", "class", "--format", "json").out)
     same([(sheet["name"], sheet["first"], sheet["now"], sheet["of"], sheet["proved"]) for sheet in found["sheets"]],
          [("Ada", 5, 7, 7, True), ("Ben", 6, 6, 7, False), ("Cleo", 4, 4, 5, True), ("Dan", None, 0, 5, False),
