@@ -169,7 +169,7 @@ std::string lesson_file_of(const std::string& word, const std::vector<std::strin
   std::vector<std::string> files = lesson_files();
   files.insert(files.begin(), own.begin(), own.end());
   if (files.empty()) {
-    wrong = "there is no scenarios/lessons here or beside the program";
+    wrong = std::string("the lessons are missing; ") + kDataHint;
     return "";
   }
   const auto number = scenarios::whole_number<int>(word);

@@ -72,7 +72,7 @@ void explain_missing(const std::string& path, std::vector<scenarios::Problem>& e
     const std::string nearest = nearest_scenario(path);
     problem.hint = nearest.empty() ? "\"fencepost list\" shows the library" : nearest;
     if (nearest.empty() && library_folder().empty())
-      problem.hint = "the library is missing too; it belongs in share/fencepost, beside the program's bin folder";
+      problem.hint = std::string("the library is missing too; ") + kDataHint;
   }
 }
 

@@ -29,6 +29,7 @@ bool fill(std::FILE* file, std::string_view text) {
 }
 
 bool put(const std::string& path, std::string_view text, const char* mode) {
+  if (path == "-") return print(text);
   std::FILE* file = std::fopen(path.c_str(), mode);
   const bool is_written = file != nullptr && fill(file, text);
   if (!is_written) print_error("fencepost: cannot write to " + path + ": " + std::strerror(errno) + "\n");

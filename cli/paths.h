@@ -26,6 +26,8 @@ Found find_scenarios(const std::vector<std::string>& paths);
 std::string library_folder();
 std::string lessons_folder();     // scenarios/lessons, found in the same places
 std::string recordings_folder();  // tests/recordings, found in the same places
+inline constexpr const char* kDataHint =
+    "copy the folder scenarios into share/fencepost, beside the program's bin folder";
 
 // Returns the folder scenarios/NAME that came with the program. The working directory counts only if the program has no
 // such folder, as after a build outside the clone. Empty: nowhere.

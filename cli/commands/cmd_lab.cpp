@@ -8,6 +8,7 @@
 #include "cli/lessons.h"
 #include "cli/load.h"
 #include "cli/output.h"
+#include "cli/paths.h"
 #include "cli/scenario_file.h"
 #include "reports/lesson/lesson_page.h"
 #include "scenarios/lab/answer.h"
@@ -26,7 +27,7 @@ std::optional<scenarios::Lesson> load(const std::string& path) {
 
 int list_lessons(const LabArguments& arguments) {
   const std::vector<std::string> files = arguments.lessons.empty() ? lesson_files() : arguments.lessons;
-  if (files.empty()) return refuse("there is no scenarios/lessons here or beside the program");
+  if (files.empty()) return refuse(std::string("the lessons are missing; ") + kDataHint);
   std::vector<reports::ListedLesson> lessons;
   for (const std::string& file : files) {
     const auto lesson = load(file);
@@ -101,7 +102,8 @@ code is 11 until every answer is right.
 "lab grade" checks the sheets of a whole class. It shows each learner's first and current score,
 whether the run stored in each sheet is genuine, and how many learners gave each wrong answer.
 
-"lab screens" lists the time and the headline of each screen that the playground shows for a lesson.
+"lab screens" lists the time and the headline of a lesson's openings, questions, steps and proofs.
+Between them, the playground can add screens from the run's story.
 
 Examples:
   fencepost lab list

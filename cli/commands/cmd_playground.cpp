@@ -73,7 +73,7 @@ int playground_command(const PlaygroundArguments& arguments) {
   const std::string library = library_folder();
   const std::vector<std::string> lessons = lesson_files();
   if (library.empty() || lessons.empty()) {
-    print_error("fencepost playground: scenarios/library and scenarios/lessons are not here or beside the program\n");
+    print_error(std::string("fencepost playground: the library or the lessons are missing; ") + kDataHint + "\n");
     return kUsage;
   }
   playground::FileContents contents;
@@ -111,6 +111,9 @@ it needs no network.
 With a scenario, the page opens on that scenario instead of the list of topics. Lesson files and
 folders add your own lessons. A file replaces the lesson of the same name. If the run contradicts
 an answer, the command warns, and the page shows the run's answer.
+
+For the Korean course, add #lang=ko to the page's address. To translate a lesson NAME.json, save
+{"language": "de", "texts": {}} beside it as NAME.de.jsonc; "validate" lists the missing texts.
 
 Examples:
   fencepost playground

@@ -7,6 +7,7 @@
 #include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/protocol_gate.h"
+#include "cli/lesson_checks.h"
 #include "cli/load.h"
 #include "cli/meter.h"
 #include "cli/output.h"
@@ -94,6 +95,7 @@ bool load(const RunArguments& run, const std::vector<std::string>& paths, Tests&
     if (file.plan) {
       if (!change_plan(run, *file.plan)) return false;
       if (run.seed) sim::set_seed(*file.plan, *run.seed);
+      if (!path.empty()) warn_of_answer_key(path, text_of_file(path));
     }
     reports::TestedScenario scenario =
         file.plan ? reports::scenario_of(*file.plan, path, places_of(path)) : bad_scenario(file);
@@ -315,6 +317,7 @@ void add_test_options(Options& options, TestArguments& test) {
 
 Wrong read_test(const Texts& texts, TestArguments& test) {
   RunArguments& run = test.run;
+  if (test.out == "-") test.out.clear();  // the report replaces the text
   if (test.is_gate) run.jobs = 0;
   run.skips_unfit = test.is_gate;
   if (auto wrong = read_runs(texts, run)) return wrong;

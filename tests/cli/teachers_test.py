@@ -50,6 +50,7 @@ def test_wrong_key() -> None:
         result = PLACE.run(*command, "own.json", "-o", out)
         has(result.err, message.replace("error", "warning"))
         same((result.returncode, os.path.exists(PLACE.path(out))), (0, True))
+    has(PLACE.run("test", "own.json").err, message.replace("error", "warning"))
 
 
 def test_other_keys() -> None:
