@@ -114,6 +114,8 @@ for (const language of ['en', 'ko']) {
     for (const topic of TOPICS) {
       if (topic !== TOPICS[0]) await page.locator('.calm-footer a').click();
       await walkTopic(page, topic, language);
+      const end = page.getByText(language === 'ko' ? '입문 과정 끝' : 'End of the course');
+      await expect(end).toHaveCount(topic === TOPICS.at(-1) ? 1 : 0);
     }
     expect(await gradeSheets(page, 'Ada', '')).toMatchObject(TOPICS.map(({ name, lesson }) => (
       { lesson: name, first: lesson.questions.length + lesson.switch.questions.length, proved: true })));

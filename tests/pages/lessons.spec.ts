@@ -229,7 +229,7 @@ test('the first screen offers Korean, and the choice holds in the lessons', asyn
   await button(page, '왜?').click();
   for (const line of await page.locator('.plain-why li').allInnerTexts()) expect(line).toMatch(/[가-힣]/);
   await page.screenshot({ path: picturePath('lesson-ko-why') });
-  await button(page, '더 보기').click();
+  await button(page, '더 보기 (영어)').click();
   await page.screenshot({ path: picturePath('lesson-ko-more') });
   await page.getByRole('link', { name: 'English' }).click();
   await expect(curtain(page)).toContainText('Your answer: within a second');

@@ -5,7 +5,7 @@ import type { RunData } from '../../reports/page/src/data.ts';
 export const button = (page: Page, name: string | RegExp): Locator => page.getByRole('button', { name, exact: true });
 export const sentence = (page: Page): Locator => page.locator('.sentence > span');
 export const clock = (page: Page): Locator => page.locator('.sentence time');
-export const curtain = (page: Page): Locator => page.getByRole('region', { name: 'Curtain' });
+export const curtain = (page: Page): Locator => page.getByRole('region', { name: /^(Curtain|질문과 설명)$/ });
 
 /** Presses keys, whose names are separated by spaces. */
 export async function press(page: Page, keys: string): Promise<void> {

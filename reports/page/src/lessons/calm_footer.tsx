@@ -24,8 +24,10 @@ export function CalmFooter({ progress, moves, children }: CalmFooterProps): JSX.
       {step.kind === 'ask' && step.question.kind === 'design' && (
         <Scrubber data={run} moment={cursor.moment} onMoment={(moment) => moves.setCursor(cursorAt(run, moment))} />
       )}
-      <section class={step.kind === 'ask' ? 'curtain' : 'curtain open'} aria-label="Curtain">{children}</section>
-      <nav aria-label="Steps">
+      <section class={step.kind === 'ask' ? 'curtain' : 'curtain open'} aria-label={texts.curtain}>
+        {children}
+      </section>
+      <nav aria-label={texts.steps}>
         <p class="calm-beats" aria-hidden="true">
           {beats.length > 1 && beats.map((_, i) => <i key={i} class={i <= beat ? 'seen' : undefined} />)}
         </p>

@@ -78,13 +78,16 @@ export function Ending({ engine, entry, next, progress, header, isDetailed, ...o
   if (isDetailed && compared.answer) {
     return <ComparisonPage comparison={compared.answer} header={header} chooser={lesson.switch_label} />;
   }
+  const endsCourse = entry.isTopic && !entry.own && !next?.isTopic;
   const onward = next?.isTopic ? texts.nextTopic : texts.nextLesson;
   const problem = measured.problem ?? compared.problem;
   return (
     <div class="shell">
       {header}
       <main class="ending panel-text reading" tabIndex={0}>
-        <p class="panel-tag">{texts.score(rightAtFirst, questionsOf(lesson).length)}</p>
+        <p class="panel-tag">
+          {endsCourse && `${texts.endOfCourse} · `}{texts.score(rightAtFirst, questionsOf(lesson).length)}
+        </p>
         {lesson.usually && <p class="ending-usually"><span>{texts.usually}</span> <q>{lesson.usually}</q></p>}
         <h2>
           {lesson.usually && <><span class="ending-label">{texts.precisely}</span>{' '}</>}
@@ -97,10 +100,12 @@ export function Ending({ engine, entry, next, progress, header, isDetailed, ...o
         {problem && <p role="alert">{problem}</p>}
       </main>
       <footer class="calm-footer">
-        <nav aria-label="Steps">
+        <nav aria-label={texts.steps}>
           <button class="btn" onClick={on.onBack}>{texts.back}</button>
           <button class="btn" onClick={on.onSave}>{texts.saveSheet}</button>
-          <a class="btn go" href={next ? lessonAddress(next) : HOME}>{next ? onward : texts.allLessons}</a>
+          {next && !endsCourse
+            ? <a class="btn go" href={lessonAddress(next)}>{onward}</a>
+            : <a class="btn go" href={HOME}>{texts.allLessons}</a>}
         </nav>
       </footer>
     </div>

@@ -45,6 +45,8 @@ export const ENGLISH = {
   back: 'Back',
   next: 'Next',
   why: 'Why?',
+  curtain: 'Curtain',
+  steps: 'Steps',
   withheld: 'The rest would give the answer away.',
 
   predict: (number: number, count: number) => `Predict · ${String(number)} of ${String(count)}`,
@@ -76,6 +78,7 @@ export const ENGLISH = {
   noZooKeeper: 'Kafka 4 has no ZooKeeper.',
   freePlay: 'Play with this cluster',
   finished: 'You have answered every question.',
+  endOfCourse: 'End of the course',
   nextTopic: 'Next topic',
   nextLesson: 'Next lesson',
   saveSheet: 'Save the sheet',

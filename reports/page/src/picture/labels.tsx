@@ -4,6 +4,8 @@ export interface Label {
   /** In percent of the line's width. */
   place: number;
   text: string;
+  /** The full text, if `text` is abbreviated. */
+  title?: string;
   class: string;
   /** The label ends at its place instead of beginning there. */
   ends?: boolean;
@@ -15,7 +17,7 @@ export interface Label {
  */
 export function Labels({ labels }: { labels: Label[] }): JSX.Element {
   const sorted = [...labels].sort((a, b) => a.place - b.place || Number(b.ends ?? false) - Number(a.ends ?? false));
-  const show = (label: Label) => <span class={label.class}>{label.text}</span>;
+  const show = (label: Label) => <span class={label.class} title={label.title}>{label.text}</span>;
   return (
     <div class="labels">
       {[undefined, ...sorted].map((left, i) => {

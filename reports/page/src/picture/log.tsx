@@ -48,7 +48,7 @@ function epochLabels(sight: Sight, { places }: Columns, row: Row): Label[] {
   return row.epochs.map(({ text, epoch }, i) => {
     const isTight = epoch !== undefined && i + 1 < starts.length && starts[i + 1] - starts[i] < EPOCH_ROOM;
     const look = epoch === undefined ? 'epoch' : `epoch ${epochClass(sight, epoch)}`;
-    return { place: starts[i], text: isTight ? `e${epoch}` : text, class: look };
+    return { place: starts[i], class: look, ...(isTight ? { text: `e${epoch}`, title: text } : { text }) };
   });
 }
 
