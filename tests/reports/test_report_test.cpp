@@ -121,6 +121,7 @@ TEST_CASE("the worst of many seeds counts, with the first seed that came to it, 
     outcomes[i].verdict = sim::Verdict::not_met;
   }
   outcomes[0].faults.clear();
+  outcomes[0].impairments.clear();
   outcomes[0].verdict = sim::Verdict::vacuous;
   std::vector<std::size_t> order{0, 1, 2, 3};
   int permutations = 0;
