@@ -30,7 +30,6 @@ struct Option {
   std::string heading = {};   // in the help; empty: "Options"
   bool takes_last = false;    // a repetition replaces the value
   bool needs_equals = false;  // an optional value must follow "=", so that the next word is never taken
-  bool is_hidden = false;     // help and completion omit it, because the command parses it only to explain its refusal
 };
 
 struct Options {

@@ -86,7 +86,6 @@ void declare(CLI::App& app, const Option& option) {
   added->option_text(option.value.empty() ? " " : option.value)->required(option.is_required);
   if (option.takes_last) added->take_last();
   if (!option.heading.empty()) added->group(option.heading);
-  if (option.is_hidden) added->group("");
   if (!option.excludes.empty()) added->excludes(option.excludes);
 }
 
@@ -188,7 +187,6 @@ int run_command_line(std::span<const Command* const> commands, int (*welcome)(),
 std::vector<OptionShape> shapes_of(const Options& options) {
   std::vector<OptionShape> shapes{help_shape()};
   for (const Option& option : options.all) {
-    if (option.is_hidden) continue;
     OptionShape& shape = shapes.emplace_back();
     if (option.names.starts_with('-')) shape.names = CLI::detail::split(option.names, ',');
     shape.about = option.about;

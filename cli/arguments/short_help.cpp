@@ -62,7 +62,6 @@ std::string short_help(std::span<const Command* const> commands) {
 std::string short_help(const CommandHelp& help, const Options& options) {
   constexpr auto kEveryday = std::to_array<std::string_view>({"--fault", "--set", "--expect", "--quiet,-q", "--from"});
   std::vector<Option> ranked = options.all;
-  std::erase_if(ranked, [](const Option& option) { return option.is_hidden; });
   std::ranges::stable_sort(ranked, {}, [&](const Option& option) {
     if (!option.names.starts_with('-')) return 0;
     const bool is_shown =

@@ -159,7 +159,8 @@ Examples:
 void add_audit_options(Options& options, AuditArguments& audit) {
   Texts& texts = options.texts;
   add_one_run(options, audit.search.run);
-  for (const char* name : {"--fault", "--rate", "--consumers", "--until"}) options.named(name).is_hidden = true;
+  for (const char* name : {"--fault", "--rate", "--consumers", "--until"})
+    options.named(name).about = "refused, because the audit chooses its own faults and clients";
   add_collect_options(options, audit.collect);
   options.add({"--controller-racks", &audit.controller_racks, "A,B,C", "the rack of each dedicated controller"});
   options.add({"--repair", &texts.repair, "TIME", "a failed machine returns after TIME (default 10m)"});

@@ -175,13 +175,6 @@ def test_out():
     same(run("test", "good", "--out", "no/such/folder.xml").returncode, 64)
 
 
-def test_dash_is_standard_output():
-    """--out - prints the report, and writes no file of that name"""
-    for words in (["test", "s/red.json", "--format", "junit"], ["export", "s/red.json", "--format", "csv"]):
-        same(run(*words, "--out", "-").out, run(*words).out)
-    has(run("test", "s/red.json", "--junit", "-").out, "<testsuites")
-
-
 def test_never():
     """What --never names fails every scenario in which it is told, whatever the file expects"""
     same(run("test", "good", "--never", "record_lost").returncode, 0)
@@ -417,12 +410,6 @@ def test_help():
         same([example for example in examples if example not in commands], [])
         same((command, "Exit codes:" in text), (command, False))
         has(text, "fencepost " + command + " ")
-
-
-def test_help_omits_refused_options():
-    """The audit's help does not offer the options that the audit refuses"""
-    for flag in ("-h", "--help"):
-        same(re.findall(r"--(?:fault|rate|consumers|until|repair)\b", run("audit", flag).out), ["--repair"])
 
 
 def test_help_groups():

@@ -104,6 +104,13 @@ def test_schema_is_strict():
             raise AssertionError(f"{new!r} instead of {old!r} was not noticed")
 
 
+def test_dash_is_standard_output():
+    """A report for the file - goes to standard output, and so does an export"""
+    for words in (["test", "s/red.json", "--format", "junit"], ["export", "s/red.json", "--format", "csv"]):
+        same(run(*words, "--out", "-").out, run(*words).out)
+    has(run("test", "s/red.json", "--junit", "-").out, "<testsuites")
+
+
 def test_xmllint():
     """xmllint accepts reports with passes, failures, errors and hostile text, and refuses a damaged report"""
     tap.need("xmllint")
