@@ -65,8 +65,7 @@ std::string text_of_file(const std::string& path) {
   return read_input(path, scenarios::kTextBytesMax).value.value_or("");
 }
 
-reports::EntryPlaces places_of(const std::string& path) {
-  const std::string text = text_of_file(path);
+reports::EntryPlaces places_of(const std::string& path, const std::string& text) {
   const scenarios::Source source(path, text);
   scenarios::Problems problems(source);
   const std::optional<scenarios::Value> root = scenarios::parse_json(problems);

@@ -27,6 +27,6 @@ ScenarioFile load_file_and_lesson(const std::string& path);
 // As far as a scenario may be long; empty if it cannot be read.
 std::string text_of_file(const std::string& path);
 
-reports::EntryPlaces places_of(const std::string& path);
+reports::EntryPlaces places_of(const std::string& path, const std::string& text);
 
 }  // namespace cli

@@ -92,13 +92,14 @@ bool load(const RunArguments& run, const std::vector<std::string>& paths, Tests&
       print_problems(load_plan(path, run).errors);
       return false;
     }
+    const std::string text = file.plan ? text_of_file(path) : "";
     if (file.plan) {
       if (!change_plan(run, *file.plan)) return false;
       if (run.seed) sim::set_seed(*file.plan, *run.seed);
-      if (!path.empty()) warn_of_answer_key(path, text_of_file(path));
+      warn_of_answer_key(path, text);
     }
     reports::TestedScenario scenario =
-        file.plan ? reports::scenario_of(*file.plan, path, places_of(path)) : bad_scenario(file);
+        file.plan ? reports::scenario_of(*file.plan, path, places_of(path, text)) : bad_scenario(file);
     scenario.name = file.name;
     scenario.problems = file.problems;
     if (file.plan) {
