@@ -170,6 +170,9 @@ std::vector<std::string> session_problems(const sim::Plan& plan, const sim::Outc
                     session.stored.verdict.empty() ? "" : "; `run` shows the stored result")};
   if (session.command_stop == sim::CommandStop::interrupted && session.command_exit) {
     texts.emplace_back("--check was interrupted before it had ended");
+  } else if (session.command_stop == sim::CommandStop::interrupted && session.has_check) {
+    // A command that was stopped at --until has no exit code either, so the signal may have reached either process.
+    texts.emplace_back("the session was interrupted before --check had ended; --check runs after the command");
   } else if (session.command_stop == sim::CommandStop::interrupted) {
     texts.push_back(one_line(session.name) +
                     " was interrupted before it had ended; let it end, or stop it with --until");
@@ -207,7 +210,7 @@ std::string stored_result_text(const sim::Plan& plan, const sim::Outcome& outcom
 std::string command_stop_text(const sim::Plan& plan) {
   if (!plan.config.has_application() || plan.session->command_stop == sim::CommandStop::none) return "";
   if (plan.session->command_stop == sim::CommandStop::interrupted)
-    return plan.session->command_exit ? "--check was interrupted" : "the command was interrupted";
+    return plan.session->command_exit ? "--check was interrupted" : "the session was interrupted";
   if (!plan.session->drill.empty()) return "the drill stopped the command";
   return plan.session->limit.empty() ? "the command was stopped at --until" : "the command was stopped at a limit";
 }

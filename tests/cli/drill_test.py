@@ -107,7 +107,13 @@ def test_interrupted_drill():
 
 def test_interrupted_check():
     """The result names the check that a signal has ended, and not the command"""
-    check_all([(["--check", "kill -TERM $PPID; exec sleep 600", *WRITE], 130, "--check was interrupted")])
+    check = ["--check", "kill -TERM $PPID; exec sleep 600"]
+    check_all(
+        [
+            ([*check, *WRITE], 130, "--check was interrupted"),
+            ([*check, "--until", "1ms", "--", "sleep", "600"], 130, "interrupted before --check had ended"),
+        ]
+    )
 
 
 def test_mistakes():
