@@ -12,7 +12,7 @@ from collections import Counter
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-FOUND = ROOT / "build/evidence"  # keeps the alarms of the unchanged model
+FOUND = ROOT / "build/evidence"  # keeps the alarms of the unchanged model, and the surviving mutations
 FAILED = (10, 11)
 CONFORM_SEEDS = 200
 GATE_SEEDS = 20
@@ -117,6 +117,8 @@ def audits(program: str) -> str:
 def mutations(program: str) -> str:
     seed = fresh_seed(program)
     output = output_of(ROOT / "tests/mutations", "--draw", MUTATIONS, "--seed", seed, "--enough", 0, folder=ROOT)
+    FOUND.mkdir(parents=True, exist_ok=True)
+    (FOUND / "mutations.txt").write_text(output, encoding="utf-8")
     rows = re.findall(r"(\d+) of +(\d+) noticed$", output, re.M)
     caught, tried = (sum(int(row[column]) for row in rows) for column in (0, 1))
     return f"The tests noticed {caught} of {tried} changes (`--seed {seed}`)."
