@@ -20,6 +20,8 @@ PATH = re.compile(rf"(?<![\w/.$}}-])(?:{'|'.join(map(re.escape, FOLDERS))})/[\w.
 # These are a file of the reader, a prefix of file names, and three results of builds.
 EXAMPLES = {"scenarios/mine.json", "scenarios/schema", "tests/fuzz/fuzz_scenario", "tests/oracle/build"}
 EXAMPLES |= {"reports/page/node_modules"}
+# The word limit leaves out the changelog, the generated page and the bug reports.
+UNCOUNTED = ("CHANGELOG.md", "docs/reference/scenario-format.md", "docs/evidence/kafka-bugs.md", "docs/bugs/")
 
 
 def files_below(folders, suffixes):
@@ -75,10 +77,11 @@ def test_paths_in_sources():
 
 
 def test_length():
-    """The manual has at most 42,000 words"""
+    """The manual has at most 38,000 words, without the changelog, generated pages and bug reports"""
     manual = [*TOP.glob("*.md"), *files_below(["docs"], ".md")]
     words = {str(page.relative_to(TOP)): len(page.read_text(encoding="utf-8").split()) for page in manual}
-    assert sum(words.values()) <= 42_000, f"{sum(words.values()):,} words: {words}"
+    words = {name: count for name, count in words.items() if not name.startswith(UNCOUNTED)}
+    assert sum(words.values()) <= 38_000, f"{sum(words.values()):,} words: {words}"
 
 
 def test_notices():
