@@ -6,7 +6,17 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from functools import partial
 
-from linting import additions, cpp_tools, history, javascript_tools, kinds, python_tools, rotation, shell_tools
+from linting import (
+    additions,
+    cpp_tools,
+    history,
+    java_tools,
+    javascript_tools,
+    kinds,
+    python_tools,
+    rotation,
+    shell_tools,
+)
 from linting.project import Project, UnavailableError
 from linting.results import Result, attempt, unavailable
 
@@ -33,6 +43,8 @@ TOOLS = (
     Tool("ESLint", "javascript", javascript_tools.eslint),
     Tool("Stylelint", "css", javascript_tools.stylelint),
     Tool("tsc", "javascript", javascript_tools.tsc, checks_types=True),
+    Tool("Checkstyle", "java", java_tools.checkstyle),
+    Tool("javac", "java", java_tools.javac),
     Tool("clang-tidy", "c++", cpp_tools.clang_tidy),
 )
 
@@ -51,12 +63,13 @@ def check_new_files(project: Project, tool: Tool, found: history.History, takes_
         print(f"no new files for {tool.name}")
 
 
-def results(project: Project, base: str, additions_base: str, takes_all: bool) -> Iterator[Result]:
+def results(project: Project, base: str, additions_base: str, java_base: str, takes_all: bool) -> Iterator[Result]:
     for tool in TOOLS:
         if tool.language == "python":
             yield attempt(f"{tool.name}, the files that pyproject.toml lists", partial(tool.check, project, []))
     try:
         found = history.read(project, base)
+        java = history.read(project, java_base)
         added = additions.read(project, additions_base)
     except UnavailableError as reason:
         yield unavailable("new files", reason)
@@ -68,7 +81,7 @@ def results(project: Project, base: str, additions_base: str, takes_all: bool) -
         recent=[path for path in found.recent if path not in added.passed],
     )
     for tool in TOOLS:
-        yield from check_new_files(project, tool, others, takes_all)
+        yield from check_new_files(project, tool, java if tool.language == "java" else others, takes_all)
     if due:
         name = f"clang-tidy, {len(due)} of {len(added.unrecorded + added.changed)} unrecorded or changed files"
         yield attempt(name, partial(additions.check, project, due, cpp_tools.clang_tidy))

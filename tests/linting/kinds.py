@@ -11,6 +11,7 @@ NOT_LINTED = re.compile(r"^(tests/released|reports/page/dist|playground/dist)/|(
 EXTENSIONS = {
     "c++": (".cpp", ".h"),
     "css": (".css",),
+    "java": (".java",),
     "javascript": (".js", ".jsx", ".mjs", ".cjs", ".ts", ".tsx", ".mts", ".cts"),
     "python": (".py", ".pyi"),
     "shell": (".sh", ".bash"),

@@ -67,6 +67,54 @@ export function double(count) {
   return count * 2;
 }
 """
+JAVA = '''\
+import java.util.List;
+
+/** Uses records, patterns, switch expressions and text blocks. */
+final class Names {
+  int calls;
+
+  record Group(List<String> members) {}
+
+  String describe(Object value) {
+    calls++;
+    if (value instanceof Group group) return group.members().get(0);
+    String text = switch (calls) {
+      case 1 -> "first";
+      default -> """
+          later
+          """;
+    };
+    return text.equals("first") ? text : text.strip();
+  }
+}
+'''
+JAVA_MISTAKES = {
+    "AvoidStarImport": ("util.List", "util.*"),
+    "FileLength": ("  int calls;", "  int calls;" + "\n" * 500),
+    "Indentation": ("  int calls", "    int calls"),
+    "LineLength": ("calls++;", "calls++; // " + "x" * 120),
+    "MethodLength": ("calls++;", "calls++;" + "\n" * 70),
+    "MethodName": ("describe", "Describe"),
+    "MissingJavadocType": ("/**", "/*"),
+    "NeedBraces": (") return", ")\n      return"),
+    "OneStatementPerLine": ("calls++;", "calls++; calls++;"),
+    "StringLiteralEquality": ('.equals("first")', ' == "first"'),
+    "UnusedImports": ("List<String>", "Members"),
+}
+# The first file compiles only inside java.base, and each other file needs the file before it.
+JAVA_ROOTS = {
+    "jvm/runtime/fencepost/time/Clock.java": (
+        "package fencepost.time;\npublic class Clock { jdk.internal.misc.VM machine; java.util.List<String> names; }\n"
+    ),
+    "jvm/launcher/Launcher.java": (
+        "class Launcher extends fencepost.time.Clock {\n"
+        "  jdk.internal.org.objectweb.asm.ClassVisitor visitor = new jdk.internal.org.objectweb.asm.tree.ClassNode();\n"
+        "  java.util.List<String> names;\n"
+        "}\n"
+    ),
+    "tests/jvm/LauncherTest.java": "class LauncherTest extends Launcher { java.util.List<String> names; }\n",
+}
 USES_COMPONENT = "import { Counter } from './OLD';\n\nexport const counter = <Counter start={1} />;\n"
 USES_SCRIPT = "import { double } from './OLD';\n\nexport const four = double(2);\n"
 USES_PYTHON = "from old import double\n\nprint(double(2))\n"
@@ -90,4 +138,9 @@ SAMPLES = (
     Sample("Stylelint", "tools/{}.css", "p {\n  color: red;\n}\n", ("color", "colour"), "property-no-unknown"),
     Sample("tsc", "reports/page/src/{}.tsx", COMPONENT, ("count + 1", "'1'"), "TS2345", USES_COMPONENT),
     Sample("tsc", "tools/{}.mjs", SCRIPT, ("{number} ", ""), "TS7006", USES_SCRIPT),
+    Sample("javac", "tools/{}/Names.java", JAVA, ("? text", "? (String) text"), "[cast]"),
+    *(
+        Sample("Checkstyle", f"tools/{{}}/{check}/Names.java", JAVA, mistake, f"[{check}]")
+        for check, mistake in JAVA_MISTAKES.items()
+    ),
 )

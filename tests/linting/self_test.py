@@ -12,10 +12,11 @@ from pathlib import Path
 from linting import additions, history, kinds, rotation
 from linting.checks import TOOLS, Tool
 from linting.history import git
+from linting.java_tools import javac
 from linting.javascript_tools import PACKAGE_FILES, tsc
 from linting.project import SOURCES, Project, UnavailableError
 from linting.results import Result, attempt
-from linting.samples import SAMPLES
+from linting.samples import JAVA_ROOTS, SAMPLES
 
 COPIED = (".gitignore", "pyproject.toml", "model/base/value.h", *(f"reports/page/{name}" for name in PACKAGE_FILES))
 # A user's settings may sign commits or run hooks.
@@ -60,6 +61,7 @@ def check_tool(build: Path, tool: Tool) -> str:
             write(project, sample.path.format("unmoved"), sample.faulty)
         base = commit(project)
         for sample in samples:
+            (project.root / sample.path.format("moved")).parent.mkdir(parents=True, exist_ok=True)
             change(project, "mv", sample.path.format("unmoved"), sample.path.format("moved"))
         commit(project)
         for sample in samples:
@@ -221,6 +223,21 @@ def check_run_types(build: Path) -> str:
     return difference("typos that pass", [typo for typo in ("'untill'", "'mapp'") if typo not in findings], [])
 
 
+def check_java_roots(build: Path) -> str:
+    with repository(build) as project:
+        for path, text in JAVA_ROOTS.items():
+            write(project, path, text)
+        if findings := javac(project, list(JAVA_ROOTS)):
+            return f"clean files were refused:\n{findings}"
+        missed = []
+        for path, text in JAVA_ROOTS.items():
+            write(project, path, text.replace("<String>", ""))
+            if "[rawtypes]" not in javac(project, list(JAVA_ROOTS)):
+                missed.append(path)
+            write(project, path, text)
+    return difference("raw types that pass", missed, [])
+
+
 def results(build: Path) -> Iterator[Result]:
     yield attempt("added files are new and moved files are not", partial(check_history, build))
     yield attempt("a missing history is noticed", partial(check_missing_history, build))
@@ -229,5 +246,6 @@ def results(build: Path) -> Iterator[Result]:
     yield attempt("clang-tidy gets each added file until it has passed", partial(check_additions, build))
     yield attempt("clang-tidy gets a recorded file again after a change", partial(check_changes, build))
     yield attempt("tsc knows the members of the page's Run class", partial(check_run_types, build))
+    yield attempt("javac checks the runtime inside java.base, and its users", partial(check_java_roots, build))
     for tool in TOOLS:
         yield attempt(f"{tool.name} reports mistakes in new files only", partial(check_tool, build, tool))
