@@ -180,15 +180,18 @@ std::optional<Campaign> campaign_of_file(const FindArguments& arguments, int& ex
   const std::optional<sim::Goal> goal = searched ? goal_for(arguments.search.goal, searched->plan) : std::nullopt;
   if (searched) exit = kUsage;
   if (!goal) return std::nullopt;
-  if (goal->kind == sim::Goal::Kind::lost && !can_lose_records(searched->plan, goal->acks)) {
-    exit = kVacuous;
-    return std::nullopt;
-  }
   Campaign campaign;
   campaign.name = searched->name;
   campaign.goal = *goal;
   campaign.subject = scenarios::json_of(searched->scenario);
   campaign.record.budget = arguments.search.runs;
+  if (goal->kind == sim::Goal::Kind::lost && !can_lose_records(searched->plan, goal->acks)) {
+    // "Undecided" is a result, so a script still gets its JSON: a search without runs.
+    const bool is_reported = arguments.search.run.format != Format::json ||
+                             print(reports::json_of_search(empty_record(arguments.search, campaign), ""));
+    exit = is_reported ? kVacuous : kUsage;
+    return std::nullopt;
+  }
   campaign.origin_of = [scenario = searched->scenario](const sim::Hit&) { return scenario; };
   campaign.closing = blind_spot(searched->plan, *goal);
   if (goal->kind == sim::Goal::Kind::unmet) campaign.fixed_faults = scenarios::fault_lines(searched->plan).size();

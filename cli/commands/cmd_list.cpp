@@ -32,10 +32,9 @@ int list_command(const ListArguments& arguments) {
 
   std::vector<ScenarioFile> files;
   for (const std::string& path : found.files) files.push_back(load_file(path));
-  if (files.size() == 1 && files[0].path == folder && !files[0].plan && files[0].problems.front().code == "no-file") {
-    print_problems(load_plan(folder, {}).errors);
-    return kUsage;
-  }
+  const bool is_missing =
+      files.size() == 1 && files[0].path == folder && !files[0].plan && files[0].problems.front().code == "no-file";
+  if (is_missing) print_problems(load_plan(folder, {}).errors);
   std::vector<reports::ListedScenario> rows;
   const ScenarioFile* first_good = nullptr;
   for (const ScenarioFile& file : files) {
@@ -45,7 +44,8 @@ int list_command(const ListArguments& arguments) {
     rows.push_back({file.name, file.path, file.plan ? &*file.plan : nullptr, file.problems, is_in_library});
     if (first_good == nullptr && file.plan) first_good = &file;
   }
-  if (arguments.format == Format::json) return print(reports::json_of_list(rows)) ? kGood : kUsage;
+  if (arguments.format == Format::json) return print(reports::json_of_list(rows)) && !is_missing ? kGood : kUsage;
+  if (is_missing) return kUsage;
   const std::string run =
       first_good == nullptr ? "" : shell_word(arguments.program) + " run " + shell_word(call_of(first_good->path));
   return print(reports::text_of_list(rows, columns(), is_coloured(arguments.colour), run)) ? kGood : kUsage;

@@ -93,6 +93,22 @@ def test_json_members():
             same((name, sorted(members(stored(name)) - members(parsed(name, result.out)))), (name, gone))
 
 
+def test_list_of_missing_file():
+    """`list` reports a missing file in its JSON, and exits with 64 in every format"""
+    text, result = PLACE.run("list", "missing.json"), PLACE.run("list", "missing.json", "--format", "json")
+    same((text.returncode, text.out, result.returncode, result.err), (64, "", 64, text.err))
+    same([(row["file"], row["ok"]) for row in json.loads(result.out)["scenarios"]], [("missing.json", False)])
+
+
+def test_search_with_nothing_to_lose():
+    """`find --lost` prints its JSON even if the cluster acknowledges no record"""
+    refusing = ["--replicas=1", "--set=min.insync.replicas=2", "--kafka-version=3.5", "--rate=5/s"]
+    result = PLACE.run("find", *refusing, "--lost", "--format", "json")
+    output = json.loads(result.out)
+    same((result.returncode, output["runs"], output["exhaustive"], output["findings"]), (12, 0, False, []))
+    same(sorted(stored("5d0ec69/json/find-silent.json").keys() - output.keys()), [])
+
+
 def test_options():
     """Every command and every option still exists"""
     for folder in FOLDERS:
