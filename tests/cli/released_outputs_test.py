@@ -21,7 +21,8 @@ from tap import has, same
 PLACE = Place(sys.argv[1])
 shutil.copytree(os.path.join(ROOT, "tests", "released", "b67fbb9"), PLACE.name, dirs_exist_ok=True)
 # The calls of a release also use the inputs of the releases before it.
-LATER = ["a12ec77", "2bd8c9a", "5d0ec69"]
+WITH_SHEETS = ["a12ec77", "2bd8c9a", "5d0ec69"]
+LATER = [*WITH_SHEETS, "e6d09acf"]
 for release in LATER:
     shutil.copytree(os.path.join(ROOT, "tests", "released", release), PLACE.path(release))
 FOLDERS = [".", *LATER]
@@ -89,7 +90,7 @@ def test_json_members():
             name, result = f"{folder}/json/{call['output']}", called(*call["arguments"])
             same((name, result.returncode), (name, 12 if call["output"] in CORRECTED else call["exit_code"]))
             # This patch was not safe on a running cluster. The member has always been null without a patch.
-            gone = [(".patch_command", "string")] if call["output"] == "audit-folder.json" else []
+            gone = [(".patch_command", "string")] if name == "5d0ec69/json/audit-folder.json" else []
             same((name, sorted(members(stored(name)) - members(parsed(name, result.out)))), (name, gone))
 
 
@@ -129,7 +130,7 @@ def test_checked_sheets():
 
 def test_genuine_runs():
     """The runs in the checked sheets of a12ec77 and later still count as genuine, and their answers as right"""
-    for folder in LATER:
+    for folder in WITH_SHEETS:
         graded = output_of("lab", "grade", f"{folder}/sheets/checked")["sheets"]
         answers = stored(f"{folder}/answers.json")
         same({sheet["lesson"]: sheet["now"] for sheet in graded}, {name: len(answers[name]) for name in answers})
@@ -283,6 +284,41 @@ def test_session_that_differs():
         same((name, result.returncode, output["exit"]), (name, 12, 12))
         for words in (result.out.split(), output["session"]["problems"]):
             has(" ".join(words), "this replay differs", "0123456789abcdef", "another version of Fencepost")
+
+
+def check_states(holder):
+    return {(check["name"], check["state"], check["records"], check["allowed"]) for check in holder["checks"]}
+
+
+def test_sessions_of_format_4():
+    """A session of format 4 replays exactly, with the record counts and the checks of the live session"""
+    for name in ("killed-reader", "abandoned-writes"):
+        live, replay = outputs_then_and_now(f"session-{name}.json", "e6d09acf")
+        same((name, replay["fingerprint"], replay["exit"]), (name, live["fingerprint"], live["exit"]))
+        same((name, record_counts(replay)), (name, record_counts(live)))
+        same((name, check_states(live["session"]) - check_states(replay["session"])), (name, set()))
+
+
+def test_fault_windows():
+    """Each fault strikes at several moments within its window, and faults with the same window strike together"""
+    runs = outputs_then_and_now("run-windows.json", "e6d09acf")[1]["runs"]
+    faults = [fault for run in runs for fault in run["faults"] if not fault["undo"]]
+    times = {kind: [fault["t_us"] for fault in faults if fault["kind"] == kind] for kind in ("crash", "stall", "cut")}
+    same(times["stall"], times["crash"])
+    for kind, first, last in (("crash", 10_000_000, 15_000_000), ("cut", 32_000_000, 36_000_000)):
+        assert first <= min(times[kind]) < max(times[kind]) <= last, (kind, times[kind])
+
+
+def test_drills():
+    """A failing and a passing drill keep their exit codes, their members, and the result and checks of each row"""
+    tap.need("kcat")
+    for call in stored("e6d09acf/drills.json"):
+        name, result = call["output"], called(*call["arguments"])
+        old, new = stored(f"e6d09acf/json/{name}"), json.loads(result.out)
+        same((name, result.returncode, sorted(members(old) - members(new))), (name, call["exit_code"], []))
+        for then, now in zip(old["rows"], new["rows"], strict=True):
+            same((name, now["name"], now["result"]), (name, then["name"], then["result"]))
+            same((name, check_states(then) - check_states(now)), (name, set()))
 
 
 if __name__ == "__main__":
