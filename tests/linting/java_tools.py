@@ -25,7 +25,9 @@ def compile_into(project: Project, folder: str, files: list[str], *options: str)
         return ""
     # Without a class path of its own, javac would read CLASSPATH and the working directory.
     paths = ("-d", folder, "--class-path", folder)
-    return project.findings("javac", "-Xlint:all", "-Werror", "-encoding", "UTF-8", *paths, *options, *files)
+    # The runtime is a part of java.base, so it may use the classes of sun.*.
+    strictness = ("-Xlint:all", "-Werror", "-XDignore.symbol.file")
+    return project.findings("javac", *strictness, "-encoding", "UTF-8", *paths, *options, *files)
 
 
 def javac(project: Project, files: list[str]) -> str:

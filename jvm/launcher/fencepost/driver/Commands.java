@@ -1,0 +1,156 @@
+package fencepost.driver;
+
+import fencepost.disk.Disk;
+import fencepost.machine.Machine;
+import fencepost.machine.VirtualProcess;
+import fencepost.network.Endpoint;
+import fencepost.network.Link;
+import fencepost.network.Network;
+import java.io.File;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+
+/** The commands of the driver. Hosts are IP addresses, and the caller chooses the ids. Time passes only in "run". */
+final class Commands {
+  // As Python's subprocess reports a JVM's end by SIGKILL and by SIGTERM
+  private static final int KILLED = -9;
+  private static final int TERMINATED = 143;
+
+  private final Machine machine;
+  private final Network network;
+  private final Notices notices;
+  private final Map<String, VirtualProcess> processes = new HashMap<>();
+  private final Map<String, Endpoint> sockets = new HashMap<>();
+  private final Map<String, ClassLoader> loaders = new HashMap<>(); // by class path
+
+  Commands(Machine machine, Notices notices) {
+    this.machine = machine;
+    this.notices = notices;
+    network = machine.network();
+    loaders.put("", ClassLoader.getSystemClassLoader());
+  }
+
+  void execute(Words words) throws IOException {
+    String subject = words.text();
+    switch (subject) {
+      case "run" -> notices.await(words.number(), words.flag());
+      case "describe" -> {
+        notices.add("fingerprint", "", machine.scheduler().fingerprint());
+        notices.add("slowness", "", machine.scheduler().slowness());
+      }
+      case "process" -> onProcess(words.text(), words.text(), words);
+      case "socket" -> onSocket(words.text(), words.text(), words);
+      case "host" -> onHost(words.address(), words.text(), words);
+      case "link" -> onLink(network.link(words.address(), words.address()), words.text(), words);
+      case "disk" -> onDisk(machine.disk(words.address()), words.text(), words);
+      default -> throw new IllegalArgumentException(subject);
+    }
+  }
+
+  private void onProcess(String id, String verb, Words words) throws IOException {
+    switch (verb) {
+      case "start" -> start(id, words);
+      case "input" -> processes.get(id).setInput(words.bytes());
+      case "SIGKILL" -> processes.get(id).halt(KILLED);
+      case "SIGTERM" -> processes.get(id).shutDown(TERMINATED);
+      case "SIGSTOP" -> processes.get(id).pause();
+      case "SIGCONT" -> processes.get(id).resume();
+      default -> throw new IllegalArgumentException(verb);
+    }
+  }
+
+  /** Reads NAME HOST LOG DELAY CLASS_PATH MAIN ARGUMENT... An empty class path means the JVM's own. */
+  private void start(String id, Words words) throws IOException {
+    String name = words.text();
+    InetAddress host = words.address();
+    FileOutputStream log = new FileOutputStream(words.text(), true);
+    long delay = words.number();
+    ClassLoader loader = loaderOf(words.text());
+    VirtualProcess process = new VirtualProcess(machine, name, host, log, code -> notices.add("exit", id, code));
+    processes.put(id, process);
+    process.launch(loader, words.text(), words.rest(), delay);
+  }
+
+  /** Processes with one class path share their classes, and therefore their static fields. */
+  private ClassLoader loaderOf(String classPath) throws IOException {
+    if (!loaders.containsKey(classPath)) {
+      List<URL> urls = new ArrayList<>();
+      for (String entry : classPath.split(File.pathSeparator)) urls.add(Path.of(entry).toUri().toURL());
+      loaders.put(classPath, new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()));
+    }
+    return loaders.get(classPath);
+  }
+
+  private void onSocket(String id, String verb, Words words) throws IOException {
+    switch (verb) {
+      case "connect" -> {
+        InetSocketAddress server = new InetSocketAddress(words.address(), (int) words.number());
+        sockets.put(id, machine.system().host().connect(server));
+        sockets.get(id).onChange(() -> receive(id));
+      }
+      case "send" -> sockets.get(id).write(words.bytes());
+      case "close" -> sockets.remove(id).close();
+      default -> throw new IllegalArgumentException(verb);
+    }
+  }
+
+  /** The first notice "data" means that the connection is established, and may be empty. */
+  private void receive(String id) {
+    ByteBuffer buffer = ByteBuffer.allocate(1 << 12);
+    try {
+      int count = sockets.get(id).read(buffer);
+      if (count < 0) {
+        notices.add("closed", id, "");
+        return;
+      }
+      notices.add("data", id, HexFormat.of().formatHex(buffer.array(), 0, count));
+      if (sockets.get(id).isReadable()) receive(id);
+    } catch (IOException error) {
+      notices.add("closed", id, "");
+    }
+  }
+
+  private void onHost(InetAddress host, String verb, Words words) throws IOException {
+    switch (verb) {
+      case "mount" -> machine.mount(host, Path.of(words.text()));
+      case "power-off" -> network.host(host).powerOff();
+      case "power-on" -> network.host(host).powerOn();
+      case "reset" -> network.host(host).resetConnectionsWith(words.address());
+      default -> throw new IllegalArgumentException(verb);
+    }
+  }
+
+  private static void onLink(Link link, String verb, Words words) {
+    switch (verb) {
+      case "cut" -> link.setCut(words.flag());
+      case "hold" -> link.setHoldsConnections(words.flag());
+      case "delay" -> {
+        link.clearDelays();
+        while (!words.isEmpty()) link.addDelay(words.number(), words.number());
+      }
+      default -> throw new IllegalArgumentException(verb);
+    }
+  }
+
+  private static void onDisk(Disk disk, String verb, Words words) {
+    switch (verb) {
+      case "flush" -> disk.flush();
+      case "lose-power" -> disk.losePower();
+      case "fail" -> disk.setFailed(words.flag());
+      case "hang" -> disk.setHangs(words.flag());
+      case "delay" -> disk.setWriteDelay(words.number(), words.number());
+      default -> throw new IllegalArgumentException(verb);
+    }
+  }
+}

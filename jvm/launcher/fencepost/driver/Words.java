@@ -1,0 +1,47 @@
+package fencepost.driver;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.util.ArrayDeque;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Queue;
+
+/** The words of one command. Each method consumes what it returns. */
+final class Words {
+  private final Queue<String> words;
+
+  Words(List<String> words) {
+    this.words = new ArrayDeque<>(words);
+  }
+
+  boolean isEmpty() {
+    return words.isEmpty();
+  }
+
+  String text() {
+    return words.remove();
+  }
+
+  long number() {
+    return Long.parseLong(text());
+  }
+
+  boolean flag() {
+    return Boolean.parseBoolean(text());
+  }
+
+  byte[] bytes() {
+    return HexFormat.of().parseHex(text());
+  }
+
+  InetAddress address() throws UnknownHostException {
+    return InetAddress.getByName(text());
+  }
+
+  String[] rest() {
+    String[] rest = words.toArray(new String[0]);
+    words.clear();
+    return rest;
+  }
+}

@@ -1,0 +1,40 @@
+package fencepost.rewrite;
+
+import java.io.BufferedOutputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.Deflater;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+
+/** Writes a jar without compression, because its readers care about time. */
+final class JarWriter implements Closeable {
+  private final ZipOutputStream zip;
+
+  JarWriter(Path path) throws IOException {
+    zip = new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(path), 1 << 16));
+    zip.setLevel(Deflater.NO_COMPRESSION);
+  }
+
+  /** Returns the names that the files below the folder would have in a jar. */
+  static List<String> namesIn(Path folder) throws IOException {
+    try (Stream<Path> paths = Files.walk(folder, FileVisitOption.FOLLOW_LINKS)) {
+      return paths.filter(Files::isRegularFile).map(path -> folder.relativize(path).toString()).sorted().toList();
+    }
+  }
+
+  void add(String name, byte[] content) throws IOException {
+    zip.putNextEntry(new ZipEntry(name));
+    zip.write(content);
+  }
+
+  @Override
+  public void close() throws IOException {
+    zip.close();
+  }
+}

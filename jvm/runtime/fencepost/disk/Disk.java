@@ -1,0 +1,156 @@
+package fencepost.disk;
+
+import static fencepost.scheduler.Nanos.MICROSECOND;
+import static fencepost.scheduler.Nanos.SECOND;
+
+import fencepost.scheduler.Baton;
+import fencepost.scheduler.Scheduler;
+import fencepost.scheduler.Waiters;
+import java.io.FileDescriptor;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import jdk.internal.access.SharedSecrets;
+
+/**
+ * A real folder that behaves like a file system with a page cache. One process at a time uses a disk.
+ *
+ * <p>Written data is durable after a sync or a write-back. Creating, renaming, resizing and deleting a file are durable
+ * at once, and so are writes to a memory mapping.
+ */
+public final class Disk {
+  public static final String IO_ERROR = "Input/output error";
+
+  // Linux's defaults of vm.dirty_expire_centisecs and vm.dirty_writeback_centisecs
+  private static final long DIRTY_EXPIRE = 30 * SECOND;
+  private static final long WRITEBACK_INTERVAL = 5 * SECOND;
+  private static final long SYNC_TIME = 100 * MICROSECOND;
+
+  private final Scheduler scheduler;
+  private final Path folder;
+  private final Runnable onWrite;
+  // The order of these maps differs between plays, so it must decide nothing.
+  private final Map<Integer, OpenFile> openFiles = new HashMap<>(); // by descriptor
+  private final Map<Object, CachedFile> cachedFiles = new HashMap<>(); // by inode
+  private final Waiters blocked = new Waiters();
+  private boolean hasFailed;
+  private boolean hangs;
+  private long writeDelay;
+  private long writeJitter;
+
+  public Disk(Scheduler scheduler, Path folder, Runnable onWrite) {
+    this.scheduler = scheduler;
+    this.folder = folder.toAbsolutePath().normalize();
+    this.onWrite = onWrite;
+    scheduler.after(scheduler.newRandom().nextLong(WRITEBACK_INTERVAL), this::writeBack);
+  }
+
+  public boolean contains(Path path) {
+    return path.toAbsolutePath().normalize().startsWith(folder);
+  }
+
+  public boolean hasFailed() {
+    return hasFailed;
+  }
+
+  /** A failed disk keeps all its data, but answers every access with an I/O error. */
+  public void setFailed(boolean failed) {
+    if (failed) flush();
+    hasFailed = failed;
+    blocked.wakeAll();
+  }
+
+  /** While a disk hangs, writes and syncs block, and nothing is written back. */
+  public void setHangs(boolean hanging) {
+    hangs = hanging;
+    blocked.wakeAll();
+  }
+
+  /** Each write takes `mean`, give or take `jitter`. */
+  public void setWriteDelay(long mean, long jitter) {
+    writeDelay = mean;
+    writeJitter = jitter;
+  }
+
+  public void flush() {
+    cachedFiles.values().forEach(CachedFile::makeDurable);
+  }
+
+  /** Drops the page cache. The disk's process must not run again. */
+  public void losePower() {
+    for (CachedFile cached : cachedFiles.values()) Baton.withoutHooks(cached::undoWrites);
+  }
+
+  /** Notes that the process has just opened a file or a folder of this disk. */
+  public void opened(Path path, FileDescriptor descriptor, FileChannel channel, OpenFile.Mode mode) {
+    Baton.withoutHooks(() -> {
+      Object inode = Files.readAttributes(path, BasicFileAttributes.class).fileKey();
+      if (mode == OpenFile.Mode.WRITE && !cachedFiles.containsKey(inode)) cachedFiles.put(inode, new CachedFile(path));
+      openFiles.put(numberOf(descriptor), new OpenFile(this, channel, inode, mode));
+    });
+  }
+
+  /** Returns null if the descriptor is not an open file of this disk. */
+  public OpenFile find(FileDescriptor descriptor) {
+    OpenFile file = openFiles.get(numberOf(descriptor));
+    return file != null && file.channel.isOpen() ? file : null;
+  }
+
+  /** Releases the descriptors and locks of a process that has ended. The page cache stays. */
+  public void closeFiles() {
+    for (OpenFile file : openFiles.values()) Baton.withoutHooks(file.channel::close);
+    openFiles.clear();
+  }
+
+  CachedFile cachedFile(Object inode) {
+    return cachedFiles.get(inode);
+  }
+
+  void requireWorking() throws IOException {
+    if (hasFailed) throw new IOException(IO_ERROR);
+  }
+
+  void awaitWrite() throws IOException {
+    if (writeDelay > 0) Baton.task().delay(writeDelay + Baton.task().random().nextLong(-writeJitter, writeJitter + 1));
+    awaitResponse();
+    onWrite.run();
+  }
+
+  /** The data is durable before the thread waits, so an observer who sees a synced write can rely on it. */
+  void sync(Object inode) throws IOException {
+    awaitResponse();
+    if (cachedFiles.containsKey(inode)) cachedFiles.get(inode).makeDurable();
+    Baton.task().delay(SYNC_TIME);
+  }
+
+  private void awaitResponse() throws IOException {
+    blocked.await(() -> !hangs || hasFailed);
+    requireWorking();
+  }
+
+  private void writeBack() {
+    for (CachedFile cached : cachedFiles.values()) {
+      if (!hangs && scheduler.now() - cached.dirtySince() >= DIRTY_EXPIRE) cached.makeDurable();
+    }
+    forgetUnusedFiles();
+    scheduler.after(WRITEBACK_INTERVAL, this::writeBack);
+  }
+
+  private void forgetUnusedFiles() {
+    openFiles.values().removeIf(file -> !file.channel.isOpen());
+    Set<Object> unused = new HashSet<>(cachedFiles.keySet());
+    for (OpenFile file : openFiles.values()) unused.remove(file.inode);
+    unused.removeIf(inode -> cachedFiles.get(inode).isDirty());
+    for (Object inode : unused) Baton.withoutHooks(cachedFiles.remove(inode)::close);
+  }
+
+  private static int numberOf(FileDescriptor descriptor) {
+    return SharedSecrets.getJavaIOFileDescriptorAccess().get(descriptor);
+  }
+}

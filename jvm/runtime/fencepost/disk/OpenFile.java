@@ -1,0 +1,47 @@
+package fencepost.disk;
+
+import fencepost.scheduler.Baton;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+
+/** A process's descriptor of a file on a Disk. Each method may block, and throws IOException if the disk has failed. */
+public final class OpenFile {
+  /** Stands for the descriptor's own position. */
+  public static final long AT_POSITION = -1;
+
+  /** How a file was opened. SYNCHRONOUS stands for O_SYNC and O_DSYNC. */
+  public enum Mode { READ, WRITE, SYNCHRONOUS }
+
+  final FileChannel channel;
+  final Object inode;
+
+  private final Disk disk;
+  private final Mode mode;
+
+  OpenFile(Disk disk, FileChannel channel, Object inode, Mode mode) {
+    this.disk = disk;
+    this.channel = channel;
+    this.inode = inode;
+    this.mode = mode;
+  }
+
+  public void beforeRead() throws IOException {
+    disk.requireWorking();
+  }
+
+  public void beforeWrite(long position, long count) throws IOException {
+    disk.awaitWrite();
+    if (mode != Mode.WRITE || !channel.isOpen()) return;
+    long now = Baton.task().scheduler().now();
+    CachedFile cached = disk.cachedFile(inode);
+    Baton.withoutHooks(() -> cached.beforeWrite(position == AT_POSITION ? channel.position() : position, count, now));
+  }
+
+  public void beforeTruncation() throws IOException {
+    disk.awaitWrite();
+  }
+
+  public void sync() throws IOException {
+    disk.sync(inode);
+  }
+}

@@ -1,0 +1,70 @@
+package fencepost.hooks;
+
+import static fencepost.hooks.Hook.Place.AFTER;
+import static fencepost.hooks.Hook.Place.ALWAYS_BEFORE;
+import static fencepost.hooks.Hook.Place.BEFORE;
+
+import fencepost.scheduler.Baton;
+import fencepost.scheduler.Failure;
+import java.net.ProtocolFamily;
+import java.util.List;
+
+/** Ends the play when a program would leave the simulation, or when the real machine would change the outcome. */
+public final class GuardHooks {
+  private GuardHooks() {}
+
+  @Hook(at = BEFORE, of = {"sun.nio.ch.Net.socket", "sun.nio.ch.Net.serverSocket"})
+  public static void realSocket(ProtocolFamily family, boolean isStream) {
+    throw Failure.ofCaller("opened a real socket; only the TCP channels of java.nio are simulated");
+  }
+
+  @Hook(at = BEFORE, of = "java.nio.channels.spi.AsynchronousChannelProvider.provider")
+  public static void asynchronousSocket() {
+    realSocket(null, true);
+  }
+
+  @Hook(at = BEFORE, of = "java.lang.ProcessBuilder.start")
+  public static void realProcess(ProcessBuilder builder, ProcessBuilder.Redirect[] redirects) {
+    throw Failure.ofCaller("started the real process " + builder.command());
+  }
+
+  @Hook(at = BEFORE, of = "java.lang.Thread.ofVirtual", since = 21)
+  public static void virtualThread() {
+    throw Failure.ofCaller("asked for a virtual thread, which would run outside the scheduler");
+  }
+
+  @Hook(at = BEFORE, of = "java.lang.Thread.startVirtualThread", since = 21)
+  public static void virtualThread(Runnable task) {
+    virtualThread();
+  }
+
+  @Hook(at = ALWAYS_BEFORE, of = "java.util.concurrent.locks.LockSupport.unpark")
+  public static void unpark(Thread thread) {
+    Baton.checkWakeUp(thread);
+  }
+
+  /** Catches a lack of direct memory. For the heap, the JVM needs -XX:+ExitOnOutOfMemoryError. */
+  @Hook(at = AFTER, of = "java.lang.OutOfMemoryError.<init>")
+  public static void outOfMemory(Throwable error, String message) {
+    throw Failure.ofCaller("ran out of memory: " + message);
+  }
+
+  @Hook(at = AFTER, of = "java.lang.UnsupportedClassVersionError.<init>")
+  public static void newerClass(Throwable error, String message) {
+    throw Failure.ofCaller("needs a newer JDK: " + message);
+  }
+
+  /** The messages are those of strerror, which the player keeps in English. */
+  @Hook(at = AFTER, of = "java.io.IOException.<init>")
+  public static void realLimit(Throwable error, String message) {
+    if (message == null) return;
+    for (String limit : List.of("No space left on device", "Disk quota exceeded", "Too many open files")) {
+      if (message.contains(limit)) throw Failure.ofCaller("reached a limit of the real machine: " + message);
+    }
+  }
+
+  @Hook(at = AFTER, of = "java.nio.file.FileSystemException.<init>")
+  public static void realLimit(Throwable error, String file, String other, String reason) {
+    realLimit(error, reason);
+  }
+}

@@ -1,0 +1,123 @@
+package fencepost.hooks;
+
+import static fencepost.hooks.Hook.Place.AFTER;
+import static fencepost.hooks.Hook.Place.CALLS;
+import static fencepost.hooks.Hook.Place.INSTEAD;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import fencepost.machine.VirtualProcess;
+import fencepost.scheduler.Baton;
+import fencepost.scheduler.Nanos;
+import fencepost.scheduler.Scheduler;
+import fencepost.scheduler.Task;
+import jdk.internal.misc.InnocuousThread;
+import jdk.internal.misc.Unsafe;
+
+/** The life of a thread, and parking, on which all of java.util.concurrent is built. */
+public final class ThreadHooks {
+  private ThreadHooks() {}
+
+  @Hook(at = CALLS, of = "java.lang.Thread.start0")
+  public static void start(Thread thread) {
+    VirtualProcess process = VirtualProcess.current();
+    if (thread instanceof InnocuousThread) {
+      // A cleaner of the JDK waits for the garbage collector, which is not deterministic.
+      Scheduler.startRealThread(thread);
+    } else if (isShared(thread)) {
+      process.machine().system().start(thread, 0);
+    } else {
+      process.start(thread, 0);
+    }
+  }
+
+  @Hook(at = AFTER, of = "java.lang.Thread.exit")
+  public static void exit(Thread thread) {
+    Baton.task().end();
+  }
+
+  @Hook(at = INSTEAD, of = "java.lang.Thread.join")
+  public static void join(Thread thread, long millis) throws InterruptedException {
+    if (isAlive(thread)) taskOf(thread).join(Nanos.ofTimeout(millis));
+  }
+
+  @Hook(at = INSTEAD, of = "java.lang.Thread.join")
+  public static void join(Thread thread, long millis, int nanos) throws InterruptedException {
+    join(thread, MonitorHooks.roundedUp(millis, nanos));
+  }
+
+  @Hook(at = CALLS, of = "java.lang.Thread.isAlive")
+  public static boolean isAlive(Thread thread) {
+    return getState(thread) == Thread.State.RUNNABLE;
+  }
+
+  @Hook(at = INSTEAD, of = "java.lang.Thread.getState")
+  public static Thread.State getState(Thread thread) {
+    Task task = taskOf(thread);
+    if (task == null) return Thread.State.NEW;
+    return task.isAlive() ? Thread.State.RUNNABLE : Thread.State.TERMINATED;
+  }
+
+  @Hook(at = INSTEAD, of = "java.lang.Thread.interrupt")
+  public static void interrupt(Thread thread) {
+    if (isAlive(thread)) taskOf(thread).setInterrupted(true);
+  }
+
+  @Hook(at = INSTEAD, of = "java.lang.Thread.isInterrupted")
+  public static boolean isInterrupted(Thread thread) {
+    Task task = taskOf(thread);
+    return task != null && task.isInterrupted();
+  }
+
+  @Hook(at = INSTEAD, of = "java.lang.Thread.interrupted")
+  public static boolean clearInterrupt() {
+    Task task = Baton.task();
+    boolean wasInterrupted = task.isInterrupted();
+    task.setInterrupted(false);
+    return wasInterrupted;
+  }
+
+  @Hook(at = CALLS, of = "java.lang.Thread.yield")
+  public static void yieldTurn() {
+    Baton.task().spin(() -> false);
+  }
+
+  @Hook(at = CALLS, of = "java.lang.Thread.onSpinWait")
+  public static void onSpinWait() {
+    Baton.task().notePoll();
+  }
+
+  /** `time` is a Unix time in milliseconds, or else a duration in nanoseconds where 0 means no limit. */
+  @Hook(at = CALLS, of = "jdk.internal.misc.Unsafe.park")
+  public static void park(Unsafe unsafe, boolean isAbsolute, long time) {
+    Task task = Baton.task();
+    if (isAbsolute) {
+      task.park(MILLISECONDS.toNanos(time) - task.scheduler().now());
+    } else {
+      task.park(time == 0 ? Nanos.FOREVER : time);
+    }
+  }
+
+  @Hook(at = CALLS, of = "jdk.internal.misc.Unsafe.unpark")
+  public static void unpark(Unsafe unsafe, Object thread) {
+    Task task = taskOf((Thread) thread);
+    if (task == null) {
+      unsafe.unpark(thread);
+    } else {
+      task.unpark();
+    }
+  }
+
+  private static Task taskOf(Thread thread) {
+    return Baton.task().scheduler().taskOf(thread);
+  }
+
+  /** A thread that a static field holds serves all processes, so it must survive the process that started it. */
+  private static boolean isShared(Thread thread) {
+    String name = thread.getName();
+    if (name.startsWith("ForkJoinPool.commonPool") || name.equals("CompletableFutureDelayScheduler")) return true;
+    for (StackTraceElement frame : new Throwable().getStackTrace()) {
+      if (frame.getMethodName().equals("<clinit>")) return true;
+    }
+    return false;
+  }
+}

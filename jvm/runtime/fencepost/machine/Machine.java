@@ -1,0 +1,72 @@
+package fencepost.machine;
+
+import fencepost.disk.Disk;
+import fencepost.network.Network;
+import fencepost.network.VirtualSelectorProvider;
+import fencepost.scheduler.Scheduler;
+import fencepost.scheduler.Watchdog;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.spi.SelectorProvider;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Everything that one play simulates: a scheduler, a network, disks and processes. A JVM can have only one. */
+public final class Machine {
+  final Runnable onServerWrite;
+  final ThreadGroup threadGroup = Thread.currentThread().getThreadGroup();
+
+  private final Scheduler scheduler;
+  private final Network network;
+  private final SelectorProvider selectorProvider = new VirtualSelectorProvider();
+  private final Map<InetAddress, Disk> disks = new HashMap<>();
+  private final VirtualProcess system;
+
+  /**
+   * Makes the calling thread the driver.
+   *
+   * @param patience the real time after which one turn of a thread is a hang
+   * @param onServerWrite runs when a process with a disk writes to that disk or to its output
+   */
+  public Machine(long seed, Duration patience, Runnable onServerWrite) {
+    this.onServerWrite = onServerWrite;
+    scheduler = new Scheduler(seed);
+    network = new Network(scheduler);
+    InetAddress address = new InetSocketAddress("192.0.2.1", 0).getAddress();
+    system = new VirtualProcess(this, "the runtime", address, new FileOutputStream(FileDescriptor.err), code -> {});
+    new Watchdog(scheduler, patience).start();
+    StandardStreams.install();
+    scheduler.begin(system);
+  }
+
+  public Scheduler scheduler() {
+    return scheduler;
+  }
+
+  public Network network() {
+    return network;
+  }
+
+  public SelectorProvider selectorProvider() {
+    return selectorProvider;
+  }
+
+  /** Returns the process of the driver, which no fault hits. */
+  public VirtualProcess system() {
+    return system;
+  }
+
+  /** Makes the folder the disk of the host's later processes. */
+  public void mount(InetAddress host, Path folder) {
+    disks.put(host, new Disk(scheduler, folder, onServerWrite));
+  }
+
+  /** Returns null if the host has no disk. */
+  public Disk disk(InetAddress host) {
+    return disks.get(host);
+  }
+}

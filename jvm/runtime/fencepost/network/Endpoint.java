@@ -1,0 +1,163 @@
+package fencepost.network;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.SocketException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Queue;
+
+/** One end of a TCP connection, as the kernel keeps it. It learns of the other end only through packets. */
+public final class Endpoint {
+  final InetSocketAddress local;
+  final InetSocketAddress remote;
+
+  private final Host host;
+  private final SendQueue unacknowledged;
+  private final Queue<ByteBuffer> unread = new ArrayDeque<>();
+  private Runnable observer = () -> {};
+  private long received; // segments, in order
+  private boolean isEstablished;
+  private boolean hasSentFin;
+  private boolean hasReceivedFin;
+  private boolean isClosed;
+  private String error;
+
+  Endpoint(Host host, InetSocketAddress local, InetSocketAddress remote) {
+    this.host = host;
+    this.local = local;
+    this.remote = remote;
+    unacknowledged = new SendQueue(this, host.network.scheduler);
+  }
+
+  /** The action runs when the connection is established, has something new to read, or fails. */
+  public void onChange(Runnable action) {
+    observer = action;
+  }
+
+  /** Stays true after a later failure. */
+  public boolean isEstablished() {
+    return isEstablished;
+  }
+
+  /** Whether read has data, the end of the stream or an error. */
+  public boolean isReadable() {
+    return !unread.isEmpty() || hasReceivedFin || error != null;
+  }
+
+  public void write(byte[] data) throws IOException {
+    throwIfFailed();
+    if (hasSentFin) throw new SocketException("Broken pipe");
+    if (data.length == 0) return;
+    host.network.scheduler.fingerprint().add(data);
+    unacknowledged.add(Packet.Kind.DATA, data);
+  }
+
+  /** Returns the number of bytes, which may be 0, or -1 at the end of the stream. */
+  public int read(ByteBuffer... targets) throws IOException {
+    if (unread.isEmpty() && hasReceivedFin) return -1;
+    if (unread.isEmpty()) throwIfFailed();
+    int total = 0;
+    for (ByteBuffer target : targets) {
+      while (target.hasRemaining() && !unread.isEmpty()) {
+        ByteBuffer oldest = unread.peek();
+        int count = Math.min(oldest.remaining(), target.remaining());
+        target.put(oldest.array(), oldest.position(), count);
+        oldest.position(oldest.position() + count);
+        if (!oldest.hasRemaining()) unread.remove();
+        total += count;
+      }
+    }
+    return total;
+  }
+
+  /** The host goes on delivering what was written, unless data is unread (RFC 2525, 2.17). */
+  public void close() {
+    isClosed = true;
+    observer = () -> {};
+    if (!isEstablished || hasSentFin && unacknowledged.isEmpty()) {
+      fail("Socket closed");
+    } else if (unread.isEmpty()) {
+      shutdownOutput();
+    } else {
+      abort();
+    }
+  }
+
+  boolean isClosed() {
+    return isClosed;
+  }
+
+  void throwIfFailed() throws IOException {
+    if (error != null) throw isEstablished ? new SocketException(error) : new ConnectException(error);
+  }
+
+  void sendSyn() {
+    unacknowledged.add(Packet.Kind.SYN, Packet.NO_DATA);
+  }
+
+  void answerSyn() {
+    received = 1;
+    sendSyn();
+  }
+
+  void shutdownOutput() {
+    if (!hasSentFin && error == null) unacknowledged.add(Packet.Kind.FIN, Packet.NO_DATA);
+    hasSentFin = true;
+  }
+
+  /** A reset is never repeated. If a cut drops it, the peer's next segment provokes another one. */
+  void abort() {
+    if (error == null) sendControl(Packet.Kind.RESET);
+    fail("Socket closed");
+  }
+
+  void fail(String message) {
+    error = message;
+    unacknowledged.clear();
+    host.forget(this);
+    observer.run();
+  }
+
+  long roundTrip() {
+    Link out = host.network.link(local.getAddress(), remote.getAddress());
+    Link back = host.network.link(remote.getAddress(), local.getAddress());
+    return out.longestDelay() + back.longestDelay();
+  }
+
+  void transmit(Packet segment) {
+    host.send(segment.acknowledging(received));
+  }
+
+  void receive(Packet packet) {
+    if (packet.kind() == Packet.Kind.RESET) {
+      fail(isEstablished ? "Connection reset" : "Connection refused");
+    } else if (packet.opensConnection()) {
+      if (!isEstablished) unacknowledged.retransmitOldest(); // the answer to the first SYN was lost
+    } else if (isClosed && packet.kind() == Packet.Kind.DATA && packet.sequence() >= received) {
+      abort();
+    } else {
+      receiveInConnection(packet);
+    }
+  }
+
+  private void receiveInConnection(Packet packet) {
+    boolean isNext = packet.kind() != Packet.Kind.ACK && packet.sequence() == received;
+    boolean hasChanged = isNext || !isEstablished;
+    isEstablished = true;
+    if (isNext) {
+      received++;
+      if (packet.kind() == Packet.Kind.DATA) unread.add(ByteBuffer.wrap(packet.data()));
+      if (packet.kind() == Packet.Kind.FIN) hasReceivedFin = true;
+    }
+    unacknowledged.acknowledge(packet.acknowledged());
+    if (packet.kind() != Packet.Kind.ACK) sendControl(Packet.Kind.ACK);
+    if (isClosed && unacknowledged.isEmpty()) host.forget(this);
+    if (hasChanged) observer.run();
+  }
+
+  private void sendControl(Packet.Kind kind) {
+    host.send(new Packet(local, remote, kind, 0, received, Packet.NO_DATA));
+  }
+}

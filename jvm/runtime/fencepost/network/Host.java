@@ -1,0 +1,112 @@
+package fencepost.network;
+
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** The TCP stack of one address. It works while its processes are paused or dead, but not without power. */
+public final class Host {
+  // Linux's default net.ipv4.ip_local_port_range
+  private static final int FIRST_LOCAL_PORT = 32_768;
+  private static final int LOCAL_PORTS = 28_232;
+
+  final Network network;
+
+  private final InetAddress address;
+  private final Map<Integer, Consumer<Endpoint>> listeners = new HashMap<>();
+  private final Map<List<InetSocketAddress>, Endpoint> endpoints = new LinkedHashMap<>(); // by local and remote address
+  private boolean hasPower = true;
+  private int portsUsed;
+
+  Host(Network network, InetAddress address) {
+    this.network = network;
+    this.address = address;
+  }
+
+  public InetAddress address() {
+    return address;
+  }
+
+  /** Begins to connect. The loopback address means this host. */
+  public Endpoint connect(InetSocketAddress to) {
+    InetSocketAddress remote = to.getAddress().isLoopbackAddress() ? new InetSocketAddress(address, to.getPort()) : to;
+    InetSocketAddress local = nextLocalAddress();
+    while (endpoints.containsKey(List.of(local, remote))) local = nextLocalAddress();
+    Endpoint endpoint = addEndpoint(local, remote);
+    endpoint.sendSyn();
+    return endpoint;
+  }
+
+  /** The host forgets its connections, and sends neither a FIN nor a reset. */
+  public void powerOff() {
+    hasPower = false;
+    for (Endpoint endpoint : List.copyOf(endpoints.values())) endpoint.fail("Network is down");
+  }
+
+  public void powerOn() {
+    hasPower = true;
+  }
+
+  /** Tears down this host's end of each open connection with the peer. */
+  public void resetConnectionsWith(InetAddress peer) {
+    for (Endpoint endpoint : List.copyOf(endpoints.values())) {
+      if (endpoint.isEstablished() && endpoint.remote.getAddress().equals(peer)) endpoint.fail("Connection reset");
+    }
+  }
+
+  /** Passes each established connection to the listener. Port 0 takes a free port. */
+  InetSocketAddress listen(int port, Consumer<Endpoint> listener) throws BindException {
+    InetSocketAddress local = port == 0 ? nextLocalAddress() : new InetSocketAddress(address, port);
+    if (listeners.containsKey(local.getPort())) throw new BindException("Address already in use");
+    listeners.put(local.getPort(), listener);
+    return local;
+  }
+
+  void stopListening(int port) {
+    listeners.remove(port);
+  }
+
+  void forget(Endpoint endpoint) {
+    endpoints.remove(List.of(endpoint.local, endpoint.remote), endpoint);
+  }
+
+  void send(Packet packet) {
+    if (hasPower) network.link(address, packet.to().getAddress()).send(packet);
+  }
+
+  void receive(Packet packet) {
+    if (!hasPower) return;
+    Endpoint endpoint = endpoints.get(List.of(packet.to(), packet.from()));
+    if (endpoint != null) {
+      endpoint.receive(packet);
+    } else if (packet.opensConnection() && listeners.containsKey(packet.to().getPort())) {
+      Endpoint accepted = addEndpoint(packet.to(), packet.from());
+      accepted.onChange(() -> offerIfEstablished(accepted));
+      accepted.answerSyn();
+    } else if (packet.kind() != Packet.Kind.RESET) {
+      send(new Packet(packet.to(), packet.from(), Packet.Kind.RESET, 0, 0, Packet.NO_DATA));
+    }
+  }
+
+  private void offerIfEstablished(Endpoint accepted) {
+    if (!accepted.isEstablished()) return;
+    accepted.onChange(() -> {});
+    listeners.getOrDefault(accepted.local.getPort(), Endpoint::abort).accept(accepted);
+  }
+
+  private Endpoint addEndpoint(InetSocketAddress local, InetSocketAddress remote) {
+    Endpoint endpoint = new Endpoint(this, local, remote);
+    endpoints.put(List.of(local, remote), endpoint);
+    return endpoint;
+  }
+
+  private InetSocketAddress nextLocalAddress() {
+    portsUsed++;
+    return new InetSocketAddress(address, FIRST_LOCAL_PORT + portsUsed % LOCAL_PORTS);
+  }
+}

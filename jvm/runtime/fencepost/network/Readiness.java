@@ -1,0 +1,37 @@
+package fencepost.network;
+
+import fencepost.scheduler.Waiters;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntSupplier;
+
+/** The operations for which a channel is ready, and the selectors and threads that wait for them. */
+final class Readiness {
+  /** A channel that a VirtualSelector accepts. */
+  interface Source {
+    Readiness readiness();
+  }
+
+  final List<VirtualSelector> selectors = new ArrayList<>();
+
+  private final Waiters blocked = new Waiters();
+  private final IntSupplier readyOps;
+
+  /** The supplier gives the bits of SelectionKey. */
+  Readiness(IntSupplier readyOps) {
+    this.readyOps = readyOps;
+  }
+
+  int ops() {
+    return readyOps.getAsInt();
+  }
+
+  void await(int op) {
+    blocked.await(() -> (ops() & op) != 0);
+  }
+
+  void changed() {
+    blocked.wakeAll();
+    for (VirtualSelector selector : selectors) selector.wakeIfReady();
+  }
+}

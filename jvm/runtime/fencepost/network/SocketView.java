@@ -1,0 +1,124 @@
+package fencepost.network;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketAddress;
+import java.net.SocketException;
+import java.nio.channels.SocketChannel;
+
+/** The result of SocketChannel.socket. Options have no effect. A method that needs a real socket ends the play. */
+final class SocketView extends Socket {
+  private final VirtualSocketChannel channel;
+
+  SocketView(VirtualSocketChannel channel) {
+    this.channel = channel;
+  }
+
+  @Override
+  public SocketChannel getChannel() {
+    return channel;
+  }
+
+  @Override
+  public SocketAddress getLocalSocketAddress() {
+    return channel.getLocalAddress();
+  }
+
+  @Override
+  public SocketAddress getRemoteSocketAddress() {
+    return channel.getRemoteAddress();
+  }
+
+  @Override
+  public InetAddress getLocalAddress() {
+    return (isBound() ? channel.getLocalAddress() : new InetSocketAddress(0)).getAddress();
+  }
+
+  @Override
+  public int getLocalPort() {
+    return isBound() ? channel.getLocalAddress().getPort() : -1;
+  }
+
+  @Override
+  public InetAddress getInetAddress() {
+    return isBound() ? channel.getRemoteAddress().getAddress() : null;
+  }
+
+  @Override
+  public int getPort() {
+    return isBound() ? channel.getRemoteAddress().getPort() : 0;
+  }
+
+  @Override
+  public boolean isBound() {
+    return channel.getLocalAddress() != null;
+  }
+
+  @Override
+  public boolean isConnected() {
+    return channel.isConnected();
+  }
+
+  @Override
+  public boolean isClosed() {
+    return !channel.isOpen();
+  }
+
+  @Override
+  public void shutdownInput() throws IOException {
+    requireConnected();
+    channel.shutdownInput();
+  }
+
+  @Override
+  public void shutdownOutput() throws IOException {
+    requireConnected();
+    channel.shutdownOutput();
+  }
+
+  @Override
+  public void close() throws IOException {
+    channel.close();
+  }
+
+  @Override
+  public int getSendBufferSize() {
+    return SocketOptions.BUFFER_BYTES;
+  }
+
+  @Override
+  public int getReceiveBufferSize() {
+    return SocketOptions.BUFFER_BYTES;
+  }
+
+  @Override
+  public int getSoTimeout() {
+    return 0;
+  }
+
+  @Override
+  public void setSendBufferSize(int bytes) {}
+
+  @Override
+  public void setReceiveBufferSize(int bytes) {}
+
+  @Override
+  public void setKeepAlive(boolean on) {}
+
+  @Override
+  public void setTcpNoDelay(boolean on) {}
+
+  @Override
+  public void setSoLinger(boolean on, int seconds) {}
+
+  @Override
+  public String toString() {
+    return channel.getLocalAddress() + " to " + channel.getRemoteAddress();
+  }
+
+  private void requireConnected() throws SocketException {
+    if (!isConnected()) throw new SocketException("Socket is not connected");
+  }
+}

@@ -1,0 +1,48 @@
+package fencepost.scheduler;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * Replaces `synchronized`, because a thread that waited for a real monitor would keep the baton. Identity hashes are
+ * constant and few monitors are in use at a time, so a list finds them.
+ */
+public final class Monitors {
+  private final List<Monitor> inUse = new ArrayList<>();
+
+  Monitors() {}
+
+  public void enter(Task task, Object object) {
+    Monitor monitor = task.heldMonitors().find(Objects.requireNonNull(object));
+    if (monitor == null) {
+      monitor = monitorOf(object);
+      monitor.users++;
+      monitor.acquire(task);
+    }
+    task.heldMonitors().push(monitor);
+  }
+
+  /** Leaves the innermost monitor. Java and Scala always nest their monitors. */
+  public void exit(Task task) {
+    Monitor monitor = task.heldMonitors().pop();
+    if (task.heldMonitors().find(monitor.object) != null) return;
+    monitor.release();
+    monitor.users--;
+    if (monitor.users == 0) inUse.remove(inUse.lastIndexOf(monitor));
+  }
+
+  /** Processes share static fields, so another process may need a monitor that a killed thread holds. */
+  void abandon(TaskGroup killed) {
+    for (Monitor monitor : List.copyOf(inUse)) monitor.abandon(killed);
+  }
+
+  private Monitor monitorOf(Object object) {
+    for (int i = inUse.size() - 1; i >= 0; i--) {
+      if (inUse.get(i).object == object) return inUse.get(i);
+    }
+    Monitor monitor = new Monitor(object);
+    inUse.add(monitor);
+    return monitor;
+  }
+}

@@ -1,0 +1,159 @@
+package fencepost.scheduler;
+
+import static fencepost.scheduler.Nanos.FOREVER;
+import static fencepost.scheduler.Nanos.MICROSECOND;
+import static fencepost.scheduler.Nanos.MILLISECOND;
+
+import java.util.SplittableRandom;
+import java.util.function.BooleanSupplier;
+
+/** A simulated thread. It runs in no time until it blocks, and each wake-up takes a drawn time. */
+public final class Task {
+  private static final long LEAST_WAKE_UP = 10 * MICROSECOND;
+  private static final long TIMER_SLACK = 50 * MICROSECOND; // Linux's default, see PR_SET_TIMERSLACK in prctl(2)
+
+  // A busy loop would stop the clock. Its turns therefore take time, and more the longer it lasts.
+  private static final long SPIN_GROWTH = 20 * MICROSECOND;
+  private static final long LONGEST_SPIN = 5 * MILLISECOND;
+  private static final int POLLS_BEFORE_SPINNING = 20_000;
+  private static final int POLLS_PER_SPIN = 20;
+
+  final Thread thread;
+  final int number;
+  boolean hasRealThread;
+
+  private final TaskGroup group;
+  private final Scheduler scheduler;
+  private final SplittableRandom random;
+  private final Waiters joiners = new Waiters();
+  private final HeldMonitors heldMonitors = new HeldMonitors();
+  private Event wakeUp;
+  private boolean isAlive = true;
+  private boolean hasPermit;
+  private boolean isInterrupted;
+  private long polls; // since the thread last blocked
+  private long spins; // likewise
+
+  Task(Thread thread, TaskGroup group, int number) {
+    this.thread = thread;
+    this.group = group;
+    this.number = number;
+    scheduler = group.scheduler();
+    random = group.newRandom();
+  }
+
+  public TaskGroup group() {
+    return group;
+  }
+
+  public Scheduler scheduler() {
+    return scheduler;
+  }
+
+  public SplittableRandom random() {
+    return random;
+  }
+
+  public HeldMonitors heldMonitors() {
+    return heldMonitors;
+  }
+
+  public boolean isAlive() {
+    return isAlive;
+  }
+
+  /** Blocks until the condition holds or the timeout ends. Whoever makes the condition true must call wake. */
+  public void await(long timeout, BooleanSupplier condition) {
+    if (timeout <= 0 || condition.getAsBoolean()) {
+      notePoll();
+      return;
+    }
+    polls = 0;
+    spins = 0;
+    block(scheduler.isDriver(this) ? timeout : Math.min(timeout, FOREVER) + TIMER_SLACK, condition);
+  }
+
+  /** Like await, but an interrupt ends the wait unless the condition holds. */
+  public void awaitInterruptibly(long timeout, BooleanSupplier condition) throws InterruptedException {
+    await(timeout, () -> isInterrupted || condition.getAsBoolean());
+    if (isInterrupted && !condition.getAsBoolean()) {
+      isInterrupted = false;
+      throw new InterruptedException();
+    }
+  }
+
+  /** Sleeps, and ignores interrupts. */
+  public void delay(long duration) {
+    await(duration, () -> false);
+  }
+
+  /** Lets the task check its condition again. */
+  public void wake() {
+    if (hasRealThread) wakeAfter(0);
+  }
+
+  /** Charges one turn of a busy loop. The turn ends early if the condition comes true. */
+  public void spin(BooleanSupplier condition) {
+    spins++;
+    block(Math.min(spins * SPIN_GROWTH, LONGEST_SPIN), condition);
+  }
+
+  /** Counts a look at the clock, or a wait that did not block. Very many of these in a row are a busy loop. */
+  public void notePoll() {
+    polls++;
+    if (polls >= POLLS_BEFORE_SPINNING && polls % POLLS_PER_SPIN == 0 && !scheduler.isDriver(this)) spin(() -> false);
+  }
+
+  public void park(long timeout) {
+    await(timeout, () -> hasPermit || isInterrupted);
+    hasPermit = false;
+  }
+
+  public void unpark() {
+    hasPermit = true;
+    wake();
+  }
+
+  public boolean isInterrupted() {
+    return isInterrupted;
+  }
+
+  public void setInterrupted(boolean interrupted) {
+    isInterrupted = interrupted;
+    if (interrupted) wake();
+  }
+
+  /** Blocks the calling task until this task has ended. */
+  public void join(long timeout) throws InterruptedException {
+    joiners.awaitInterruptibly(timeout, () -> !isAlive);
+  }
+
+  /** The last call of the task's own thread. */
+  public void end() {
+    isAlive = false;
+    joiners.wakeAll();
+    group.remove(this);
+    scheduler.passBaton(this);
+  }
+
+  /** Keeps an earlier wake-up. The drawn latencies decide the order of the threads. */
+  void wakeAfter(long delay) {
+    long latency = scheduler.isDriver(this) ? 0 : random.nextLong(LEAST_WAKE_UP, scheduler.slowness());
+    if (wakeUp != null && wakeUp.time() <= scheduler.now() + delay + latency) return;
+    scheduler.cancel(wakeUp);
+    wakeUp = scheduler.after(delay + latency, this::becomeRunnable);
+  }
+
+  private void becomeRunnable() {
+    wakeUp = null;
+    if (isAlive) group.runWhenAllowed(this);
+  }
+
+  private void block(long timeout, BooleanSupplier condition) {
+    long deadline = scheduler.now() + timeout;
+    while (!condition.getAsBoolean() && scheduler.now() < deadline) {
+      if (timeout < FOREVER) wakeAfter(deadline - scheduler.now());
+      scheduler.passBaton(this);
+    }
+  }
+}

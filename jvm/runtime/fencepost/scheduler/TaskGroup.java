@@ -1,0 +1,80 @@
+package fencepost.scheduler;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/** The threads of one process, which are paused and killed together. */
+public abstract class TaskGroup {
+  private final String name;
+  private final Scheduler scheduler;
+  private final SplittableRandom random;
+  private final List<Task> tasks = new ArrayList<>();
+  private final List<Task> overdue = new ArrayList<>(); // became runnable during a pause
+  private boolean isPaused;
+  private boolean isKilled;
+
+  protected TaskGroup(String name, Scheduler scheduler) {
+    this.name = name;
+    this.scheduler = scheduler;
+    random = scheduler.newRandom();
+  }
+
+  public final String name() {
+    return name;
+  }
+
+  public final Scheduler scheduler() {
+    return scheduler;
+  }
+
+  public final boolean isKilled() {
+    return isKilled;
+  }
+
+  /** The thread gets its first turn after the delay. */
+  public final void start(Thread thread, long delay) {
+    if (scheduler.taskOf(thread) != null) throw new IllegalThreadStateException();
+    Task task = scheduler.register(thread, this);
+    tasks.add(task);
+    task.wakeAfter(delay);
+  }
+
+  /** SIGSTOP: the clock, the connections and the disk go on. */
+  public final void pause() {
+    isPaused = true;
+  }
+
+  public final void resume() {
+    isPaused = false;
+    for (Task task : overdue) task.wakeAfter(0);
+    overdue.clear();
+  }
+
+  /** The threads stay parked for ever. Unwinding them would run `finally` blocks, which a real crash does not. */
+  protected final void killTasks() {
+    isKilled = true;
+    scheduler.monitors().abandon(this);
+  }
+
+  /** Called when a thread has ended and all remaining threads are daemons. */
+  protected abstract void onlyDaemonsRemain();
+
+  final SplittableRandom newRandom() {
+    return random.split();
+  }
+
+  final void runWhenAllowed(Task task) {
+    if (isKilled) return;
+    if (isPaused) {
+      overdue.add(task);
+    } else {
+      scheduler.choose(task);
+    }
+  }
+
+  final void remove(Task ended) {
+    tasks.remove(ended);
+    if (tasks.stream().allMatch(task -> task.thread.isDaemon())) onlyDaemonsRemain();
+  }
+}
