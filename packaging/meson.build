@@ -11,8 +11,9 @@ install_subdir('../tests/recordings', install_dir: share / 'tests', exclude_file
 install_subdir(
   '../python/fencepost',
   install_dir: share / 'python',
-  exclude_directories: ['__pycache__', 'rehearse/__pycache__'],
+  exclude_directories: ['__pycache__', 'rehearse/__pycache__', 'rehearse/virtual/__pycache__'],
 )
+install_subdir('../jvm', install_dir: share)
 
 # The manual is made of what the program says of itself (manual.py); a completion asks it for the rest.
 install_man('fencepost.1')

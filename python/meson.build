@@ -20,9 +20,10 @@ interpreter.install_sources(
 install_subdir(
   'fencepost/rehearse',
   install_dir: interpreter.get_install_dir() / 'fencepost',
-  exclude_directories: '__pycache__',
+  exclude_directories: ['__pycache__', 'virtual/__pycache__'],
   install_tag: 'python-runtime',
 )
+install_subdir('../jvm', install_dir: interpreter.get_install_dir() / 'fencepost', install_tag: 'python-runtime')
 
 # A wheel lays {datadir} over the root of its environment, and {mandir} nowhere. So the files have their share/ once more
 # here, and pyproject.toml leaves those of packaging/ out.

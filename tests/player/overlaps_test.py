@@ -41,8 +41,8 @@ class Machine:
         self.is_running = lambda _: self.state != "down"
         self.time = lambda: self.now
 
-    def sleep(self, seconds):
-        self.now += max(seconds, 0.25)
+    def await_change(self, _longest, _is_urgent):
+        self.now += 0.25
 
     def change(self, what, names):
         before, after = CHANGES[what]
@@ -63,8 +63,8 @@ def play(script, facts=()):
     cluster.observer.exits = cluster.clients.inject.return_value = []
     cluster.clients.have_failed.return_value = False
     cluster.state.resolve.return_value = ["b1"]
-    with mock.patch.object(player, "time", cluster.servers):
-        return player.Player(cluster, mock.Mock()).run()
+    cluster.machine.clock = cluster.servers
+    return player.Player(cluster, mock.Mock()).run()
 
 
 def test_against_simulator():

@@ -2,12 +2,16 @@
 
 check SCRIPT...  starts nothing, and prints {"refused": [...]} with one list of sentences for each script
 play FOLDER      plays FOLDER/script.json, and writes FOLDER/recording.json and FOLDER/logs
-                 (FOLDER/result.json instead of the recording, if the script has an application)
+                 (FOLDER/result.json instead of the recording, if the script has an application,
+                 and FOLDER/failure.txt if the play has failed)
+
+With --virtual, both calls are about the virtual clock, and `play` takes a --seed.
 """
 
 from __future__ import annotations
 
 import argparse
+import contextlib
 import dataclasses
 import json
 import sys
@@ -15,15 +19,18 @@ from pathlib import Path
 
 from fencepost.rehearse import distribution, isolation, machine
 from fencepost.rehearse.application import play_application, with_offsets_topic
-from fencepost.rehearse.cluster import Cluster
+from fencepost.rehearse.cluster import Cluster, hosts_of
 from fencepost.rehearse.distribution import Kafka
 from fencepost.rehearse.errors import RehearsalError
 from fencepost.rehearse.own_classes import replaced_classes
-from fencepost.rehearse.player import Player
+from fencepost.rehearse.player import Play, Player
 from fencepost.rehearse.progress import Progress
+from fencepost.rehearse.real_machine import RealMachine
 from fencepost.rehearse.recording import make_recording, save_final_logs, text_of
 from fencepost.rehearse.refusals import refusals_of
 from fencepost.rehearse.script import Script, read_script
+from fencepost.rehearse.virtual import launch
+from fencepost.rehearse.virtual.jdk import find_jdk, installed_homes
 
 
 def _client_versions(script: Script) -> set[str]:
@@ -38,17 +45,19 @@ def _releases(script: Script, home: Path | None, own_classes: list[Path]) -> dic
     return {None: servers, **{version: distribution.from_maven(version) for version in _client_versions(script)}}
 
 
-def _check(paths: list[Path], home: Path | None) -> int:
+def _check(paths: list[Path], home: Path | None, is_virtual: bool) -> int:
     scripts = [read_script(path) for path in paths]
     own_release = distribution.from_home(home).release if home else None
 
     def refusals(can_mount_disks: bool) -> list[list[str]]:
-        return [refusals_of(script, own_release or script.version, can_mount_disks) for script in scripts]
+        return [refusals_of(script, own_release or script.version, can_mount_disks, is_virtual) for script in scripts]
 
     refused = refusals(can_mount_disks=True)
     playable = [script for script, sentences in zip(scripts, refused) if not sentences]
-    if playable:
-        versions = {v for script in playable for v in [*_client_versions(script), *([] if home else [script.version])]}
+    versions = {v for script in playable for v in [*_client_versions(script), *([] if home else [script.version])]}
+    if playable and is_virtual:
+        launch.require_tools(versions)
+    elif playable:
         tools = [] if all(map(distribution.is_cached, versions)) else ["mvn"]
         if any(script.needs_disks for script in playable):
             tools.append("mkfs.ext4")
@@ -75,14 +84,42 @@ def _play_inside(folder: Path, home: Path | None, own_classes: list[Path]) -> in
     logs.mkdir()
     progress = Progress(script.end)
     progress.say(f"starting Kafka {release}: {' '.join(script.processes)}")
-    cluster = Cluster(with_offsets_topic(script) if script.application else script, releases, logs)
-    cluster.boot()
+    real = RealMachine(script, hosts_of(script), releases[None])
+    cluster = Cluster(with_offsets_topic(script) if script.application else script, releases, real, logs)
     if script.application:
+        cluster.boot()
         result = {"kafka_version": release, **play_application(script.application, cluster, progress, logs)}
         (folder / "result.json").write_text(text_of(result))
         return 0
-    progress.say(f"playing {script.name} for {script.until_ms / 1000:g} s")
-    play = Player(cluster, progress).run()
+    _record(folder, script, release, replaced, _boot_and_play(cluster, progress))
+    return 0
+
+
+def _play_virtual(folder: Path, home: Path | None, own_classes: list[Path], seed: int) -> int:
+    isolation.interrupt_at_end_of_parent()
+    script = read_script(folder / "script.json")
+    releases = _releases(script, home, own_classes)
+    replaced = replaced_classes(releases[None])
+    release, jdk = releases[None].release, find_jdk(installed_homes())
+    logs = folder / "logs"
+    logs.mkdir()
+    progress = Progress(script.end)
+    with launch.launched(jdk, releases[None], hosts_of(script), seed, logs / "jvm.log") as virtual:
+        progress.say(f"starting Kafka {release} on a virtual clock, with seed {seed}: {' '.join(script.processes)}")
+        play = _boot_and_play(Cluster(script, releases, virtual, logs), progress)
+        play.virtual = {"seed": seed, "jdk": jdk.version, **virtual.identity()}
+        _record(folder, script, release, replaced, play)
+    return 0
+
+
+def _boot_and_play(cluster: Cluster, progress: Progress) -> Play:
+    cluster.boot()
+    progress.say(f"playing {cluster.script.name} for {cluster.script.until_ms / 1000:g} s")
+    return Player(cluster, progress).run()
+
+
+def _record(folder: Path, script: Script, release: str, replaced: dict[str, str], play: Play) -> None:
+    logs = folder / "logs"
     save_final_logs(script, logs)
     (logs / "play.json").write_text(json.dumps(dataclasses.asdict(play)) + "\n")
     recording = make_recording(script, release, play, logs)
@@ -90,12 +127,13 @@ def _play_inside(folder: Path, home: Path | None, own_classes: list[Path]) -> in
         recording["recorded_from"] += ", with replaced classes"
         recording["replaced_classes"] = replaced
     (folder / "recording.json").write_text(text_of(recording))
-    return 0
 
 
 def main() -> int:
     parser = argparse.ArgumentParser(prog="python -m fencepost.rehearse", description="Use `fencepost rehearse`.")
     parser.add_argument("call", choices=["check", "play", "play-inside"])
+    parser.add_argument("--virtual", action="store_true")
+    parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--kafka-home", type=lambda text: Path(text).absolute())
     parser.add_argument("--classpath", action="append", default=[], type=lambda text: Path(text).absolute())
     parser.add_argument("paths", nargs="+", type=lambda text: Path(text).absolute())
@@ -103,11 +141,16 @@ def main() -> int:
     machine.extend_path()
     try:
         if arguments.call == "check":
-            return _check(arguments.paths, arguments.kafka_home)
+            return _check(arguments.paths, arguments.kafka_home, arguments.virtual)
+        if arguments.virtual:
+            return _play_virtual(arguments.paths[0], arguments.kafka_home, arguments.classpath, arguments.seed)
         play = _play if arguments.call == "play" else _play_inside
         return play(arguments.paths[0], arguments.kafka_home, arguments.classpath)
     except (RehearsalError, OSError) as error:
         print(f"fencepost rehearse: {error}", file=sys.stderr)
+        if arguments.call != "check":
+            with contextlib.suppress(OSError):
+                (arguments.paths[0] / "failure.txt").write_text(f"{error}\n", encoding="utf-8", errors="replace")
         return error.exit_code if isinstance(error, RehearsalError) else RehearsalError.exit_code
     except KeyboardInterrupt:
         return isolation.INTERRUPTED

@@ -11,9 +11,11 @@ import time
 from pathlib import Path
 from typing import Any
 
-from fencepost.rehearse.cluster import APPLICATION_HOST, POLL_INTERVAL, Cluster
+from fencepost.rehearse.cluster import APPLICATION_HOST, Cluster
+from fencepost.rehearse.network import Network
 from fencepost.rehearse.player import Player
 from fencepost.rehearse.progress import Progress
+from fencepost.rehearse.real_machine import POLL_INTERVAL
 from fencepost.rehearse.recording import overload_of
 from fencepost.rehearse.script import OFFSETS_TOPIC, Application, Script, Topic
 from fencepost.rehearse.settings import BROKER_PORT, data_folder
@@ -32,6 +34,7 @@ def with_offsets_topic(script: Script) -> Script:
 
 
 def _start(application: Application, cluster: Cluster) -> subprocess.Popen[bytes]:
+    assert isinstance(cluster.network, Network)
     addresses = cluster.network.addresses
     bootstrap = ",".join(f"{addresses[each.name]}:{BROKER_PORT}" for each in cluster.script.servers if each.is_broker)
     shell = ["sh", "-c", application.command.replace("{bootstrap}", bootstrap)]

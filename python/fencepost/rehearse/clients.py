@@ -3,17 +3,15 @@
 from __future__ import annotations
 
 import json
-import os
 import signal
-import subprocess
 import sys
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
+from functools import partial
 from pathlib import Path
 
 from fencepost.rehearse.distribution import Kafka, confluent_kafka_folder
-from fencepost.rehearse.java import HERE, java_command, properties_text
-from fencepost.rehearse.machine import run
-from fencepost.rehearse.network import Network
+from fencepost.rehearse.java import HERE, properties_text
+from fencepost.rehearse.machine_contract import Machine, Process
 from fencepost.rehearse.script import Consumer, Producer, Script, Target
 from fencepost.rehearse.settings import BROKER_PORT
 
@@ -63,17 +61,13 @@ def _task_of(script: Script, client: Producer | Consumer) -> dict[str, object]:
 
 
 class Clients:
-    def __init__(self, script: Script, releases: Mapping[str | None, Kafka], network: Network, logs: Path) -> None:
+    def __init__(self, script: Script, releases: Mapping[str | None, Kafka], machine: Machine, logs: Path) -> None:
         """Starts the JVMs, which then wait for `begin`. `releases` has the jars by a client's version."""
-        self._processes: dict[str, subprocess.Popen[bytes]] = {}  # by host
+        self._processes: dict[str, Process] = {}  # by host
         self._hosts, self._logs, self._zero = hosts_of_clients(script), logs, 0.0
-        self._commands: dict[str, list[str]] = {}
+        self._starts: dict[str, Callable[[Path], Process]] = {}
         self._outputs = [logs / f"{client_id(script, client.name)}.txt" for client in script.clients]
-        if not script.clients:
-            return
-        class_path = os.pathsep.join(str(jar) for jar in releases[None].jars if jar.name.startswith("kafka-clients"))
-        run("javac", "-J-XX:TieredStopAtLevel=1", "-proc:none", "-cp", class_path, "-d", ".", HERE / "Clients.java")
-        brokers = ",".join(f"{network.addresses[s.name]}:{BROKER_PORT}" for s in script.servers if s.is_broker)
+        brokers = ",".join(f"{machine.network.addresses[s.name]}:{BROKER_PORT}" for s in script.servers if s.is_broker)
         for client, output in zip(script.clients, self._outputs):
             name = client_id(script, client.name)
             settings = {**client.config, "bootstrap.servers": brokers, "client.id": name}
@@ -87,23 +81,18 @@ class Clients:
             there = [client for client in script.clients if self._hosts[client.name] == host]
             names = [client_id(script, client.name) for client in there]
             if there[0].library == "java":
-                command = java_command(releases[there[0].version], "Clients", names)
+                self._starts[host] = partial(machine.start_java, host, releases[there[0].version], "Clients", names)
             else:
                 program = str(HERE / "librdkafka_clients.py")
                 command = [sys.executable, "-I", "-B", program, str(confluent_kafka_folder()), *names]
-            self._commands[host] = [*network.inside(host), *command]
+                self._starts[host] = partial(machine.start_program, host, command)
             self._launch(host)
 
     def _launch(self, host: str) -> None:
-        with (self._logs / f"{host}.log").open("ab") as log:
-            self._processes[host] = subprocess.Popen(
-                self._commands[host], stdin=subprocess.PIPE, stdout=log, stderr=log
-            )
+        self._processes[host] = self._starts[host](self._logs / f"{host}.log")
 
-    def _release(self, process: subprocess.Popen[bytes]) -> None:
-        assert process.stdin is not None
-        process.stdin.write(f"{round(self._zero * 1000)}\n".encode())
-        process.stdin.close()
+    def _release(self, process: Process) -> None:
+        process.give_input(f"{round(self._zero * 1000)}\n".encode())
 
     def are_ready(self) -> bool:
         return all(output.exists() for output in self._outputs)
@@ -122,9 +111,9 @@ class Clients:
         hit = []
         for name in consumers:
             process = self._processes[self._hosts[name]]
-            is_running = process.stdin is not None and process.stdin.closed
+            is_running = process.has_input
             if what == "crash" and is_running:
-                process.kill()
+                process.send_signal(signal.SIGKILL)
                 process.wait()
                 self._launch(self._hosts[name])  # the next process waits, so that its start takes no time
                 hit.append(name)
@@ -138,4 +127,4 @@ class Clients:
 
     def end(self) -> None:
         for process in self._processes.values():
-            process.kill()
+            process.send_signal(signal.SIGKILL)

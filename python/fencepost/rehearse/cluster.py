@@ -3,42 +3,51 @@
 from __future__ import annotations
 
 import contextlib
-import socket
-import time
 from collections.abc import Callable, Mapping
+from functools import partial
 from pathlib import Path
 
 from fencepost.rehearse import wire
 from fencepost.rehearse.clients import Clients, hosts_of_clients
 from fencepost.rehearse.distribution import Kafka
 from fencepost.rehearse.errors import RehearsalError
-from fencepost.rehearse.network import Network
+from fencepost.rehearse.machine_contract import Machine
 from fencepost.rehearse.observer import Observer
 from fencepost.rehearse.script import ZOOKEEPER, Latency, Script, Topic
 from fencepost.rehearse.servers import Servers
 from fencepost.rehearse.settings import BROKER_PORT, CONTROLLER_PORT, ZOOKEEPER_PORT
 
 APPLICATION_HOST = "(application)"  # the parentheses keep it apart from the nodes of a scenario
-POLL_INTERVAL = 0.01
+_LOOK_INTERVAL = 0.1  # seconds, at most
 _PATIENCE = 120  # seconds for each stage of the boot
 _SETTLING = 3  # seconds from the creation of the topics to 0, as in the simulator
 _ELECTIONS_MAX = 12
+# A virtual broker serves the moment it has started. The model replays a cold JVM, which needs up to this many seconds.
+_WARM_UP = 1
+
+
+def _hosts_of_nodes(script: Script) -> dict[str, str]:
+    application = {APPLICATION_HOST: APPLICATION_HOST} if script.application else {}
+    return {**{name: name for name in script.processes}, **hosts_of_clients(script), **application}
+
+
+def hosts_of(script: Script) -> list[str]:
+    """The hosts that the machine must provide."""
+    return list(dict.fromkeys(_hosts_of_nodes(script).values()))
 
 
 class Cluster:
-    """Creates its files in the working directory. Its processes end when this process does (see isolation.py)."""
+    """Creates its files in the working directory. Its processes end with the machine."""
 
-    def __init__(self, script: Script, releases: Mapping[str | None, Kafka], logs: Path) -> None:
+    def __init__(self, script: Script, releases: Mapping[str | None, Kafka], machine: Machine, logs: Path) -> None:
         """`releases` has the jars of the servers under None, and those of clients under their versions."""
         self.script, self._logs = script, logs
-        self.hosts = {**{name: name for name in script.processes}, **hosts_of_clients(script)}  # of each node
-        if script.application:
-            self.hosts[APPLICATION_HOST] = APPLICATION_HOST
-        self.network = Network(list(dict.fromkeys(self.hosts.values())), script.delays_packets)
+        self.machine, self.network, self._clock = machine, machine.network, machine.clock
+        self.hosts = _hosts_of_nodes(script)
         self.set_delays([])
-        self.clients = Clients(script, releases, self.network, logs)
-        self.servers = Servers(script, releases[None], self.network, logs)
-        self.observer = Observer(script, self.servers, logs)
+        self.clients = Clients(script, releases, machine, logs)
+        self.servers = Servers(script, releases[None], machine, logs)
+        self.observer = Observer(script, self.servers, machine.clock, logs)
         self.state = self.observer.state
 
     def set_delays(self, of_faults: list[Latency]) -> None:
@@ -48,10 +57,10 @@ class Cluster:
             delays.setdefault((row.source, row.destination), []).append((row.by_us, row.jitter_us))
         self.network.delay_only({(self.hosts[a], self.hosts[b]): each for (a, b), each in delays.items()})
 
-    def admin_address(self, name: str) -> wire.Address:
+    def admin_port(self, name: str) -> wire.Connect:
         """Where ZooKeeper or a controller takes an operator's requests."""
         port = ZOOKEEPER_PORT if name == ZOOKEEPER else CONTROLLER_PORT if self.script.is_kraft else BROKER_PORT
-        return self.network.addresses[name], port
+        return partial(self.machine.connect, (self.network.addresses[name], port))
 
     def boot(self) -> None:
         names = [server.name for server in self.script.servers if not server.down]
@@ -62,17 +71,22 @@ class Cluster:
         self.servers.start(names)
         brokers = {name for name in names if self.script.server(name).is_broker}
         self._await("the brokers did not start", lambda: brokers <= self.state.registered & self.state.started)
+        if self.machine.is_virtual:
+            self._clock.sleep(_WARM_UP)
         for topic in self.script.topics:
             if topic.at_boot:
                 self._create(topic)
-        settled = time.time() + _SETTLING
-        self._await("the clients did not start", lambda: self.clients.are_ready() and time.time() >= settled)
+        settled = self._clock.time() + _SETTLING
+        self._await("the clients did not start", lambda: self.clients.are_ready() and self._clock.time() >= settled)
         for disk in self.servers.disks.values():
             disk.flush()
+        wanted, controller = self.script.controller_at_0, self.state.controller
+        if self.machine.is_virtual and wanted not in (None, controller):
+            raise RehearsalError(f"{wanted} lost the role of controller before the scenario began; try another --seed")
 
     def _boot_zookeeper(self, wanted: str | None) -> None:
         def is_listening() -> bool:
-            with contextlib.suppress(OSError), socket.create_connection(self.admin_address(ZOOKEEPER), timeout=1):
+            with contextlib.suppress(OSError), contextlib.closing(self.admin_port(ZOOKEEPER)(1)):
                 return True
             return False
 
@@ -85,11 +99,14 @@ class Cluster:
     def _boot_quorum(self, controllers: list[str]) -> None:
         """Lets the same node win as in the simulated run, because the scenario may refer to that node by name."""
         wanted = self.script.controller_at_0
-        if wanted is not None:  # its election timeout then expires first
+        if wanted is not None:  # its election timeout then expires first, and no rival can ask for votes
+            self.machine.hold_connections({(a, b) for a in controllers for b in controllers if a not in (wanted, b)})
             self.servers.start([wanted])
             self._await(f"{wanted} did not start", lambda: wanted in self.state.quorum_members)
         self.servers.start(controllers)
         self._await("the controllers did not start", lambda: set(controllers) <= self.state.quorum_members)
+        self._await("the quorum elected no leader", lambda: self.state.controller is not None)
+        self.machine.hold_connections(set())
         voters = [name for name in controllers if self.script.server(name).voter]
         can_replace_leader = 2 * (len(voters) - 1) > sum(server.voter for server in self.script.servers)
         for _ in range(_ELECTIONS_MAX):
@@ -112,7 +129,7 @@ class Cluster:
     def _create(self, topic: Topic) -> None:
         def is_created() -> bool:
             controller = self.state.controller
-            code = wire.create_topic(self.admin_address(controller), topic) if controller else wire.NOT_CONTROLLER
+            code = wire.create_topic(self.admin_port(controller), topic) if controller else wire.NOT_CONTROLLER
             if code not in (0, wire.NOT_CONTROLLER):
                 raise RehearsalError(f"Kafka refused to create the topic {topic.name}, with error code {code}")
             return code == 0
@@ -130,15 +147,15 @@ class Cluster:
         )
 
     def _await(self, failure: str, is_done: Callable[[], bool]) -> None:
-        deadline = time.time() + _PATIENCE
+        deadline = self._clock.time() + _PATIENCE
         while not is_done():
-            time.sleep(POLL_INTERVAL)
+            self._clock.await_change(_LOOK_INTERVAL, is_urgent=False)
             self.observer.poll()
             if self.observer.exits:
                 raise RehearsalError(self._explain_exit(self.observer.exits[0].name))
             if self.clients.have_failed():
                 raise RehearsalError(f"the process of the clients failed; see {self._logs}/clients-*.log")
-            if time.time() > deadline:
+            if self._clock.time() > deadline:
                 raise RehearsalError(f"{failure} within {_PATIENCE} s; see the logs in {self._logs}")
 
     def _explain_exit(self, name: str) -> str:

@@ -23,13 +23,27 @@ from fencepost.rehearse.machine import run
 INTERRUPTED = 130
 _PR_SET_PDEATHSIG = 1
 _SCRATCH = "scratch"
+_ENDING_SIGNALS = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
+
+
+def _interrupt_once(_number: int, _frame: object) -> None:
+    for number in _ENDING_SIGNALS:
+        signal.signal(number, signal.SIG_IGN)
+    raise KeyboardInterrupt
+
+
+def interrupt_at_end_of_parent() -> None:
+    """The parent's death and each ending signal raise KeyboardInterrupt. No second signal disturbs the clean-up."""
+    for number in _ENDING_SIGNALS:
+        if number == signal.SIGTERM or signal.getsignal(number) != signal.SIG_IGN:  # nohup ignores SIGHUP
+            signal.signal(number, _interrupt_once)
+    if sys.platform == "linux":
+        ctypes.CDLL(None).prctl(_PR_SET_PDEATHSIG, signal.SIGTERM)
 
 
 def run_inside(isolating: Sequence[str], arguments: Sequence[str], folder: Path) -> int:
     """Runs this package with the arguments in new namespaces. Returns its exit code once the namespaces are gone."""
-    for number in (signal.SIGTERM, signal.SIGHUP):
-        signal.signal(number, signal.default_int_handler)
-    ctypes.CDLL(None).prctl(_PR_SET_PDEATHSIG, signal.SIGTERM)
+    interrupt_at_end_of_parent()
     (folder / _SCRATCH).mkdir(exist_ok=True)
     # The inner process must find this very package, whatever its working directory holds.
     packages = str(Path(__file__).absolute().parents[2])
@@ -39,7 +53,6 @@ def run_inside(isolating: Sequence[str], arguments: Sequence[str], folder: Path)
     try:
         return inner.wait()
     except KeyboardInterrupt:
-        signal.signal(signal.SIGINT, signal.SIG_IGN)
         inner.stdin.close()
         inner.wait()
         return INTERRUPTED

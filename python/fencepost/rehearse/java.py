@@ -7,12 +7,14 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from fencepost.rehearse.distribution import Kafka
+from fencepost.rehearse.machine import run
 
 HERE = Path(__file__).absolute().parent
+CLIENTS_SOURCE = HERE / "Clients.java"
 
 # These options make a JVM start in about a second and use little CPU time. A JVM that waits for the CPU misses its
 # heartbeats, and the recording would show that.
-_QUICK_START = [
+QUICK_START = [
     "-XX:+IgnoreUnrecognizedVMOptions",
     "-XX:-PrintWarnings",
     "-XX:+UnlockDiagnosticVMOptions",
@@ -31,13 +33,22 @@ _PROPERTIES = {
     "log4j2.configurationFile": (HERE / "log4j2.properties").as_uri(),
     "zookeeper.preAllocSize": "64",  # kilobytes; the default is 64 MB for each transaction log
 }
+PROPERTY_OPTIONS = [f"-D{key}={value}" for key, value in _PROPERTIES.items()]
+
+
+def client_jars(kafka: Kafka) -> list[Path]:
+    return [jar for jar in kafka.jars if jar.name.startswith("kafka-clients")]
+
+
+def compile_clients(javac: str, kafka: Kafka, folder: Path) -> None:
+    class_path = os.pathsep.join(map(str, client_jars(kafka)))
+    run(javac, "-J-XX:TieredStopAtLevel=1", "-proc:none", "-cp", class_path, "-d", folder, CLIENTS_SOURCE)
 
 
 def java_command(kafka: Kafka, main: str, arguments: Sequence[str]) -> list[str]:
     """The working directory is on the class path too."""
-    properties = [f"-D{key}={value}" for key, value in _PROPERTIES.items()]
     class_path = os.pathsep.join([*map(str, kafka.own_classes), *map(str, kafka.jars), "."])
-    return ["java", "-Xms96m", "-Xmx512m", *_QUICK_START, *properties, "-cp", class_path, main, *arguments]
+    return ["java", "-Xms96m", "-Xmx512m", *QUICK_START, *PROPERTY_OPTIONS, "-cp", class_path, main, *arguments]
 
 
 def _escaped(text: str, special: str) -> str:

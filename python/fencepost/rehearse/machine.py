@@ -19,6 +19,7 @@ _NAMESPACES = ["--net", "--mount", "--uts", "--pid", "--fork", "--kill-child", "
 _AS_ROOT_OF_NAMESPACE = ["--user", "--map-root-user"]
 _PROBE = "ip link add name near type veth peer name far && ip rule add from 10.0.0.1 blackhole"
 _JDK = "default-jdk-headless"
+_USE_VIRTUAL = "with --virtual, a rehearsal needs only a JDK, Python and Kafka's jars"
 _PACKAGES = {
     "java": _JDK,
     "javac": _JDK,
@@ -56,7 +57,8 @@ def require_tools(further: Sequence[str]) -> None:
     if missing:
         packages = " ".join(dict.fromkeys(_PACKAGES[tool] for tool in missing))
         raise UnavailableError(
-            f"this machine lacks {', '.join(missing)}; on Debian or Ubuntu, run: sudo apt-get install {packages}"
+            f"this machine lacks {', '.join(missing)}; on Debian or Ubuntu, run: sudo apt-get install {packages}\n"
+            + _USE_VIRTUAL
         )
     found = re.search(r'version "(?:1\.)?(\d+)', run("java", "-version"))
     if found and int(found[1]) < OLDEST_JAVA:
@@ -79,7 +81,8 @@ def isolating_command() -> list[str]:
             return command
     raise UnavailableError(
         f"this machine does not let you create network namespaces ({reason}); "
-        "run the command as root, allow unprivileged user namespaces, or use a container with --privileged"
+        "run the command as root, allow unprivileged user namespaces, or use a container with --privileged\n"
+        + _USE_VIRTUAL
     )
 
 

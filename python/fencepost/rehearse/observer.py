@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import time
 from pathlib import Path
 
 from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.machine_contract import Clock
 from fencepost.rehearse.metadata_log import MetadataFollower
 from fencepost.rehearse.node_log import node_facts
 from fencepost.rehearse.script import ZOOKEEPER, Script
@@ -19,11 +19,11 @@ SAVED_METADATA = "metadata.bin"  # what the quorum or ZooKeeper has committed, i
 
 
 class Observer:
-    def __init__(self, script: Script, servers: Servers, logs: Path) -> None:
+    def __init__(self, script: Script, servers: Servers, clock: Clock, logs: Path) -> None:
         self.state = State(script)
         self.facts: list[Fact] = []  # all so far
         self.exits: list[Exit] = []
-        self._servers = servers
+        self._servers, self._clock = servers, clock
         self._nodes = {server.name: GrowingFile(logs / f"{server.name}.log") for server in script.servers}
         self._metadata: MetadataFollower | TransactionFollower
         if script.is_kraft:
@@ -34,12 +34,12 @@ class Observer:
             self._metadata = TransactionFollower(data_folder(ZOOKEEPER), logs / SAVED_METADATA)
 
     def poll(self) -> None:
-        exits = self._servers.exits()
+        exits, now = self._servers.exits(), self._clock.time()
         facts = self._metadata.poll()
         for name, log in self._nodes.items():
             facts += node_facts(name, log.new_lines())
-        facts += [{"t": time.time(), "node": each.name, "fact": "stopped"} for each in exits if each.was_told_to]
-        facts += [{"t": time.time(), "node": each.name, "fact": "halted"} for each in exits if each.has_halted]
+        facts += [{"t": now, "node": each.name, "fact": "stopped"} for each in exits if each.was_told_to]
+        facts += [{"t": now, "node": each.name, "fact": "halted"} for each in exits if each.has_halted]
         for fact in facts:
             self.state.apply(fact)
         self.state.set_running({name for name in self._nodes if self._servers.is_running(name)})

@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import threading
-import time
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 from typing import Any
 
 from fencepost.rehearse import wire
@@ -23,7 +22,7 @@ _AT_ONCE = 0.5  # a later refusal comes from a controller that accepted the requ
 class Request:
     text: str
     row: dict[str, Any]  # of the recording's "faults", without the time
-    send: Callable[[wire.Address], int]
+    send: Callable[[wire.Connect], int]
     sent_at: float | None = None  # wall-clock seconds; None: no server has taken the request
     error_code: int | None = None  # None: there is no answer
 
@@ -70,23 +69,24 @@ def _addressee(cluster: Cluster, request: Request) -> str | None:
 
 
 def _deliver(cluster: Cluster, request: Request) -> None:
-    deadline = time.time() + _GIVE_UP
-    while time.time() < deadline:
+    clock = cluster.machine.clock
+    deadline = clock.time() + _GIVE_UP
+    while clock.time() < deadline:
         if (addressee := _addressee(cluster, request)) is not None:
-            request.sent_at = sent_at = time.time()
+            request.sent_at = sent_at = clock.time()
             try:
-                request.error_code = request.send(cluster.admin_address(addressee))
+                request.error_code = request.send(cluster.admin_port(addressee))
             except ConnectionRefusedError:
                 request.error_code = wire.NOT_CONTROLLER
             except OSError:
                 return
             is_refused = request.error_code in (wire.NOT_CONTROLLER, wire.NOT_LEADER_OR_FOLLOWER)
-            if not is_refused or time.time() - sent_at > _AT_ONCE:
+            if not is_refused or clock.time() - sent_at > _AT_ONCE:
                 return
             request.sent_at = request.error_code = None
         if not cluster.script.is_kraft:
             return
-        time.sleep(_RETRY_INTERVAL)
+        clock.sleep(_RETRY_INTERVAL)
 
 
 def send(cluster: Cluster, step: Step) -> list[Request]:
@@ -96,5 +96,5 @@ def send(cluster: Cluster, step: Step) -> list[Request]:
     else:
         requests = [_request(cluster, step)]
     for request in requests:
-        threading.Thread(target=_deliver, args=(cluster, request), daemon=True).start()
+        cluster.machine.clock.in_background(partial(_deliver, cluster, request))
     return requests

@@ -4,14 +4,13 @@ from __future__ import annotations
 
 import heapq
 import itertools
-import time
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
 
 from fencepost.rehearse import operator_requests
-from fencepost.rehearse.cluster import POLL_INTERVAL, Cluster
+from fencepost.rehearse.cluster import Cluster
 from fencepost.rehearse.cuts import Cuts, directions_of
 from fencepost.rehearse.facts import Fact
 from fencepost.rehearse.holds import KILLING, Hold, Holds
@@ -33,19 +32,22 @@ class Play:
     faults: list[dict[str, Any]] = field(default_factory=list)  # rows of a recording's "faults"
     stops: list[Fact] = field(default_factory=list)  # processes that stopped or halted, in wall-clock seconds
     deviations: list[str] = field(default_factory=list)  # how the play departed from the script
+    virtual: dict[str, object] | None = None  # the seed, the JDK and the fingerprint of a play on a virtual clock
 
 
 class Player:
     def __init__(self, cluster: Cluster, progress: Progress) -> None:
         self._cluster, self._progress = cluster, progress
         self._script, self._servers, self._state = cluster.script, cluster.servers, cluster.state
-        self._play = Play(zero=round(time.time() + _LEAD, 3))
+        self._machine, self._clock = cluster.machine, cluster.machine.clock
+        self._play = Play(zero=round(self._clock.time() + _LEAD, 3))
         self._agenda: list[tuple[float, int, str, Callable[[], object]]] = []  # a heap by time
         self._order = itertools.count()
         self._triggers = [Trigger(step) for step in self._script.steps if step.at_ms is None]
         self._cuts = Cuts()
         self._holds = Holds()
         self._delays: list[list[Latency]] = []  # of each step, as far as they have not ended
+        self._slow_disks: dict[str, list[Step]] = {}  # the steps that slow down or hang the disk of each server
         self._requests: list[operator_requests.Request] = []
         self._starts_after_stop: dict[str, float] = {}  # when each was due
         self._facts_seen = 0
@@ -70,14 +72,19 @@ class Player:
             if ends_early():
                 return max(now, 0)
             self._progress.tick(max(now, 0))
-            wake = min(self._now() + POLL_INTERVAL, until, self._agenda[0][0] if self._agenda else until)
-            time.sleep(max(wake - self._now(), 0))
-            if (stall := self._now() - wake) > LATE:
-                self._play.deviations.append(f"this machine stalled for {stall:.1f} s at {wake:.1f} s")
+            self._await_change(min(until, self._agenda[0][0] if self._agenda else until))
         return until
 
+    def _await_change(self, latest: float) -> None:
+        before = self._now()
+        is_urgent = any(trigger.fired < trigger.step.times for trigger in self._triggers)
+        self._clock.await_change(max(latest - before, 0), is_urgent)
+        stall = self._now() - before
+        if stall > LATE and not self._machine.is_virtual:
+            self._play.deviations.append(f"this machine stalled for {stall:.1f} s at {before:.1f} s")
+
     def _now(self) -> float:
-        return time.time() - self._play.zero
+        return self._clock.time() - self._play.zero
 
     def _plan(self, due: float, text: str, action: Callable[[], object]) -> None:
         if due <= self._last_step:
@@ -130,14 +137,39 @@ class Player:
     def _apply(self, step: Step) -> None:
         if step.do in operator_requests.KINDS:
             self._requests += operator_requests.send(self._cluster, step)
-        elif step.do in ("cut", "heal", "delay"):
+        elif step.do in ("cut", "heal", "delay", "reset"):
             self._change_links(step)
         elif step.do == "fail_disk":
             self._fail_disks(step)
+        elif step.do in ("slow_disk", "hang_disk"):
+            self._slow_down_disks(step)
         elif step.do == "start":
             self._start(self._state.resolve(step.who))
         else:
             self._hit(step)
+
+    def _slow_down_disks(self, step: Step) -> None:
+        with_disk = set(self._script.processes) - ({ZOOKEEPER} if step.do == "hang_disk" else set())
+        for name in filter(with_disk.__contains__, self._state.resolve(step.who)):
+            self._slow_disks.setdefault(name, []).append(step)
+            self._update_disk(name)
+            row: dict[str, Any] = {"what": step.do, "who": [name]}
+            if step.do == "slow_disk":
+                row.update(by_us=step.by_us, jitter_us=step.jitter_us)
+            if step.for_ms is not None:
+                end = self._now() + step.for_ms / 1000
+                row["until"] = round(end, 3) if end <= self._last_step else None
+                self._plan(end, f"repair the disk of {name}", partial(self._end_slow_disk, name, step))
+            self._note(row, self._now())
+
+    def _end_slow_disk(self, name: str, step: Step) -> None:
+        self._slow_disks[name].remove(step)
+        self._update_disk(name)
+
+    def _update_disk(self, name: str) -> None:
+        steps = self._slow_disks[name]
+        hangs = any(step.do == "hang_disk" for step in steps)
+        self._machine.slow_down_disk(name, hangs, [(step.by_us, step.jitter_us) for step in steps])
 
     def _fail_disks(self, step: Step) -> None:
         for name in self._state.resolve(step.who):
@@ -227,6 +259,10 @@ class Player:
                     each for each in delay if step.sources and (each.source, each.destination) not in directions
                 ]
             self._update_network([row] if directions else [] if step.sources else [{"what": "heal"}])
+        elif step.do == "reset" and directions:
+            hosts, both_ends = self._cluster.hosts, directions_of(sources, destinations, one_way=False)
+            self._machine.reset_connections({(hosts[a], hosts[b]) for a, b in both_ends})
+            self._note(row, self._now())
         elif step.do == "delay" and directions:
             self._delays.append([Latency(a, b, step.by_us, step.jitter_us) for a, b in directions])
             if step.for_ms is not None:

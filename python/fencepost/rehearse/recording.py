@@ -196,10 +196,12 @@ def make_recording(script: Script, release: str, play: Play, logs: Path) -> dict
         for name, result in producers.items()
     }
     environment = {**_environment(script, play, stored, believed), "first_ack": first_acks}
-    deviations += signs_of_overload(script, play.faults, environment, stored)
+    if play.virtual is None:
+        deviations += signs_of_overload(script, play.faults, environment, stored)
     return {
         "name": script.name,
-        "recorded_from": f"Apache Kafka {release}",
+        "recorded_from": f"Apache Kafka {release}" + (", Kafka's code on a virtual clock" if play.virtual else ""),
+        **({"virtual": play.virtual} if play.virtual else {}),
         "version": release,
         "mode": script.mode,
         "scenario": script.scenario,

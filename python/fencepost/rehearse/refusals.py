@@ -1,4 +1,4 @@
-"""Says what in a script cannot be played on a real cluster, before anything starts."""
+"""Says what in a script cannot be played, before anything starts."""
 
 from __future__ import annotations
 
@@ -15,11 +15,9 @@ OLDEST_CLIENT = (2, 0)  # Clients.java calls poll(Duration)
 _FIRST_KRAFT, _FIRST_DYNAMIC_QUORUM, _FIRST_WITHOUT_ZOOKEEPER = (3, 3), (3, 9), (4, 0)
 
 _OF_CONSUMERS = ("crash", "start", "pause", "resume")
+_ONLY_VIRTUAL = {"reset": "reset connections", "slow_disk": "slow a disk down", "hang_disk": "make a disk hang"}
 _UNPLAYABLE = {
     "lose": "lose a share of the packets",
-    "reset": "reset connections",
-    "slow_disk": "slow a disk down",
-    "hang_disk": "make a disk hang",
     "stall": "stall the processing of a consumer",
     "clock_rate": "change the rate of a clock",
     "expire_session": "end the ZooKeeper session of another process",
@@ -51,13 +49,9 @@ def _of_cluster(script: Script) -> Iterator[str]:
         for config in configs
     ):
         yield '"compression.type": a rehearsal cannot read compressed records'
-    if script.delays_packets and not os.access(TUN, os.R_OK | os.W_OK):
-        yield f'"{"latency" if script.latencies else "delay"}": a rehearsal needs access to {TUN} to delay packets'
     groups = [each.config["group.id"] for each in script.consumers if each.config.get("group.id")]
     if any(not each.subscribes and groups.count(each.config.get("group.id", "")) > 1 for each in script.consumers):
         yield '"group.id": a rehearsal cannot play a group with several members unless they subscribe'
-    if any(each.library == "librdkafka" and not each.config.get("group.id") for each in script.consumers):
-        yield '"library": a real consumer of librdkafka needs a group.id'
     used = {node_id for topic in script.topics if topic.at_boot for row in topic.assignment for node_id in row}
     for server in script.servers:
         if script.is_kraft and server.down and server.id in used:
@@ -66,12 +60,12 @@ def _of_cluster(script: Script) -> Iterator[str]:
 
 def _of_trigger(step: Step) -> Iterator[str]:
     if step.when is not None and step.when.fact not in OBSERVABLE_FACTS:
-        yield f'"when": a real cluster does not show the fact {step.when.fact}'
+        yield f'"when": Kafka does not show the fact {step.when.fact}'
     elif step.when is not None:
         for key in sorted(step.when.fields.keys() - OBSERVABLE_FACTS[step.when.fact]):
-            yield f'"when": a real cluster does not show "{key}" of the fact {step.when.fact}'
+            yield f'"when": Kafka does not show "{key}" of the fact {step.when.fact}'
     if step.when_state is not None and step.when_state.word in UNOBSERVABLE_STATES:
-        yield f'"when": a real cluster does not show {step.when_state.word} while it runs'
+        yield f'"when": Kafka does not show {step.when_state.word} while it runs'
 
 
 def _holds_at(script: Script, step: Step, target: Target, time_ms: int) -> bool:
@@ -98,14 +92,10 @@ def _of_overlaps(script: Script, step: Step) -> Iterator[str]:
             yield f'"{step.do}": a rehearsal cannot end this fault while another fault keeps {target.node} down'
 
 
-def _of_step(script: Script, step: Step, can_mount_disks: bool) -> Iterator[str]:
+def _of_step(script: Script, step: Step) -> Iterator[str]:
     named = {target.node for target in step.who}
     if step.do in _UNPLAYABLE:
         yield f'"{step.do}": a rehearsal cannot {_UNPLAYABLE[step.do]}'
-    elif step.do == "power_loss" and not can_mount_disks:
-        yield '"power_loss": a rehearsal needs root and loop devices to cut the power of a disk'
-    elif step.do == "fail_disk" and not can_mount_disks:
-        yield '"fail_disk": a rehearsal needs root and loop devices to fail a disk'
     elif named & {client.name for client in (script.producers if step.do in _OF_CONSUMERS else script.clients)}:
         yield f'"{step.do}": a rehearsal can cut clients off, and can crash, pause and start only consumers'
     elif step.do == "wipe" and ZOOKEEPER in named:
@@ -116,7 +106,29 @@ def _of_step(script: Script, step: Step, can_mount_disks: bool) -> Iterator[str]
     yield from _of_overlaps(script, step)
 
 
-def refusals_of(script: Script, release: str, can_mount_disks: bool) -> list[str]:
+def _of_real_machine(script: Script, can_mount_disks: bool) -> Iterator[str]:
+    if script.delays_packets and not os.access(TUN, os.R_OK | os.W_OK):
+        key = "latency" if script.latencies else "delay"
+        yield f'"{key}": a rehearsal needs access to {TUN} to delay packets, or else --virtual'
+    if any(each.library == "librdkafka" and not each.config.get("group.id") for each in script.consumers):
+        yield '"library": a real consumer of librdkafka needs a group.id'
+    for step in script.steps:
+        if step.do in _ONLY_VIRTUAL:
+            yield f'"{step.do}": a rehearsal cannot {_ONLY_VIRTUAL[step.do]} without --virtual'
+        elif step.do == "power_loss" and not can_mount_disks:
+            yield '"power_loss": a rehearsal needs root and loop devices to cut the power of a disk, or else --virtual'
+        elif step.do == "fail_disk" and not can_mount_disks:
+            yield '"fail_disk": a rehearsal needs root and loop devices to fail a disk, or else --virtual'
+
+
+def _of_virtual_machine(script: Script) -> Iterator[str]:
+    for client in script.clients:
+        if client.library != "java":
+            yield f'"library": {client.library} cannot run on the virtual clock; use "java", or leave out --virtual'
+
+
+def refusals_of(script: Script, release: str, can_mount_disks: bool, is_virtual: bool = False) -> list[str]:
     """Each sentence begins with the key of the scenario that it is about. Empty: the script can be played."""
-    of_steps = (sentence for step in script.steps for sentence in _of_step(script, step, can_mount_disks))
-    return list(dict.fromkeys([*_of_release(script, release), *_of_cluster(script), *of_steps]))
+    of_steps = (sentence for step in script.steps for sentence in _of_step(script, step))
+    of_machine = _of_virtual_machine(script) if is_virtual else _of_real_machine(script, can_mount_disks)
+    return list(dict.fromkeys([*_of_release(script, release), *_of_cluster(script), *of_machine, *of_steps]))

@@ -8,15 +8,13 @@ from __future__ import annotations
 
 import shutil
 import signal
-import subprocess
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from fencepost.rehearse.disks import Disk
 from fencepost.rehearse.distribution import Kafka
-from fencepost.rehearse.java import java_command, properties_text
-from fencepost.rehearse.network import Network
+from fencepost.rehearse.java import properties_text
+from fencepost.rehearse.machine_contract import Machine, Process
 from fencepost.rehearse.script import ZOOKEEPER, Script
 from fencepost.rehearse.settings import data_folder, server_settings, zookeeper_settings
 from fencepost.rehearse.storage import Storage
@@ -24,7 +22,7 @@ from fencepost.rehearse.storage import Storage
 
 @dataclass
 class _Process:
-    handle: subprocess.Popen[bytes]
+    handle: Process
     is_paused: bool = False
     is_stopping: bool = False
 
@@ -40,17 +38,18 @@ class Exit:
 
 
 class Servers:
-    def __init__(self, script: Script, kafka: Kafka, network: Network, logs: Path) -> None:
-        self._script, self._kafka, self._network, self._logs = script, kafka, network, logs
+    def __init__(self, script: Script, kafka: Kafka, machine: Machine, logs: Path) -> None:
+        self._script, self._kafka, self._machine, self._logs = script, kafka, machine, logs
+        self._network = machine.network
         self._processes: dict[str, _Process] = {}
-        self._killed: dict[str, subprocess.Popen[bytes]] = {}
+        self._killed: dict[str, Process] = {}
         self._has_run: set[str] = set()
-        self.storage = Storage(script, kafka, network.addresses) if script.is_kraft else None
+        self.storage = Storage(script, kafka, machine) if script.is_kraft else None
         for name in script.processes:
             Path(name).mkdir()
-        self.disks = {name: Disk(Path(name)) for name in script.processes} if script.needs_disks else {}
+        self.disks = machine.mount(script.processes)
         for server in script.servers:
-            settings = server_settings(script, server, network.addresses)
+            settings = server_settings(script, server, machine.network.addresses)
             Path(f"{server.name}.properties").write_text(properties_text(settings))
             self._prepare_disk(server.name, is_first_disk=True)
         if not script.is_kraft:
@@ -95,9 +94,8 @@ class Servers:
                 self._replace_disk(name)
             self._has_run.add(name)
             main = "org.apache.zookeeper.server.ZooKeeperServerMain" if name == ZOOKEEPER else "kafka.Kafka"
-            command = [*self._network.inside(name), *java_command(self._kafka, main, [f"./{name}.properties"])]
-            with (self._logs / f"{name}.log").open("ab") as log:
-                handle = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+            log = self._logs / f"{name}.log"
+            handle = self._machine.start_java(name, self._kafka, main, [f"./{name}.properties"], log)
             self._processes[name] = _Process(handle)
         return started
 
@@ -105,14 +103,14 @@ class Servers:
         hit = [name for name in names if name in self._processes]
         for name in hit:
             self._killed[name] = self._processes.pop(name).handle
-            self._killed[name].kill()
+            self._killed[name].send_signal(signal.SIGKILL)
         return hit
 
     def stop(self, names: Sequence[str]) -> list[str]:
         hit = [name for name in names if name in self._processes]
         for name in hit:
             self._processes[name].is_stopping = True
-            self._processes[name].handle.terminate()
+            self._processes[name].handle.send_signal(signal.SIGTERM)
         return hit
 
     def pause(self, names: Sequence[str]) -> list[str]:

@@ -9,13 +9,11 @@ from __future__ import annotations
 import base64
 import shutil
 import uuid
-from collections.abc import Mapping
-from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from fencepost.rehearse.distribution import Kafka, numbers_of
-from fencepost.rehearse.java import java_command, properties_text
-from fencepost.rehearse.machine import run
+from fencepost.rehearse.java import properties_text
+from fencepost.rehearse.machine_contract import Machine
 from fencepost.rehearse.script import Script, Server
 from fencepost.rehearse.settings import CONTROLLER_PORT, data_folder, server_settings
 
@@ -28,12 +26,16 @@ def _text_of(directory_id: uuid.UUID) -> str:
 
 
 class Storage:
-    def __init__(self, script: Script, kafka: Kafka, addresses: Mapping[str, str]) -> None:
-        self._script, self._kafka, self._addresses = script, kafka, addresses
-        self.directory_ids = {server.name: uuid.uuid4() for server in script.servers}
+    def __init__(self, script: Script, kafka: Kafka, machine: Machine) -> None:
+        self._script, self._kafka, self._addresses = script, kafka, machine.network.addresses
+        self._random = machine.random
+        self.directory_ids = {server.name: self._new_directory_id() for server in script.servers}
         examples = {self._template(each, first): each for each in script.servers for first in (True, False)}
-        with ThreadPoolExecutor() as pool:
-            list(pool.map(self._format, examples.keys(), examples.values()))
+        calls = [self._format_arguments(template, server) for template, server in examples.items()]
+        machine.run_tool(kafka, "kafka.tools.StorageTool", calls)
+
+    def _new_directory_id(self) -> uuid.UUID:
+        return uuid.UUID(int=self._random.getrandbits(128), version=4)
 
     def _template(self, server: Server, is_first_disk: bool) -> str:
         # Only the first disk of an initial voter lists the voters. A replaced disk must learn them from the leader.
@@ -41,7 +43,7 @@ class Storage:
             return "voter-template"
         return "controller-template" if server.is_controller else "broker-template"
 
-    def _format(self, template: str, server: Server) -> None:
+    def _format_arguments(self, template: str, server: Server) -> list[str]:
         settings = {**server_settings(self._script, server, self._addresses), "log.dirs": template}
         Path(f"{template}.properties").write_text(properties_text(settings))
         arguments = ["format", "--cluster-id", CLUSTER_ID, "--config", f"{template}.properties"]
@@ -56,12 +58,12 @@ class Storage:
             arguments += ["--initial-controllers", ",".join(voters)]
         elif self._script.has_dynamic_quorum:
             arguments.append("--no-initial-controllers")
-        run(*java_command(self._kafka, "kafka.tools.StorageTool", arguments))
+        return arguments
 
     def prepare(self, server: Server, is_first_disk: bool) -> None:
         """Creates the server's data folder, which must not exist."""
         if not is_first_disk:
-            self.directory_ids[server.name] = uuid.uuid4()
+            self.directory_ids[server.name] = self._new_directory_id()
         folder = data_folder(server.name)
         shutil.copytree(self._template(server, is_first_disk), folder)
         identity = {

@@ -1,0 +1,77 @@
+package programs;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.SYNC;
+import static java.nio.file.StandardOpenOption.WRITE;
+
+import java.io.File;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/** Small programs about the files in the folder "a". The first argument chooses one. */
+public final class Storage {
+  private Storage() {}
+
+  public static void main(String[] arguments) throws IOException {
+    switch (arguments[0]) {
+      case "write" -> writeInManyWays();
+      case "use" -> useAfterInput();
+      case "append" -> Files.writeString(Path.of("a/file"), "more", CREATE, APPEND);
+      case "list" -> list();
+      default -> throw new IllegalArgumentException(arguments[0]);
+    }
+  }
+
+  /** Only the lower-case letters are synced. */
+  private static void writeInManyWays() throws IOException {
+    try (FileOutputStream stream = new FileOutputStream("a/stream")) {
+      stream.write("old".getBytes(UTF_8));
+      stream.getFD().sync();
+      stream.write('N');
+    }
+    try (RandomAccessFile file = new RandomAccessFile("a/overwritten", "rw")) {
+      file.write("old".getBytes(UTF_8));
+      file.getChannel().force(false);
+      file.seek(1);
+      file.write("XY".getBytes(UTF_8));
+      file.getChannel().write(ByteBuffer.wrap("NEW".getBytes(UTF_8)), 2);
+    }
+    try (FileChannel channel = FileChannel.open(Path.of("a/truncated"), CREATE, WRITE)) {
+      channel.write(ByteBuffer.wrap("older".getBytes(UTF_8)));
+      channel.force(true);
+      channel.truncate(3);
+      channel.write(ByteBuffer.wrap("NEW".getBytes(UTF_8)));
+    }
+    Files.writeString(Path.of("a/synchronous"), "old", CREATE, SYNC);
+    Files.move(Files.writeString(Path.of("a/temporary"), "NEW"), Path.of("a/renamed"));
+  }
+
+  private static void useAfterInput() throws IOException {
+    Path path = Files.writeString(Path.of("a/file"), "old");
+    FileChannel channel = new RandomAccessFile(path.toFile(), "rw").getChannel();
+    System.out.println(channel.tryLock().isValid());
+    System.in.readAllBytes();
+    Threads.attempt(() -> channel.read(ByteBuffer.allocate(1)));
+    Threads.attempt(() -> channel.write(ByteBuffer.allocate(1)));
+    Threads.attempt(() -> channel.force(true));
+    Threads.attempt(() -> new FileOutputStream("a/file").close());
+    Threads.attempt(() -> Files.delete(path));
+    Threads.attempt(() -> Files.writeString(Path.of("elsewhere"), "fine"));
+    System.out.println(new File("a/folder").mkdirs());
+  }
+
+  private static void list() throws IOException {
+    System.out.println(String.join("", new File("a").list()));
+    try (Stream<Path> paths = Files.list(Path.of("a"))) {
+      paths.forEach(path -> System.out.print(path.getFileName()));
+    }
+  }
+}
