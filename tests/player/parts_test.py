@@ -27,7 +27,7 @@ from fencepost.rehearse.metadata_log import committed_batches  # noqa: E402
 from fencepost.rehearse.network import addresses_of  # noqa: E402
 from fencepost.rehearse.overload import signs_of_overload  # noqa: E402
 from fencepost.rehearse.own_classes import replaced_classes  # noqa: E402
-from fencepost.rehearse.record_batches import Batch, batches_of  # noqa: E402
+from fencepost.rehearse.record_batches import Batch, LogTail, batches_of  # noqa: E402
 from fencepost.rehearse.refusals import refusals_of  # noqa: E402
 from fencepost.rehearse.script import Condition, FactPattern, Producer, Script, Server, Step, Target, Topic  # noqa: E402
 from fencepost.rehearse.settings import server_settings  # noqa: E402
@@ -298,6 +298,19 @@ def test_consumer_sources():
     ]
     asked = consumer_result([], lines, 0, 10)["asked"]
     same([(row["partition"], row["asks"]) for row in asked], [("t-0", 1), ("t-1", 2), ("t-0", 3)])
+
+
+def test_log_tail():
+    """A log's tail skips what is no longer wanted, and notices a truncation that leaves the size unchanged"""
+
+    def log_of(*epochs):
+        return b"".join(struct.pack(">qiib44x", offset, 49, epoch, 2) for offset, epoch in enumerate(epochs))
+
+    with tempfile.TemporaryDirectory() as name:
+        tail = LogTail(Path(name))
+        for epochs, wanted in [((1, 1, 1, 1), [0, 1, 2, 3]), ((1,) * 5, [2, 3, 4]), ((1, 2, 2, 2, 2), [0, 1, 2, 3, 4])]:
+            Path(name, "0.log").write_bytes(log_of(*epochs))
+            same([batch.base_offset for batch in tail.read(2)], wanted)
 
 
 def test_missing_tools():

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import errno
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
@@ -10,7 +9,7 @@ from pathlib import Path
 from fencepost.rehearse.binary import Reader
 from fencepost.rehearse.errors import RehearsalError
 from fencepost.rehearse.facts import Fact
-from fencepost.rehearse.record_batches import Batch, read_log
+from fencepost.rehearse.record_batches import Batch, LogTail
 
 _LEADER_CHANGE, _KRAFT_VOTERS = 2, 6  # types of control records
 _REGISTER_BROKER, _UNREGISTER_BROKER, _TOPIC, _PARTITION, _PARTITION_CHANGE = 0, 1, 2, 3, 5
@@ -158,29 +157,19 @@ class MetadataFollower:
     The saved log is complete, even if the controllers later delete segments or lose their disks."""
 
     def __init__(self, data_folders: Mapping[int, Path], voters: Sequence[int], saved: Path) -> None:
-        self._folders = {node: folder / "__cluster_metadata-0" for node, folder in data_folders.items()}
+        self._tails = {node: LogTail(folder / "__cluster_metadata-0") for node, folder in data_folders.items()}
         self._voters, self._saved = voters, saved
-        self._logs: dict[int, tuple[object, list[Batch]]] = {}
+        self._logs: dict[int, list[Batch]] = {}
         self._end_offset = 0
         self._decoder = MetadataDecoder()
 
     def _log_of(self, node: int) -> list[Batch]:
         try:
-            return self._read(node)
+            self._logs[node] = self._tails[node].read(self._end_offset)
         except OSError as error:
-            if error.errno != errno.EIO:
+            if error.errno != errno.EIO:  # a failed disk keeps what it had
                 raise
-            return self._logs[node][1]  # a failed disk keeps what it had
-
-    def _read(self, node: int) -> list[Batch]:
-        version = []
-        for segment in self._folders[node].glob("*.log"):
-            with contextlib.suppress(FileNotFoundError):
-                status = segment.stat()
-                version.append((segment.name, status.st_size, status.st_mtime_ns))
-        if node not in self._logs or self._logs[node][0] != version:
-            self._logs[node] = version, read_log(self._folders[node])
-        return self._logs[node][1]
+        return self._logs[node]
 
     def poll(self) -> list[Fact]:
         facts: list[Fact] = []
@@ -190,7 +179,10 @@ class MetadataFollower:
             self._end_offset = batch.end_offset
             with self._saved.open("ab") as saved:
                 saved.write(batch.data)
-            facts += self._decoder.facts_of(batch)
-        for fact in facts:
-            self._voters = fact.get("voters", self._voters)
+            committed = list(self._decoder.facts_of(batch))
+            facts += committed
+            changes = [fact["voters"] for fact in committed if "voters" in fact]
+            if changes:  # the new voters decide about the later batches
+                self._voters = changes[-1]
+                return facts + self.poll()
         return facts

@@ -69,3 +69,33 @@ def read_log(folder: Path) -> list[Batch]:
         with contextlib.suppress(FileNotFoundError):
             batches += batches_of(segment.read_bytes())
     return batches
+
+
+class LogTail:
+    """Reads a growing log again and again, at a cost that does not grow with the log."""
+
+    def __init__(self, folder: Path) -> None:
+        self._folder = folder
+        self._anchors: dict[Path, tuple[int, bytes]] = {}  # the position and bytes of each segment's first wanted batch
+
+    def read(self, start: float) -> list[Batch]:
+        """Returns at least the last batch, and all batches from offset `start` on. `start` must never decrease."""
+        batches: list[Batch] = []
+        for segment in sorted(self._folder.glob("*.log")):
+            with contextlib.suppress(FileNotFoundError):
+                batches += self._read_segment(segment, start)
+        return batches
+
+    def _read_segment(self, segment: Path, start: float) -> list[Batch]:
+        position, anchor = self._anchors.pop(segment, (0, b""))
+        with segment.open("rb") as file:
+            file.seek(position)
+            data = file.read()
+        if not data.startswith(anchor):  # the segment was truncated or replaced
+            position, data = 0, segment.read_bytes()
+        batches = list(batches_of(data))
+        for batch in batches:
+            if batch.base_offset <= start:
+                self._anchors[segment] = position, batch.data
+            position += len(batch.data)
+        return batches

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass, field
 
 from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.record_batches import LogTail
 from fencepost.rehearse.script import Script, Target
+from fencepost.rehearse.settings import data_folder
 
 
 @dataclass(frozen=True)
@@ -31,6 +34,7 @@ class State:
     roles: dict[tuple[str, str], str] = field(default_factory=dict)  # by broker and partition
 
     def __post_init__(self) -> None:
+        self._tails: dict[tuple[str, str], LogTail] = {}
         for topic in self.script.topics:
             for number, replicas in enumerate(topic.assignment):
                 self.assignments[f"{topic.name}-{number}"] = self._names(replicas)
@@ -45,6 +49,11 @@ class State:
             return self.holder
         believers = dict(self.controllers)  # the threads of operator_requests.py read this property too
         return max(believers, key=believers.__getitem__, default=None)
+
+    def log_end_offset(self, broker: str, partition: str) -> int:
+        """Looks at the broker's disk."""
+        log = self._tails.setdefault((broker, partition), LogTail(data_folder(broker) / partition)).read(math.inf)
+        return log[-1].end_offset if log else 0
 
     def apply(self, fact: Fact) -> None:
         if "node" in fact:

@@ -6,9 +6,7 @@ import math
 from dataclasses import dataclass
 
 from fencepost.rehearse.facts import Fact
-from fencepost.rehearse.record_batches import read_log
 from fencepost.rehearse.script import Condition, FactPattern, Script, Step
-from fencepost.rehearse.settings import data_folder
 from fencepost.rehearse.state import Partition, State
 
 # The facts that a real cluster shows while it runs, with the fields that it shows.
@@ -68,8 +66,7 @@ def holds(condition: Condition, state: State) -> bool:
     if word == "role":
         return state.roles.get((broker, condition.partition), "none") == condition.role
     if word == "log_end_offset":
-        log = read_log(data_folder(broker) / condition.partition)
-        offset = log[-1].end_offset if log else 0
+        offset = state.log_end_offset(broker, condition.partition)
         # A log can grow past the whole range between two looks, so having reached the range is enough.
         return offset >= condition.least if condition.least > 0 else condition.most is None or offset <= condition.most
     answers = {

@@ -33,6 +33,12 @@ _JVM = [
     # Standard output belongs to the driver.
     "-XX:+DisplayVMOutputToStderr",
     "-Xlog:disable",
+    # The remaining options only save time. A play runs very many methods a few hundred times each, so the JIT should
+    # compile early and inline little. What survives one collection belongs to a server, and should be copied once.
+    "-XX:CompileThresholdScaling=0.5",
+    "-XX:C1MaxInlineSize=12",
+    "-XX:NewSize=32m",
+    "-XX:MaxTenuringThreshold=0",
 ]
 # A renewal costs as much as a play. It pays for the classes of another mode, but not for those of another fault.
 _NEW_CLASSES_FOR_RENEWAL = 1000
