@@ -132,13 +132,14 @@ def test_busy_loops():
 def test_signals():
     """A paused process stands still, SIGKILL runs no code and frees monitors, and SIGTERM runs the hooks"""
     with new_machine() as machine:
-        first, second = start(machine, "Threads ticks"), start(machine, "Threads ticks", "b")
+        first = start(machine, "Threads ticks")
         first.send_signal(signal.SIGSTOP)
         machine.clock.sleep(60)
-        same((first.lines(), second.lines()), (["tick"], []))
+        same(first.lines(), ["tick"])
         first.send_signal(signal.SIGCONT)
         machine.clock.sleep(1)
         first.send_signal(signal.SIGKILL)
+        second = start(machine, "Threads ticks", "b")
         machine.clock.sleep(15)
         second.send_signal(signal.SIGTERM)
         same((first.wait(), first.lines()), (-9, ["tick"] * 2))
@@ -314,13 +315,17 @@ def test_folder_order():
         same(start(machine, "Storage list").lines(), ["abcdefg"] * 2)
 
 
+def cause_of_end(machine, command, host="a"):
+    try:
+        start(machine, command, host).wait()
+    except RehearsalError as error:
+        return str(error)
+    return "the play went on"
+
+
 def failure_of(way, patience=PATIENCE):
     with new_machine(patience=patience) as machine:
-        try:
-            start(machine, f"Escapes {way}").wait()
-        except RehearsalError as error:
-            return str(error)
-    return "the play went on"
+        return cause_of_end(machine, f"Escapes {way}")
 
 
 def test_escapes():
@@ -329,6 +334,13 @@ def test_escapes():
     has(failure_of("process"), "a started the real process [true]")
     has(failure_of("thread"), "ran the program's code outside the scheduler")
     has(failure_of("wake"), "woke a simulated thread outside the scheduler")
+
+
+def test_shared_lock():
+    """A process that waits for another process's static lock ends the play"""
+    with new_machine() as machine:
+        start(machine, "Threads ticks")
+        has(cause_of_end(machine, "Threads ticks", "b"), "b waits for a lock of a")
 
 
 def test_memory():

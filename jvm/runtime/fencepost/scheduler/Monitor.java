@@ -9,6 +9,7 @@ public final class Monitor {
   int users; // the tasks that hold, enter or wait on this monitor
 
   private Task owner;
+  private long releases;
   // Most monitors are never contended, so these two are created at their first use.
   private Waiters entering;
   private List<Task> waitSet;
@@ -39,6 +40,7 @@ public final class Monitor {
   void acquire(Task task) {
     if (owner != null) {
       if (entering == null) entering = new Waiters();
+      if (owner.group() != task.group()) limitForeignWait(task);
       entering.await(() -> owner == null);
     }
     owner = task;
@@ -46,11 +48,23 @@ public final class Monitor {
 
   void release() {
     owner = null;
+    releases++;
     if (entering != null) entering.wakeAll();
   }
 
   void abandon(TaskGroup killed) {
     if (waitSet != null) waitSet.removeIf(task -> task.group() == killed);
     if (owner != null && owner.group() == killed) release();
+  }
+
+  /** Real processes share no locks. A long wait here would spread one process's pause or slow disk to another. */
+  private void limitForeignWait(Task waiter) {
+    long releasesBefore = releases;
+    StackTraceElement[] stack = waiter.thread.getStackTrace();
+    waiter.scheduler().after(Nanos.SECOND, () -> {
+      if (releases != releasesBefore || waiter.group().isKilled()) return;
+      throw Failure.of(waiter.group().name() + " waits for a lock of " + owner.group().name()
+          + ", because the processes share their static fields", stack);
+    });
   }
 }
