@@ -74,6 +74,7 @@ cli_sources = with_nodes + with_rules + files(
   'progress.cpp',
   'rehearse/application.cpp',
   'rehearse/folders.cpp',
+  'rehearse/play_queue.cpp',
   'rehearse/player.cpp',
   'rehearse/rehearsed_file.cpp',
   'scenario_file.cpp',

@@ -108,7 +108,7 @@ bool write_replay(const std::string& path, const sim::RecordingSetup& setup, con
   }
   const std::string text = scenarios::file_text(
       scenarios::scenario_of_replay(sim::plan_of_replay(setup, found.simulated), setup.scenario), setup.name,
-      "This run replays the faults of a real cluster. Its processes start as they did in the recording.");
+      "This run replays the faults of a recorded cluster. Its processes start as they did in the recording.");
   if (const auto read = scenarios::load_scenario(path, text); !read.ok()) {
     complain("fencepost conform: no scenario can hold this run: " + scenarios::sentences_of(read.errors));
     return false;

@@ -1,6 +1,8 @@
 #include <algorithm>
+#include <cstdint>
 #include <filesystem>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -12,6 +14,7 @@
 #include "cli/paths.h"
 #include "cli/rehearse/application.h"
 #include "cli/rehearse/folders.h"
+#include "cli/rehearse/play_queue.h"
 #include "cli/rehearse/player.h"
 #include "cli/rehearse/rehearsed_file.h"
 #include "cli/targets.h"
@@ -71,31 +74,78 @@ int ask_player(const RehearseArguments& arguments, std::vector<RehearsedFile>& f
     scripts.push_back(script_as_written(file, arguments));
   }
   if (playable.empty()) return kGood;
-  player = find_player(arguments.kafka_home, arguments.classpath);
+  player = find_player(arguments.kafka_home, arguments.classpath, arguments.is_virtual);
   if (!player) return sim::kMissingTool;
   PlayerRefusals refusals = check_scripts(*player, scripts);
   for (std::size_t i = 0; i < refusals.by_script.size(); ++i) playable[i]->refusals = std::move(refusals.by_script[i]);
   return refusals.exit;
 }
 
-// Returns an exit code that the verdicts do not give: 0 if there is none.
-int play_file(const RehearsedFile& file, const std::optional<Player>& player, const RehearseArguments& arguments,
-              PlayList& plays) {
-  const PreparedPlay prepared = prepare_play(file, arguments);
-  for (int i = 0; i < arguments.repeat; ++i) {
-    reports::Play play = prepared.play;
-    play.folder = make_play_folder(arguments.out, play.name).value_or("");
-    if (play.folder.empty() || !write_file(play.folder + "/script.json", prepared.script)) return kUsage;
-    int exit = kGood;
-    if (player && !arguments.dry_run) {
-      print_error(reports::text_before_play(play, columns(), arguments.run.verbose));
-      exit = perform(*player, arguments, play);
+// Plays files into a list. A method that returns an exit code other than 0 ends the command.
+class Rehearsals {
+ public:
+  Rehearsals(const Player& player, const RehearseArguments& arguments, int jobs, PlayList& plays)
+      : arguments_(arguments), queue_(player, arguments, jobs), plays_(plays) {}
+
+  bool lacks_tool() const { return !files_without_tool_.empty(); }
+
+  int play_file(const RehearsedFile& file) {
+    const PreparedPlay prepared = prepare_play(file, arguments_);
+    for (int i = 0; i < arguments_.repeat && !files_without_tool_.contains(prepared.play.file); ++i) {
+      const int exit = i > 0 && arguments_.is_virtual ? play_seed(file, file.plan.seed + static_cast<std::uint64_t>(i))
+                                                      : play_once(prepared);
+      if (exit != kGood) return exit;
     }
-    if (exit == kInterrupted || exit == kUsage) return exit;
-    if (!plays.add(std::move(play))) return kUsage;
-    if (exit == sim::kMissingTool) return exit;  // a repetition would miss it too
+    return kGood;
   }
-  return kGood;
+
+  int finish() {
+    int exit = kGood;
+    while (exit == kGood && !queue_.is_empty()) exit = collect();
+    return exit;
+  }
+
+ private:
+  int play_seed(const RehearsedFile& file, std::uint64_t seed) {
+    const std::optional<RehearsedFile> seeded = with_seed(file, arguments_, seed);
+    if (!seeded) return kUsage;
+    if (seeded->refusals.empty()) return play_once(prepare_play(*seeded, arguments_));
+    const int exit = finish();  // keeps the order of the seeds
+    return exit == kGood ? report(refused_play(*seeded)) : exit;
+  }
+
+  // Returns when there is room for another play.
+  int play_once(const PreparedPlay& prepared) {
+    reports::Play play = prepared.play;
+    play.folder = make_play_folder(arguments_.out, play.name).value_or("");
+    if (play.folder.empty() || !write_file(play.folder + "/script.json", prepared.script)) return kUsage;
+    if (arguments_.dry_run) return report(std::move(play));
+    queue_.start(std::move(play));
+    int exit = collect();
+    while (exit == kGood && queue_.is_full()) exit = collect();
+    return exit;
+  }
+
+  int collect() {
+    std::optional<EndedPlay> ended = queue_.poll();
+    if (!ended) return kGood;
+    if (ended->exit == kInterrupted || ended->exit == kUsage) return ended->exit;
+    if (ended->exit == sim::kMissingTool) files_without_tool_.insert(ended->play.file);
+    return report(std::move(ended->play));
+  }
+
+  int report(reports::Play play) { return plays_.add(std::move(play)) ? kGood : kUsage; }
+
+  const RehearseArguments& arguments_;
+  PlayQueue queue_;
+  PlayList& plays_;
+  std::set<std::string> files_without_tool_;  // a repetition would miss the tool too
+};
+
+// Real clusters would disturb each other's timing.
+int parallel_plays(const RehearseArguments& arguments, const std::vector<RehearsedFile>& files) {
+  const auto playable = std::ranges::count_if(files, [](const RehearsedFile& file) { return file.refusals.empty(); });
+  return arguments.is_virtual && playable * arguments.repeat > 1 ? std::max(arguments.run.jobs, 1) : 1;
 }
 
 int rehearse_command(const RehearseArguments& arguments) {
@@ -121,26 +171,31 @@ int rehearse_command(const RehearseArguments& arguments) {
   }
   // A dry run needs no Java. Without the tools it only lacks the player's own refusals.
   if (obstacle != kGood && !(arguments.dry_run && obstacle == sim::kMissingTool)) return obstacle;
-  bool lacks_tool = false;
+  Rehearsals rehearsals(player.value_or(Player{}), arguments, parallel_plays(arguments, files), plays);
   for (const RehearsedFile& file : files) {
-    const int exit = file.refusals.empty() ? play_file(file, player, arguments, plays) : kGood;
-    if (exit != kGood && exit != sim::kMissingTool) return exit;
-    lacks_tool = lacks_tool || exit == sim::kMissingTool;
+    const int exit = file.refusals.empty() ? rehearsals.play_file(file) : kGood;
+    if (exit != kGood) return exit;
   }
+  const int interruption = rehearsals.finish();
+  if (interruption != kGood) return interruption;
   const int exit = plays.finish();
-  return lacks_tool && exit != kRefuted && exit != kUsage ? sim::kMissingTool : exit;
+  return rehearsals.lacks_tool() && exit != kRefuted && exit != kUsage ? sim::kMissingTool : exit;
 }
 
 constexpr const char* kRehearseHelp = R"(
 Starts a throwaway Kafka cluster on this machine, plays the clients and faults of each scenario, and
 compares the outcome with the model's. The outcome consists of the fate of every record, the
 sequence of leaders and ISRs, changes of the controller, and stalls. Timing is only a remark.
-The command needs Linux, Python, Java, Maven and iproute2, and says what is missing.
 
-The command first scales high rates, large sizes and long repairs down, as far as the model keeps
-the outcome. It then checks that the outcome survives moving each fault by a second. If it
-does not, the command looks for a more robust timing. Each play leaves its script, its recording and
-the logs in a new folder. The scenario's expectations are checked too, but set no exit code.
+With --virtual, Kafka's code runs on a virtual clock in one JVM. The seed decides the whole play,
+faults keep their exact times, and a busy machine changes nothing. This needs Python, JDK 17 or 21,
+and Maven or --kafka-home. Without --virtual, real processes run in real time. They also need Linux
+namespaces, iproute2 and a quiet machine.
+
+The command first scales high rates and large sizes down, as far as the model keeps the outcome. For
+real processes, it also shortens long repairs, and looks for a timing whose outcome survives moving
+each fault by a second. Each play leaves its script, its recording and the logs in a new folder.
+The scenario's expectations are checked too, but set no exit code.
 
 A play "agrees" (exit code 0) if at least 5 % of 200 seeds have its outcome, and "agrees, but rare"
 (0) if fewer do. It "differs" (10) if no seed does. A scenario that cannot be played is "refused"
@@ -154,8 +209,8 @@ cluster's story and the application's exit code. A failing application gives exi
 
 Examples:
   fencepost rehearse skipped-epoch-wide
-  fencepost rehearse skipped-epoch-wide --kafka-version 4.4 --repeat 3
-  fencepost rehearse skipped-epoch-wide --kafka-version 4.4 --classpath my-fix
+  fencepost rehearse --virtual skipped-epoch-wide --kafka-version 4.4 --repeat 3
+  fencepost rehearse --virtual skipped-epoch-wide --kafka-version 4.4 --classpath my-fix
   fencepost rehearse --fault 'crash leader(t-0) at 5s for 20s' --client ./my-service
   fencepost rehearse scenarios/library --kafka-home ~/kafka --junit junit.xml)";
 
@@ -164,6 +219,7 @@ void add_rehearse_options(Options& options, RehearseArguments& rehearse) {
   options.add({"DIR|FILE", &run.files, "...", "scenarios, or folders with scenarios", FileKind::scenario});
   add_scenario_options(options, run);
   options.named("--kafka-version").about = "run this Kafka version instead of the scenario's";
+  options.add({"--virtual", &rehearse.is_virtual, "", "run Kafka's code on a virtual clock, repeatably"});
   options.add({"--kafka-home", &rehearse.kafka_home, "DIR",
                "run the Kafka in this folder: a download or your own build", FileKind::any});
   options.add({"--classpath", &rehearse.classpath_text, "PATH",
@@ -171,7 +227,8 @@ void add_rehearse_options(Options& options, RehearseArguments& rehearse) {
   options.add({"--client", &rehearse.client, "COMMAND", "run this shell command against the real cluster"});
   add_version(options, "--model-version", rehearse.model_version, "judge by the rules of this Kafka version");
   options.named("--defect").about = "judge by a model with this bug (fencepost describe defects)";
-  options.add({"--repeat", &rehearse.repeat_text, "N", "play each scenario N times (default 1)"});
+  options.add({"--repeat", &rehearse.repeat_text, "N",
+               "play each scenario N times; --virtual takes the following seeds (default 1)"});
   options.add({"--as-written", &rehearse.as_written, "", "do not scale the scenario down, and keep its timing"});
   options.add({"--verbose,-v", &run.verbose, "", "show every partition, and each predicted outcome in full"});
   options.add({"--dry-run", &rehearse.dry_run, "", "write the script and the prediction, but start nothing"});
@@ -179,7 +236,7 @@ void add_rehearse_options(Options& options, RehearseArguments& rehearse) {
       {"--out,-o", &rehearse.out, "DIR", "make the folders of the plays here (default rehearsals)", FileKind::any});
   add_format(options, rehearsal_formats(), "text for people, json for programs, junit for CI");
   options.add({"--junit", &rehearse.junit, "FILE", "also write a JUnit report to this file", FileKind::any});
-  add_jobs(options, "judge with N threads; 0 means one per core (default 0)");
+  add_jobs(options, "judge with N threads, and run N virtual plays at once; 0 means one per core (default 0)");
   add_colour(options);
 }
 
@@ -219,6 +276,8 @@ Wrong read_classpath(RehearseArguments& rehearse) {
 Wrong read_client(RehearseArguments& rehearse) {
   RunArguments& run = rehearse.run;
   if (rehearse.client.empty()) return std::nullopt;
+  if (rehearse.is_virtual)
+    return "--client cannot be combined with --virtual, because your program runs in real time; leave out --virtual";
   if (rehearse.client.size() > 1 || rehearse.client.front().empty()) return "--client takes one command line";
   if (run.files.size() > 1) return "--client plays one scenario; put the command and its arguments in quotes";
   if (rehearse.dry_run || rehearse.repeat > 1 || !rehearse.junit.empty() || run.format == Format::junit ||
@@ -236,7 +295,7 @@ Wrong read_rehearse(const Texts& texts, RehearseArguments& rehearse) {
   if (auto wrong = read_count("--repeat", rehearse.repeat_text, 1, kRepeatsMax, rehearse.repeat)) return wrong;
   if (rehearse.out.empty()) return "--out takes a folder";
   if (auto wrong = read_kafka_home(rehearse)) return wrong;
-  if (!rehearse.run.without.empty()) return "a real Kafka cannot undo a change; use an older --kafka-version";
+  if (!rehearse.run.without.empty()) return "Kafka's own code cannot undo a change; use an older --kafka-version";
   if (rehearse.run.files.empty() && !rehearse.run.describes_scenario()) {
     if (rehearse.client.empty()) return "DIR|FILE is required, or else --from or --fault";
     rehearse.run.files.emplace_back();  // the default cluster
@@ -252,6 +311,7 @@ Wrong read_rehearse(const Texts& texts, RehearseArguments& rehearse) {
 
 constexpr Command kRehearseCommand =
     make_command<RehearseArguments, add_rehearse_options, read_rehearse, rehearse_command>(
-        {"rehearse", Task::investigate, "play scenarios on a real Kafka and compare it with the model", kRehearseHelp});
+        {"rehearse", Task::investigate, "play scenarios on Kafka's own code and compare it with the model",
+         kRehearseHelp});
 
 }  // namespace cli

@@ -9,6 +9,7 @@
 
 #include "cli/output.h"
 #include "cli/rehearse/folders.h"
+#include "cli/rehearse/player.h"
 #include "reports/text/escape.h"
 #include "scenarios/json/text_file.h"
 #include "scenarios/json/value_tree.h"

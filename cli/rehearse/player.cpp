@@ -23,7 +23,7 @@ std::string absolute_path(const std::string& path) {
 }
 
 // Python looks for modules in its working directory first, so it runs where no file of the user can shadow a module.
-ProcessResult run_python(const Player& player, std::vector<std::string> words, ProcessOutput out, ProcessOutput err) {
+ProcessOptions python_call(const Player& player, std::vector<std::string> words, ProcessOutput out, ProcessOutput err) {
   words.insert(words.begin(), player.python);
   ProcessOptions options{.words = std::move(words),
                          .variables = {{"PYTHONDONTWRITEBYTECODE", "1"}},
@@ -36,29 +36,23 @@ ProcessResult run_python(const Player& player, std::vector<std::string> words, P
     const char* path = std::getenv("PYTHONPATH");
     options.variables["PYTHONPATH"] = path == nullptr || *path == '\0' ? player.packages : player.packages + ":" + path;
   }
+  return options;
+}
+
+ProcessResult run_python(ProcessOptions options) {
   ProcessResult result = run_process(std::move(options));
   if (result.end == ProcessEnd::interrupted && result.interruption != SIGINT) std::raise(result.interruption);
   return result;
 }
 
-struct PlayerAnswer {
-  int exit = 0;
-  std::string text{};
-};
-
-PlayerAnswer call_player(const Player& player, const std::string& call, const std::vector<std::string>& paths,
-                         ProcessOutput out) {
+ProcessOptions player_call(const Player& player, const std::string& call, const std::vector<std::string>& rest,
+                           ProcessOutput out) {
   std::vector<std::string> words{"-m", "fencepost.rehearse", call};
+  if (player.is_virtual) words.emplace_back("--virtual");
   if (!player.kafka_home.empty()) words.insert(words.end(), {"--kafka-home", player.kafka_home});
   for (const std::string& entry : player.classpath) words.insert(words.end(), {"--classpath", absolute_path(entry)});
-  words.insert(words.end(), paths.begin(), paths.end());
-  const ProcessResult result = run_python(player, std::move(words), out, ProcessOutput::to_error);
-  if (result.end == ProcessEnd::interrupted) return {kInterrupted};
-  if (result.start_error == 0) return {result.exit_code, result.out};
-  const std::string reason = std::strerror(result.start_error);
-  print_error("fencepost rehearse: cannot start " + player.python + ": " + reason +
-              "; install Python 3 (on Debian: apt-get install python3), or name an interpreter in FENCEPOST_PYTHON\n");
-  return {sim::kMissingTool};
+  words.insert(words.end(), rest.begin(), rest.end());
+  return python_call(player, std::move(words), out, ProcessOutput::to_error);
 }
 
 // nullopt: the text is no such answer.
@@ -82,9 +76,10 @@ PlayerRefusals check_in_folder(const Player& player, const std::vector<std::stri
     paths.push_back(folder + "/" + std::to_string(paths.size() + 1) + ".json");
     if (!write_file(paths.back(), script)) return {kUsage, {}};
   }
-  const auto [exit, answer] = call_player(player, "check", paths, ProcessOutput::captured);
+  const ProcessResult answer = run_python(player_call(player, "check", paths, ProcessOutput::captured));
+  const int exit = exit_of(player, answer);
   if (exit == sim::kMissingTool || exit == kUsage || exit == kInterrupted) return {exit, {}};
-  auto refusals = refusals_in(answer, scripts.size());
+  auto refusals = refusals_in(answer.out, scripts.size());
   if (exit == kGood && refusals) return {kGood, std::move(*refusals)};
   print_error("fencepost rehearse: the Python package gave no usable answer (exit code " + std::to_string(exit) +
               "); install the package that belongs to this program\n");
@@ -93,14 +88,17 @@ PlayerRefusals check_in_folder(const Player& player, const std::vector<std::stri
 
 }  // namespace
 
-std::optional<Player> find_player(const std::string& kafka_home, const std::vector<std::string>& classpath) {
+std::optional<Player> find_player(const std::string& kafka_home, const std::vector<std::string>& classpath,
+                                  bool is_virtual) {
 #ifndef __linux__
-  print_error(
-      "fencepost rehearse: this command needs Linux, because it runs each Kafka node in a network namespace; run it in "
-      "a Linux virtual machine\n");
-  return std::nullopt;
+  if (!is_virtual) {
+    print_error(
+        "fencepost rehearse: this command needs Linux, because it runs each Kafka node in a network namespace; add "
+        "--virtual, which needs no namespaces\n");
+    return std::nullopt;
+  }
 #endif
-  Player player{"python3", python_folder(), kafka_home.empty() ? "" : absolute_path(kafka_home), classpath};
+  Player player{"python3", python_folder(), kafka_home.empty() ? "" : absolute_path(kafka_home), classpath, is_virtual};
   if (const char* named = std::getenv("FENCEPOST_PYTHON"); named != nullptr && *named != '\0') {
     player.python = std::strchr(named, '/') == nullptr ? named : absolute_path(named);
     return player;
@@ -108,8 +106,8 @@ std::optional<Player> find_player(const std::string& kafka_home, const std::vect
   if (!player.packages.empty()) return player;
   if (const std::string beside = program_folder() + "/python3"; access(beside.c_str(), X_OK) == 0)
     player.python = beside;
-  const ProcessResult imported =
-      run_python(player, {"-c", "import fencepost.rehearse"}, ProcessOutput::captured, ProcessOutput::captured);
+  const ProcessResult imported = run_python(
+      python_call(player, {"-c", "import fencepost.rehearse"}, ProcessOutput::captured, ProcessOutput::captured));
   if (imported.end == ProcessEnd::succeeded) return player;
   print_error(
       "fencepost rehearse: this command needs Python 3 with Fencepost's Python package; install Fencepost's wheel with "
@@ -132,7 +130,22 @@ PlayerRefusals check_scripts(const Player& player, const std::vector<std::string
 }
 
 int play_script(const Player& player, const std::string& folder) {
-  return call_player(player, "play", {absolute_path(folder)}, ProcessOutput::to_error).exit;
+  return exit_of(player, run_python(play_call(player, folder, std::nullopt)));
+}
+
+ProcessOptions play_call(const Player& player, const std::string& folder, std::optional<std::uint64_t> seed) {
+  std::vector<std::string> words{absolute_path(folder)};
+  if (seed) words.insert(words.begin(), {"--seed", std::to_string(*seed)});
+  return player_call(player, "play", words, ProcessOutput::to_error);
+}
+
+int exit_of(const Player& player, const ProcessResult& result) {
+  if (result.end == ProcessEnd::interrupted) return kInterrupted;
+  if (result.start_error == 0) return result.exit_code;
+  const std::string reason = std::strerror(result.start_error);
+  print_error("fencepost rehearse: cannot start " + player.python + ": " + reason +
+              "; install Python 3 (on Debian: apt-get install python3), or name an interpreter in FENCEPOST_PYTHON\n");
+  return sim::kMissingTool;
 }
 
 }  // namespace cli

@@ -1,10 +1,13 @@
-// Calls the player, which is the Python package fencepost.rehearse. The player starts the real cluster and records it.
+// Calls the player, which is the Python package fencepost.rehearse. The player starts the cluster and records it.
 // Its standard error is the program's, so the user sees its progress and its messages.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
+
+#include "cli/process/process.h"
 
 namespace cli {
 
@@ -13,11 +16,13 @@ struct Player {
   std::string packages;                // the folder that holds the package; empty: the interpreter has it installed
   std::string kafka_home;              // absolute; empty: the player fetches Kafka
   std::vector<std::string> classpath;  // the folders and jars that come before Kafka's
+  bool is_virtual = false;
 };
 
 // FENCEPOST_PYTHON names the interpreter. Without that variable, an installed program takes the interpreter beside it.
-// nullopt: the system is not Linux, or Python or the package is missing. Standard error has said what to do.
-std::optional<Player> find_player(const std::string& kafka_home, const std::vector<std::string>& classpath);
+// nullopt: Python or the package is missing, or real processes need Linux. Standard error has said what to do.
+std::optional<Player> find_player(const std::string& kafka_home, const std::vector<std::string>& classpath,
+                                  bool is_virtual = false);
 
 struct PlayerRefusals {
   int exit = 0;  // other than 0: there is no answer, and standard error has said why
@@ -29,5 +34,10 @@ PlayerRefusals check_scripts(const Player& player, const std::vector<std::string
 // Plays FOLDER/script.json, and returns the player's exit code. After Ctrl-C it waits until the player has cleaned up,
 // and returns kInterrupted.
 int play_script(const Player& player, const std::string& folder);
+
+// The process that plays FOLDER/script.json, for a caller that supervises it. A virtual play needs a seed.
+ProcessOptions play_call(const Player& player, const std::string& folder, std::optional<std::uint64_t> seed);
+// Returns the exit code of a player that has ended. If it did not start, standard error says what to do.
+int exit_of(const Player& player, const ProcessResult& result);
 
 }  // namespace cli

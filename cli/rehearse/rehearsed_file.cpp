@@ -74,26 +74,28 @@ bool is_recording_of(const sim::Plan& plan, const sim::Recording& recording) {
          std::ranges::equal(planned.producers, recorded.producers, has_same_flows);
 }
 
-}  // namespace
-
-std::string play_name(const RehearsedFile& file) {
-  return file.path.empty() || file.path == kStandardInput ? "scenario" : name_of(file.path);
+// The player leaves the cause of its failure in the play's folder.
+std::string failure_of_player(int exit, const std::string& folder) {
+  const scenarios::Result<std::string> text = scenarios::read_file(folder + "/failure.txt", scenarios::kTextBytesMax);
+  if (text.value) return text.value->substr(0, text.value->find('\n'));
+  return "the player ended with exit code " + std::to_string(exit) + "; standard error has its message";
 }
 
-std::optional<RehearsedFile> load_rehearsed_file(const std::string& path, const RehearseArguments& arguments) {
+std::optional<RehearsedFile> read_rehearsed_file(const std::string& path, const RehearseArguments& arguments,
+                                                 bool prints_warnings) {
   RehearsedFile file;
   file.path = path;
   std::string text;
   scenarios::Result<sim::Plan> loaded = load_for_play(path, arguments, text);
   print_problems(loaded.errors);
-  print_problems(loaded.warnings);
+  if (prints_warnings) print_problems(loaded.warnings);
   for (const scenarios::Problem& problem : loaded.errors) file.refusals.push_back(scenarios::headline_of(problem));
   if (!loaded.value) return file;
   file.is_valid = true;
   file.plan = std::move(*loaded.value);
   sim::set_seed(file.plan, arguments.run.seed.value_or(file.plan.seed));
   for (sim::Fault& fault : file.plan.faults) fault.window.reset();  // every prediction is for the played times
-  print_notes(file.plan);
+  if (prints_warnings) print_notes(file.plan);
   RunArguments only_settings = arguments.run, only_defects = arguments.run;
   only_settings.defects.clear();
   only_defects.settings.clear();
@@ -119,6 +121,23 @@ std::optional<RehearsedFile> load_rehearsed_file(const std::string& path, const 
   return file;
 }
 
+}  // namespace
+
+std::string play_name(const RehearsedFile& file) {
+  return file.path.empty() || file.path == kStandardInput ? "scenario" : name_of(file.path);
+}
+
+std::optional<RehearsedFile> load_rehearsed_file(const std::string& path, const RehearseArguments& arguments) {
+  return read_rehearsed_file(path, arguments, true);
+}
+
+std::optional<RehearsedFile> with_seed(const RehearsedFile& file, const RehearseArguments& arguments,
+                                       std::uint64_t seed) {
+  RehearseArguments seeded = arguments;
+  seeded.run.seed = seed;
+  return read_rehearsed_file(file.path, seeded, false);
+}
+
 std::string script_as_written(const RehearsedFile& file, const RehearseArguments& arguments) {
   return script_for(file, file.plan, arguments).text;
 }
@@ -134,39 +153,39 @@ reports::Play refused_play(const RehearsedFile& file) {
 PreparedPlay prepare_play(const RehearsedFile& file, const RehearseArguments& arguments) {
   // The timing does not depend on the rules that judge, so that --defect and --model-version judge the same play.
   sim::TimingCheck check{sim::TimingCheck::Status::skipped, sim::timing_of(file.plan), {}};
-  if (!arguments.as_written) check = sim::check_timing(file.plan);
+  if (!arguments.as_written && !arguments.is_virtual) check = sim::check_timing(file.plan);
   scenarios::Script script = script_for(file, sim::retimed(file.plan, check.timing), arguments);
   if (!script.left_out.empty()) {
-    print_error(shown_name(file.path) + ": warning: the real cluster does not get " + reports::listed(script.left_out) +
+    print_error(shown_name(file.path) + ": warning: the cluster does not get " + reports::listed(script.left_out) +
                 ", because a rehearsal chooses its own addresses, folders, security and plug-ins\n");
   }
   reports::Play play = refused_play(file);
   play.verdict = reports::PlayVerdict::ready;
   play.kafka_version = file.plan.version;
   play.has_own_classes = !arguments.classpath.empty();
+  if (arguments.is_virtual) play.virtual_seed = file.plan.seed;
   sim::Forecast forecast = sim::forecast_of(sim::retimed(file.judging, check.timing));
   play.preparation = {file.judging, std::move(check), std::move(forecast), file.scaling};
   return {std::move(play), std::move(script.text)};
 }
 
-int perform(const Player& player, const RehearseArguments& arguments, reports::Play& play) {
+void judge_play(int exit, const RehearseArguments& arguments, reports::Play& play) {
   play.verdict = reports::PlayVerdict::not_played;
-  const int exit = play_script(player, play.folder);
   if (exit != kGood) {
-    play.reasons.push_back("the player ended with exit code " + std::to_string(exit) +
-                           "; standard error has its message");
-    return exit;
+    play.reasons.push_back(failure_of_player(exit, play.folder));
+    return;
   }
   std::optional<sim::Recording> recording = load_played(arguments, play);
-  if (!recording || !play.preparation) return exit;
+  if (!recording || !play.preparation) return;
   const reports::Preparation& preparation = *play.preparation;
   if (!is_recording_of(preparation.written, *recording)) {
     play.reasons.emplace_back("the recording has another cluster or other clients than the script");
-    return exit;
+    return;
   }
   for (const std::string& name : preparation.written.defects) sim::plant(*model::find_defect(name), recording->setup);
   recording->setup.script = sim::stopped_at_end(sim::retimed(preparation.written, preparation.timing.timing));
   play.kafka_version = recording->kafka_version;
+  play.virtual_clock = recording->virtual_clock;
   play.reasons = recording->deviations;
   play.review = sim::review_of(*recording, preparation.written, preparation.timing.timing, preparation.forecast,
                                arguments.run.jobs);
@@ -177,7 +196,6 @@ int perform(const Player& player, const RehearseArguments& arguments, reports::P
     play.verdict =
         play.review->conformance.outcome.agrees() ? reports::PlayVerdict::agrees : reports::PlayVerdict::differs;
   }
-  return exit;
 }
 
 }  // namespace cli

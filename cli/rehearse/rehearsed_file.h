@@ -1,12 +1,12 @@
 // One scenario of `fencepost rehearse`, from its file to the verdict of each play.
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "cli/arguments.h"
-#include "cli/rehearse/player.h"
 #include "scenarios/json/json_value.h"
 #include "sim/kernel/plan.h"
 #include "tools/rehearse/report/play.h"
@@ -21,7 +21,7 @@ struct RehearseArguments {
   std::vector<std::string> classpath;
   std::vector<std::string> client;  // the command line of the user's application; there is at most one
   int repeat = 1;
-  bool as_written = false, dry_run = false;
+  bool as_written = false, dry_run = false, is_virtual = false;
 };
 
 struct RehearsedFile {
@@ -36,6 +36,10 @@ struct RehearsedFile {
 
 // Prints the file's problems on standard error. nullopt: --set or --defect is wrong, which is printed as well.
 std::optional<RehearsedFile> load_rehearsed_file(const std::string& path, const RehearseArguments& arguments);
+
+// Returns what --seed would have loaded, without repeating the warnings. The seed also draws the faults' moments.
+std::optional<RehearsedFile> with_seed(const RehearsedFile& file, const RehearseArguments& arguments,
+                                       std::uint64_t seed);
 
 // Returns the name that the folders of the file's plays begin with.
 std::string play_name(const RehearsedFile& file);
@@ -52,7 +56,7 @@ struct PreparedPlay {
 // Checks the timing and makes the prediction.
 PreparedPlay prepare_play(const RehearsedFile& file, const RehearseArguments& arguments);
 
-// Plays the script in the play's folder, and judges the recording. Returns the player's exit code.
-int perform(const Player& player, const RehearseArguments& arguments, reports::Play& play);
+// Gives the play its verdict, from the player's exit code and the recording in the play's folder.
+void judge_play(int exit, const RehearseArguments& arguments, reports::Play& play);
 
 }  // namespace cli

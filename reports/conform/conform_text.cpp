@@ -67,6 +67,7 @@ std::string text_of_row(const ConformedRecording& row, std::size_t width, bool c
   if (found.status == sim::ConformStatus::not_supported) return text + "  " + found.reason + "\n";
   text += fmt::format("  {:>7} of {}, shown: seed {}\n", share_text(found.share),
                       counted(static_cast<std::int64_t>(found.seeds_tried), "seed"), found.judgement.seed);
+  if (row.recording->virtual_clock) text += "    " + virtual_clock_text(*row.recording->virtual_clock) + "\n";
   if (found.race) text += "    race: " + *found.race + "\n";
   if (found.first_difference) {
     text += "    " + criteria_text(found.judgement) + "\n";

@@ -5,6 +5,7 @@
 #include <map>
 
 #include "model/text.h"
+#include "reports/text/escape.h"
 #include "reports/text/words.h"
 
 namespace reports {
@@ -103,15 +104,20 @@ std::optional<std::string> untested_text(const sim::Conformance& found) {
   const std::optional<sim::UntestedHarm>& untested = found.outcome.untested;
   if (!untested) return std::nullopt;
   return fmt::format(
-      "all {} seeds of the scenario predict the {} that Kafka did not show, but with the real timing of faults and "
+      "all {} seeds of the scenario predict the {} that Kafka did not show, but with the played timing of faults and "
       "starts, {} of {} do; play the scenario again, or leave more time between its faults",
       sim::kForecastSeeds, name_of(untested->harm), untested->seeds, found.seeds_tried);
+}
+
+std::string virtual_clock_text(const sim::VirtualClock& clock) {
+  return fmt::format("Kafka's code on a virtual clock · seed {} · JDK {} · fingerprint {}", clock.seed,
+                     one_line(clock.jdk), one_line(clock.fingerprint));
 }
 
 std::optional<std::string> load_shortfall(const sim::OutcomeAgreement& agreement, const model::ClusterConfig& config) {
   for (const sim::OutcomeDifference& difference : agreement.closest.differences) {
     if (difference.kind != sim::OutcomeDifference::Kind::load || difference.recorded > difference.simulated) continue;
-    return fmt::format("the real cluster did not carry the load: {} had answers for {} of about {}",
+    return fmt::format("the cluster did not carry the load: {} had answers for {} of about {}",
                        config.name_of(difference.client), grouped(static_cast<std::uint64_t>(difference.recorded)),
                        counted(difference.simulated, "record"));
   }

@@ -32,4 +32,7 @@ std::optional<std::string> load_shortfall(const sim::OutcomeAgreement& agreement
 // One sentence for each producer with a sim::Handful.
 std::vector<std::string> handful_remarks(const sim::OutcomeAgreement& agreement, const model::ClusterConfig& config);
 
+// "Kafka's code on a virtual clock · seed 1 · JDK 17.0.15 · fingerprint ..."
+std::string virtual_clock_text(const sim::VirtualClock& clock);
+
 }  // namespace reports

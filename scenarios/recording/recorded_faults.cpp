@@ -20,6 +20,7 @@ namespace {
 
 constexpr auto kNodeFaultKeys = std::to_array<std::string_view>({"t", "what", "who"});
 constexpr auto kDiskFaultKeys = std::to_array<std::string_view>({"t", "until", "what", "who"});
+constexpr auto kSlowDiskKeys = std::to_array<std::string_view>({"by_us", "jitter_us", "t", "until", "what", "who"});
 constexpr auto kCutKeys = std::to_array<std::string_view>({"from", "oneway", "t", "to", "until", "what"});
 // `t` is when the tool had returned, `asked` when it was called: the replay elects at `t`.
 constexpr auto kElectKeys = std::to_array<std::string_view>({"asked", "partition", "t", "topic", "type", "what"});
@@ -208,13 +209,22 @@ void read_cut(const Value& row, sim::Fault& fault, RecordingReader& reader) {
   read_until(row, fault, reader);
 }
 
-void read_delay(const Value& row, sim::Fault& fault, RecordingReader& reader) {
+void read_recorded_delay(const Value& row, sim::Fault& fault, RecordingReader& reader) {
   constexpr std::int64_t kLongestUs = 86'400'000'000;
-  if (row.find("from") == nullptr) return read_host_delay(row, fault, reader);
-  read_cut(row, fault, reader);
   fault.by.us = need_number(row, "by_us", kLongestUs, reader);
   if (const Value* jitter = row.find("jitter_us"))
     fault.jitter.us = read_integer(*jitter, "\"jitter_us\"", 0, fault.by.us, reader.problems()).value_or(0);
+}
+
+void read_delay(const Value& row, sim::Fault& fault, RecordingReader& reader) {
+  if (row.find("from") == nullptr) return read_host_delay(row, fault, reader);
+  read_cut(row, fault, reader);
+  read_recorded_delay(row, fault, reader);
+}
+
+void read_disk_delay(const Value& row, sim::Fault& fault, RecordingReader& reader) {
+  read_disk_fault(row, fault, reader);
+  read_recorded_delay(row, fault, reader);
 }
 
 // Without sides, it heals every cut.
@@ -255,6 +265,9 @@ constexpr auto kFaults = std::to_array<FaultWord>({
     {"resume", sim::FaultKind::resume, kNodeFaultKeys, read_who},
     {"wipe", sim::FaultKind::wipe, kNodeFaultKeys, read_who},
     {"fail_disk", sim::FaultKind::fail_disk, kDiskFaultKeys, read_disk_fault},
+    {"hang_disk", sim::FaultKind::hang_disk, kDiskFaultKeys, read_disk_fault},
+    {"slow_disk", sim::FaultKind::slow_disk, kSlowDiskKeys, read_disk_delay},
+    {"reset", sim::FaultKind::reset, kCutKeys, read_cut},
     {"cut", sim::FaultKind::cut, kCutKeys, read_cut},
     {"heal", sim::FaultKind::heal, kCutKeys, read_heal},
     {"delay", sim::FaultKind::delay, kDelayKeys, read_delay},

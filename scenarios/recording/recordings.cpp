@@ -32,7 +32,7 @@ constexpr auto kKeys = std::to_array<std::string_view>({
 constexpr auto kRehearsalKeys = std::to_array<std::string_view>({
     "name",    "recorded_from", "version",    "mode",       "scenario",    "node_ids",       "replaced_classes",
     "faults",  "end",           "settling",   "deviations", "environment", "metadata_facts", "node_facts",
-    "clients", "readers",       "final_logs", "$schema",    "note",
+    "clients", "readers",       "final_logs", "$schema",    "note",        "virtual",
 });
 constexpr auto kRecordedTopicKeys = std::to_array<std::string_view>({"assignment", "config", "name"});
 constexpr auto kRecordedProducerKeys = std::to_array<std::string_view>({
@@ -299,6 +299,7 @@ void read_supported(const Value& json, const std::string& asked_version, sim::Re
     const std::string& version = asked_version.empty() ? recording.kafka_version : asked_version;
     if (!read_rehearsed_set_up(json, version, recording.setup, reader)) return;
     read_node_ids(json, reader);
+    recording.virtual_clock = read_virtual_clock(json, reader);
     recording.setup.settling =
         std::clamp<sim::Millis>(reader.maybe_millis(json, "settling").value_or(0), 0, recording.setup.end);
   } else {

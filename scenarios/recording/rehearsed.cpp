@@ -139,6 +139,21 @@ void read_node_ids(const Value& recording, RecordingReader& reader) {
   }
 }
 
+std::optional<sim::VirtualClock> read_virtual_clock(const Value& recording, RecordingReader& reader) {
+  const Value* written = reader.maybe(recording, "virtual", Value::Kind::object);
+  if (written == nullptr) return std::nullopt;
+  const Value* seed = reader.need(*written, "seed");
+  const Value* jdk = reader.need(*written, "jdk", Value::Kind::string);
+  const Value* fingerprint = reader.need(*written, "fingerprint", Value::Kind::string);
+  if (seed == nullptr || jdk == nullptr || fingerprint == nullptr) return std::nullopt;
+  sim::VirtualClock clock{0, jdk->text, fingerprint->text};
+  const char* end = seed->text.data() + seed->text.size();
+  const std::from_chars_result read = std::from_chars(seed->text.data(), end, clock.seed);
+  if (read.ec == std::errc{} && read.ptr == end) return clock;
+  reader.problems().error("out-of-range", *seed, "a seed is a whole number that is not negative");
+  return std::nullopt;
+}
+
 std::vector<sim::ShownFact> read_shown_facts(const Value& recording, const RecordingReader& reader) {
   std::vector<sim::ShownFact> facts;
   for (const std::string_view key : {"metadata_facts", "node_facts"}) {

@@ -1,6 +1,7 @@
 // The parts that only the recording of a rehearsal has: its scenario, the ids of its nodes, and facts for expectations.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,9 @@ bool read_rehearsed_set_up(const Value& recording, const std::string& version, s
 
 // Reads the member "node_ids", and makes the reader use these ids.
 void read_node_ids(const Value& recording, RecordingReader& reader);
+
+// Reads the member "virtual". nullopt: there is none, or it has a problem.
+std::optional<sim::VirtualClock> read_virtual_clock(const Value& recording, RecordingReader& reader);
 
 // The rows of "metadata_facts" and "node_facts", which have been read without a problem.
 std::vector<sim::ShownFact> read_shown_facts(const Value& recording, const RecordingReader& reader);

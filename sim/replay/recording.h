@@ -230,14 +230,22 @@ struct ShownFact {
 };
 const std::string* field_of(const FactFields& fields, std::string_view name);  // null if there is none
 
+// What identifies a play of Kafka's code on a virtual clock.
+struct VirtualClock {
+  std::uint64_t seed = 0;
+  std::string jdk;          // its version
+  std::string fingerprint;  // of the threads' turns and the bytes that were sent
+};
+
 struct Recording {
   RecordingSetup setup;
   std::string kafka_version;      // as the file has it; RecordingSetup::version is that of the rules
   std::string not_supported;      // why this model cannot replay it; empty: it can
   bool has_observations = false;  // false: only what a replay may be told was in the file
   Observed observed;
-  std::vector<ShownFact> facts;         // of a rehearsal: what the metadata and the nodes' logs show
-  std::vector<std::string> deviations;  // how the play departed from its script
+  std::vector<ShownFact> facts;               // of a rehearsal: what the metadata and the nodes' logs show
+  std::vector<std::string> deviations;        // how the play departed from its script
+  std::optional<VirtualClock> virtual_clock;  // nullopt: real processes were recorded
 };
 
 }  // namespace sim

@@ -41,6 +41,7 @@ def wait_for_interrupt() -> int:
     # Python would delay a handler until the end of a sleep if the signal arrived just before the sleep began.
     inherited = signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGINT])
     assert signal.SIGINT not in inherited, "the real player would never receive SIGINT"
+    note({"call": "waiting"})
     print("fake player: waiting", file=sys.stderr, flush=True)
     if signal.sigtimedwait([signal.SIGINT], 60) is None:
         return 1
@@ -69,8 +70,8 @@ def main() -> int:
     assert sys.argv[1:3] == ["-m", "fencepost.rehearse"], sys.argv
     call, *words = sys.argv[3:]
     note({"call": call, "words": words, "folder": os.getcwd(), "bytecode": not sys.dont_write_bytecode})
-    paths = words
-    while paths[0] in ("--kafka-home", "--classpath"):
+    paths = [word for word in words if word != "--virtual"]
+    while paths[0] in ("--kafka-home", "--classpath", "--seed"):
         paths = paths[2:]
     return check(paths) if call == "check" else play(Path(paths[0]))
 

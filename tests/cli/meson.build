@@ -7,7 +7,7 @@ called += ['audit_commands', 'audit_folders', 'compose_rules', 'rehearse_scaling
 called += ['docs_links', 'impact', 'incidents', 'own_invariants', 'protocol', 'rehearse_prediction', 'serve', 'workloads']
 called += ['answers', 'blame', 'laws', 'set_owners', 'guards', 'one_input', 'what_if', 'groups', 'gate', 'teachers']
 called += ['audit_patch', 'drill', 'from_files', 'gate_script', 'group_promises']
-called += ['limits', 'measures', 'moments', 'questions', 'remedies', 'translations']
+called += ['limits', 'measures', 'moments', 'questions', 'rehearse_virtual', 'remedies', 'translations']
 foreach area : called
   test(
     area,
@@ -51,7 +51,7 @@ test(
 test('the manual is current', python, args: [files('../../packaging/manual.py'), fencepost], suite: 'lint')
 
 # The player of `rehearse`, without Java.
-foreach area : ['overlaps', 'parts', 'saved_logs']
+foreach area : ['overlaps', 'parts', 'saved_logs', 'virtual']
   test(
     'player_' + area,
     python,

@@ -1,4 +1,4 @@
-// One play of a scenario on a real Kafka, as the reports of `rehearse` take it.
+// One play of a scenario on Kafka's own code, as the reports of `rehearse` take it.
 #pragma once
 
 #include <cstddef>
@@ -30,11 +30,13 @@ struct Play {
   PlayVerdict verdict = PlayVerdict::refused;
   std::vector<std::string> reasons;  // why the scenario was refused, or was not played as written
   std::string folder;                // empty: there is none
-  std::string kafka_version;         // of the real cluster; empty for a refused scenario
+  std::string kafka_version;         // of the cluster; empty for a refused scenario
   bool has_own_classes = false;      // the user's classes replace some of Kafka's
   bool is_skipped = false;           // the scenario is refused, but is valid and was only found in a folder
   std::optional<Preparation> preparation;
-  std::optional<sim::Review> review;  // only with a preparation
+  std::optional<sim::Review> review;               // only with a preparation
+  std::optional<std::uint64_t> virtual_seed;       // nullopt: the play is for real processes
+  std::optional<sim::VirtualClock> virtual_clock;  // as the recording has it
 };
 
 // --- play_words.cpp ---

@@ -47,6 +47,12 @@ void write_preparation(JsonWriter& json, const Play& play, const Preparation& pr
       std::to_array<std::string_view>({"skipped", "robust", "retimed", "sensitive", "chance", "too_large"});
   json.member("folder", play.folder);
   json.member("kafka_version", play.kafka_version);
+  json.member("played_on", play.virtual_seed ? "Kafka's code on a virtual clock" : "real processes");
+  if (play.virtual_seed) json.member("seed", *play.virtual_seed);
+  if (play.virtual_clock) {
+    json.member("jdk", play.virtual_clock->jdk);
+    json.member("fingerprint", play.virtual_clock->fingerprint);
+  }
   json.member("model_version", play.review ? play.review->version : preparation.written.version);
   json.list("defects", preparation.written.defects);
   json.member("timing", kStatuses.at(static_cast<std::size_t>(preparation.timing.status)));

@@ -36,16 +36,17 @@ class PlayPage {
   std::string text_;
 };
 
-void add_timing(const Preparation& preparation, PlayPage& page) {
+void add_timing(const Play& play, const Preparation& preparation, PlayPage& page) {
   std::vector<std::string> lines{timing_summary(preparation)};
   for (std::string& line : sensitive_faults(preparation)) lines.push_back(std::move(line));
-  page.add("timing", lines);
+  if (!play.virtual_seed) page.add("timing", lines);  // a virtual play always has the exact times
   page.add("changes", timing_changes(preparation));
   page.add("scaled", preparation.scaling);
   constexpr std::int64_t kNoticeableBytes = 10'000'000;
   if (preparation.forecast.bytes >= kNoticeableBytes)
     page.add("size", {"the replicas store about " + model::bytes_text(preparation.forecast.bytes) +
-                      ", first in memory and then in the play's folder"});
+                      (play.virtual_seed ? ", first in a temporary folder" : ", first in memory") +
+                      " and then in the play's folder"});
 }
 
 void add_prediction(const Preparation& preparation, PlayPage& page) {
@@ -84,7 +85,7 @@ void add_review(const Play& play, const Preparation& preparation, const sim::Rev
   if (const auto first = first_outcome_difference(review.conformance.outcome, config)) page.add("difference", {*first});
   const sim::Forecast& forecast = preparation.forecast;
   if (play.verdict == PlayVerdict::agrees && review.unpredicted) {
-    page.add("but", {"this is not the outcome that was predicted with the scenario's own seed; a race or the real "
+    page.add("but", {"this is not the outcome that was predicted with the scenario's own seed; a race or the played "
                      "timing went another way, which the model allows too",
                      difference_text(*review.unpredicted, config, "the prediction")});
   }
@@ -93,9 +94,10 @@ void add_review(const Play& play, const Preparation& preparation, const sim::Rev
              {fmt::format("the model has the {} in {} of {} seeds, so one play does not rule it out; try --repeat 5",
                           name_of(*forecast.harm), forecast.seeds_harmed, sim::kForecastSeeds)});
   }
-  page.add("real Kafka", outcome_lines(review.outcome, review.episodes, config, page.is_verbose()));
+  page.add(play.virtual_seed ? "outcome" : "real Kafka",
+           outcome_lines(review.outcome, review.episodes, config, page.is_verbose()));
   if (review.unpredicted) add_prediction(preparation, page);
-  add_timing(preparation, page);
+  add_timing(play, preparation, page);
   const sim::OutcomeAgreement& agreement = review.conformance.outcome;
   std::vector<std::string> remarks = handful_remarks(agreement, config);
   if (!agreement.not_compared.empty()) remarks.push_back("not compared: " + joined(agreement.not_compared, ", "));
@@ -115,7 +117,7 @@ std::string_view headline_of(const Play& play) {
 std::string text_before_play(const Play& play, std::size_t columns, bool is_verbose) {
   PlayPage page(columns, is_verbose);
   if (play.preparation) {
-    add_timing(*play.preparation, page);
+    add_timing(play, *play.preparation, page);
     add_prediction(*play.preparation, page);
   }
   return fmt::format("rehearsing {} in {}\n{}", one_line(play.name), one_line(play.folder), page.text());
@@ -128,12 +130,19 @@ std::string text_of_play(const Play& play, bool colour, std::size_t columns, boo
   std::string text = name + paint(headline, kInks.at(static_cast<std::size_t>(play.verdict)), colour) + ": ";
   append_wrapped(text, conclusion_of(play), 4, columns, width_of(name) + headline.size() + 2);
   PlayPage page(columns, is_verbose);
+  if (play.virtual_clock) {
+    page.add("played on", {virtual_clock_text(*play.virtual_clock)});
+  } else if (play.virtual_seed) {
+    page.add("meant for", {fmt::format("Kafka's code on a virtual clock · seed {}", *play.virtual_seed)});
+  }
   page.add("because", play.reasons);
+  if (play.verdict == PlayVerdict::not_played && !play.virtual_seed)
+    page.add("hint", {"with --virtual, faults keep their exact times, and a busy machine changes nothing"});
   if (play.preparation && play.review) {
     add_review(play, *play.preparation, *play.review, page);
     page.add("recording", {play.folder + "/recording.json"});
   } else if (play.preparation && play.verdict == PlayVerdict::ready) {
-    add_timing(*play.preparation, page);
+    add_timing(play, *play.preparation, page);
     add_prediction(*play.preparation, page);
     page.add("script", {play.folder + "/script.json"});
   }

@@ -75,6 +75,8 @@ void refuse_in_faults(const sim::Plan& plan, RefusalList& refusals) {
   for (const sim::Fault& fault : plan.faults) {
     if (fault.pin_connect || fault.pin_register || fault.pin_isr_check) refusals.add("pins", kPins);
     if (fault.kind == sim::FaultKind::reassign && fault.throttle) refusals.add("throttle", kThrottles);
+    if (fault.kind == sim::FaultKind::slow_disk && fault.by.us == 0)
+      refusals.add("slow_disk", "slow a disk down by a \"factor\"; give a time in \"by\"");
     if (fault.throttled_leaders) refusals.add(kThrottledLeaders, kThrottles);
     if (fault.throttled_followers) refusals.add(kThrottledFollowers, kThrottles);
   }
@@ -93,7 +95,7 @@ void refuse_in_faults(const sim::Plan& plan, RefusalList& refusals) {
 std::vector<std::string> refusals_of(const sim::Plan& plan, const Value& scenario) {
   RefusalList refusals;
   if (!plan.defects.empty())
-    refusals.add("defects", "plant a defect in a real Kafka; --defect plants one in the model only");
+    refusals.add("defects", "plant a defect in Kafka's own code; --defect plants one in the model only");
   if (scenario.find("pins") != nullptr) refusals.add("pins", kPins);
   refuse_in_cluster(plan, *scenario.find("cluster"), refusals);
   refuse_in_faults(plan, refusals);

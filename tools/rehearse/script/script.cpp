@@ -294,7 +294,7 @@ class ScriptWriter {
     write_targets(fault.from, "from", step);
     write_targets(fault.to, "to", step);
     if (!fault.from.empty()) member_in(step, "one_way") = truth_value(fault.one_way);
-    if (fault.kind == sim::FaultKind::delay) {
+    if (fault.kind == sim::FaultKind::delay || fault.kind == sim::FaultKind::slow_disk) {
       member_in(step, "by_us") = integer_value(fault.by.us);
       member_in(step, "jitter_us") = integer_value(fault.jitter.us);
     }

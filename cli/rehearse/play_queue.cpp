@@ -1,0 +1,70 @@
+#include "cli/rehearse/play_queue.h"
+
+#include <algorithm>
+#include <csignal>
+#include <utility>
+
+#include "cli/output.h"
+
+namespace cli {
+namespace {
+
+constexpr model::Duration kSupervisionInterval = model::milliseconds(10);
+
+}  // namespace
+
+PlayQueue::PlayQueue(Player player, const RehearseArguments& arguments, int jobs)
+    : player_(std::move(player)), arguments_(arguments), jobs_(jobs) {}
+
+PlayQueue::~PlayQueue() {
+  for (const Entry& entry : entries_) entry.process->stop_at_limit();
+  await_players();
+}
+
+bool PlayQueue::is_full() const {
+  return std::ranges::count_if(entries_, [](const Entry& entry) { return !entry.process->has_ended(); }) >= jobs_;
+}
+
+void PlayQueue::start(reports::Play play) {
+  if (jobs_ == 1) announce(play);
+  if (!signals_) signals_.emplace();
+  ProcessOptions options = play_call(player_, play.folder, play.virtual_seed);
+  if (jobs_ > 1) options.err = ProcessOutput::captured;
+  entries_.push_back({std::move(play), std::make_unique<Process>(std::move(options))});
+}
+
+std::optional<EndedPlay> PlayQueue::poll() {
+  if (!signals_) return std::nullopt;
+  const std::optional<Signal> signal = signals_->take();
+  if (signal) {
+    for (const Entry& entry : entries_) entry.process->interrupt(*signal);
+    await_players();
+    entries_.clear();
+    signals_.reset();
+    if (signal->number != SIGINT) std::raise(signal->number);
+    return EndedPlay{{}, kInterrupted};
+  }
+  for (const Entry& entry : entries_) entry.process->supervise(kSupervisionInterval);
+  if (!entries_.front().process->has_ended()) return std::nullopt;
+
+  Entry oldest = std::move(entries_.front());
+  entries_.pop_front();
+  if (entries_.empty()) signals_.reset();
+  if (jobs_ > 1) announce(oldest.play);
+  print_error(oldest.process->result().err);
+  const int exit = exit_of(player_, oldest.process->result());
+  judge_play(exit, arguments_, oldest.play);
+  return EndedPlay{std::move(oldest.play), exit};
+}
+
+void PlayQueue::announce(const reports::Play& play) const {
+  print_error(reports::text_before_play(play, columns(), arguments_.run.verbose));
+}
+
+void PlayQueue::await_players() {
+  for (const Entry& entry : entries_) {
+    while (!entry.process->has_ended()) entry.process->supervise(kSupervisionInterval);
+  }
+}
+
+}  // namespace cli

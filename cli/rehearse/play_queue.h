@@ -1,0 +1,54 @@
+// Plays scripts, several at a time, and returns the judged plays in the order of their starts.
+#pragma once
+
+#include <deque>
+#include <memory>
+#include <optional>
+
+#include "cli/process/process.h"
+#include "cli/process/signals.h"
+#include "cli/rehearse/player.h"
+#include "cli/rehearse/rehearsed_file.h"
+#include "tools/rehearse/report/play.h"
+
+namespace cli {
+
+struct EndedPlay {
+  reports::Play play;
+  int exit = 0;  // the player's
+};
+
+class PlayQueue {
+ public:
+  // With more than one job, a player's progress is printed only when its play has ended.
+  PlayQueue(Player player, const RehearseArguments& arguments, int jobs);
+  ~PlayQueue();  // stops the remaining players, and waits until they have cleaned up
+  PlayQueue(const PlayQueue&) = delete;
+  PlayQueue& operator=(const PlayQueue&) = delete;
+
+  bool is_empty() const { return entries_.empty(); }
+  bool is_full() const;
+
+  // The play's folder has its script.
+  void start(reports::Play play);
+
+  // Supervises the players for a moment, and passes signals on. Returns the oldest play if that has ended.
+  std::optional<EndedPlay> poll();
+
+ private:
+  struct Entry {
+    reports::Play play;
+    std::unique_ptr<Process> process;
+  };
+
+  void announce(const reports::Play& play) const;
+  void await_players();
+
+  Player player_;
+  const RehearseArguments& arguments_;
+  int jobs_;
+  std::optional<HeldSignals> signals_;  // while there are entries
+  std::deque<Entry> entries_;
+};
+
+}  // namespace cli
