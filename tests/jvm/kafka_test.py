@@ -1,0 +1,191 @@
+#!/usr/bin/env python3
+"""Plays scenarios on Kafka's code with `rehearse --virtual`: `kafka_test.py PROGRAM [TEST...]`. Speaks TAP.
+
+JAVA_HOME chooses the JDK, and XDG_CACHE_HOME the folder for Kafka's jars."""
+
+import contextlib
+import json
+import os
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
+
+import tap  # noqa: E402
+from fencepost.rehearse.distribution import from_maven  # noqa: E402
+from fencepost.rehearse.virtual.jdk import find_jdk, installed_homes  # noqa: E402
+from place import Place  # noqa: E402
+from tap import has, same  # noqa: E402
+
+MARK = f"virtual-test-{os.getpid()}"  # in the environment of every process that the test starts
+PLACE = Place(sys.argv[1], {**os.environ, "MARK": MARK})
+PLACE.env["TMPDIR"] = tempfile.mkdtemp(dir=PLACE.name)
+SCENARIOS, GAPS = ROOT / "tests/jvm/scenarios", ROOT / "tests/random/gaps"
+SKIPPED_EPOCH = ["skipped-epoch-wide", "--kafka-version", "4.4"]
+NOBODY = 65534
+
+
+def plays(*arguments, program=PLACE.program, cwd=PLACE.name, env=(), **options):
+    """Each play also has the command's `exit`, and the text of its `recording`."""
+    command = [program, "rehearse", "--virtual", "--format", "json", *map(str, arguments)]
+    done = subprocess.run(command, cwd=cwd, env={**PLACE.env, **dict(env)}, capture_output=True, check=False, **options)
+    assert done.stdout, done.stderr.decode()
+    found = json.loads(done.stdout)["plays"]
+    for play in found:
+        recording = Path(cwd, play.get("folder", ""), "recording.json")
+        play.update(exit=done.returncode, recording=recording.read_text() if recording.exists() else None)
+    return found
+
+
+def agreeing(*arguments, **options):
+    found = plays(*arguments, **options)
+    for play in found:
+        assert play["verdict"] == "agrees", (play["name"], play["reasons"], play.get("first_difference"))
+    return found
+
+
+def leftovers():
+    """The processes and temporary files of the test's plays."""
+    found = os.listdir(PLACE.env["TMPDIR"])
+    for path in Path("/proc").glob("[0-9]*/environ"):
+        with contextlib.suppress(OSError):
+            found += [path.with_name("comm").read_text().strip()] if MARK.encode() in path.read_bytes() else []
+    return found
+
+
+def test_skipped_epoch():
+    """Kafka loses one record, each fault has its exact time, and the recording names its play"""
+    (play,) = agreeing(*SKIPPED_EPOCH)
+    recording = json.loads(play["recording"])
+    same((play["exit"], play["recorded"]["lost"], leftovers()), (0, 1, []))
+    same([row["t"] for row in recording["faults"]], [3, 10, 10.8, 11, 13.2, 14.2, 22, 28, 29, 33])
+    has(recording["recorded_from"], "Kafka's code on a virtual clock")
+    same((play["seed"], play["jdk"], len(play["fingerprint"])), (1, find_jdk(installed_homes()).version, 16))
+
+
+def test_fix():
+    """The loss disappears with a fixed class before the jars of --kafka-home"""
+    jars = shutil.copytree(from_maven("4.4").jars[0].parent, PLACE.path("my kafka/libs"))
+    asm = [f"--add-exports=java.base/jdk.internal.org.objectweb.asm{part}=ALL-UNNAMED" for part in ("", ".tree")]
+    java = [find_jdk(installed_homes()).tool("java"), *asm, "-cp", f"{jars}/*"]
+    subprocess.run([*java, ROOT / "tests/jvm/fixes/SkippedEpochFix.java", PLACE.path("fix")], check=True)
+    (play,) = plays("skipped-epoch-wide", "--kafka-home", "my kafka", "--classpath", "fix")
+    same((play["verdict"], play["harm_occurred"], play["recorded"]["lost"]), ("differs", False, 0))
+    assert play["recorded"]["acknowledged"] > 200
+
+
+def test_serious_bugs():
+    """The other five serious bugs appear within three seeds"""
+
+    def loses(play):
+        return play["recorded"]["lost"] > 0
+
+    def has_no_controller(play):
+        return any("controller is none" in row["text"] and row["result"] == "met" for row in play["expectations"])
+
+    for path, shows in [
+        (GAPS / "moved-replica-stays-eligible.json", loses),
+        (GAPS / "forgotten-isr-change-wide.json", loses),
+        (GAPS / "raised-min-isr-wide.json", loses),
+        (GAPS / "removed-leader.json", has_no_controller),
+        (SCENARIOS / "other/added-voter-refuses-pre-vote.json", has_no_controller),
+    ]:
+        assert any(shows(*plays(path, "--kafka-version", "4.4", "--seed", seed)) for seed in (1, 2, 3)), path.name
+
+
+@contextlib.contextmanager
+def another_installation():
+    """Yields the options of a play in another folder with an empty cache. Root also changes the user."""
+    with tempfile.TemporaryDirectory(prefix="josé's folder ") as name:
+        home = Path(name)
+        (home / "bin").mkdir()
+        program = shutil.copy(PLACE.program, home / "bin")
+        for folder in ("python/fencepost", "jvm"):
+            shutil.copytree(ROOT / folder, home / "share/fencepost" / folder)
+        for jars in (from_maven(version).jars[0].parent for version in ("3.9", "4.4")):
+            shutil.copytree(jars, home / ".cache/fencepost" / jars.name)
+        shutil.copytree(SCENARIOS / "repeatable", home / "repeatable")
+        env = {"HOME": name, "TMPDIR": name, "XDG_CACHE_HOME": "", "TZ": "Asia/Seoul", "LC_ALL": "C"}
+        options = {"program": program, "cwd": home, "env": env}
+        if os.geteuid() == 0:
+            subprocess.run(["chown", "-R", str(NOBODY), home], check=True)
+            options.update(user=NOBODY, group=NOBODY, extra_groups=[])
+            env["PATH"] = os.defpath
+        yield options
+
+
+def test_repeatable():
+    """Six plays repeat byte for byte when they share the CPUs, in another folder and as another user"""
+    alone = agreeing(SCENARIOS / "repeatable", "--jobs", 1)
+    with another_installation() as options:
+        crowded = agreeing("repeatable", "--jobs", 6, **options)
+    same((len(alone), len(crowded)), (6, 6))
+    for first, second in zip(alone, crowded):
+        same((first["name"], first["fingerprint"]), (second["name"], second["fingerprint"]))
+        same(first["recording"], second["recording"])
+    same([play["name"] for play in alone if play["recorded"]["lost"]], ["power-loss"])
+
+
+def test_first_controller():
+    """Each seed has its own fingerprint, and c1 wins the first election even among two voters"""
+    cluster = {"mode": "kraft", "version": "4.4", "controllers": 2, "brokers": 1}
+    cluster["topics"] = {"t": {"partitions": [[1]]}}
+    PLACE.write("two.json", json.dumps({"cluster": cluster, "until": "1s"}))
+    found = agreeing("two.json", "--repeat", 8)
+    same(len({play["fingerprint"] for play in found}), 8)
+    for play in found:
+        facts = json.loads(play["recording"])["metadata_facts"]
+        same({fact["leader"] for fact in facts if fact["fact"] == "leader_change"}, {101})
+
+
+def test_request_timeout():
+    """A fetcher notices its request timeout during a long cut, as on real processes"""
+    (play,) = agreeing(SCENARIOS / "other/long-cut.json")
+    for broker in ("b1", "b2"):
+        has(PLACE.read(f"{play['folder']}/logs/{broker}.log"), "due to request timeout")
+
+
+def test_slow_disks():
+    """A follower stays in the ISR with a slow disk, and leaves it while its disk hangs"""
+    (play,) = agreeing(SCENARIOS / "other/slow-disks.json")
+    same([len(state["isr"]) for state in play["recorded"]["states"]], [3, 2, 3])
+
+
+def test_lack_of_memory():
+    """A JVM without enough memory gives its cause, and no verdict on Kafka"""
+    agreeing(SCENARIOS / "repeatable/delay.json")  # fills the cache
+    (play,) = plays(SCENARIOS / "repeatable/delay.json", env={"JAVA_TOOL_OPTIONS": "-Xmx24m"})
+    same((play["verdict"], play["exit"], play["recording"], leftovers()), ("not_played", 12, None, []))
+    has(play["reasons"][0], "ran out of memory")
+
+
+def wait_until(condition):
+    deadline = time.monotonic() + 300
+    while not condition():
+        assert time.monotonic() < deadline, leftovers()
+        time.sleep(0.1)
+
+
+def test_interrupted():
+    """Neither Ctrl-C nor the death of the program leaves a JVM or a temporary file"""
+    for send, number, code in [(os.killpg, signal.SIGINT, 130), (os.kill, signal.SIGKILL, -9)]:
+        out = Path(PLACE.path(number.name))
+        command = [PLACE.program, "rehearse", "--virtual", *SKIPPED_EPOCH, "--until", "1h", "--repeat", "3", "-j", "2"]
+        with subprocess.Popen([*command, "-o", out], env=PLACE.env, start_new_session=True) as process:
+            wait_until(lambda out=out: len(list(out.glob("*/logs/b1.log"))) == 2)
+            same(leftovers().count("java"), 2)
+            send(process.pid, number)
+            same(process.wait(), code)
+        if number == signal.SIGKILL:
+            wait_until(lambda: not leftovers())
+        same((leftovers(), list(out.glob("*/recording.json"))), ([], []))
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))
