@@ -195,7 +195,7 @@ namespaces, iproute2 and a quiet machine.
 The command first scales high rates and large sizes down, as far as the model keeps the outcome. For
 real processes, it also shortens long repairs, and looks for a timing whose outcome survives moving
 each fault by a second. Each play leaves its script, its recording and the logs in a new folder.
-The scenario's expectations are checked too, but set no exit code.
+The scenario's expectations are checked too. They can fail a JUnit report, but set no exit code.
 
 A play "agrees" (exit code 0) if at least 5 % of 200 seeds have its outcome, and "agrees, but rare"
 (0) if fewer do. It "differs" (10) if no seed does. A scenario that cannot be played is "refused"

@@ -192,6 +192,12 @@ void judge_play(int exit, const RehearseArguments& arguments, reports::Play& pla
   if (auto shortfall = reports::load_shortfall(play.review->conformance.outcome, recording->setup.config))
     play.reasons.push_back(*shortfall);
   if (const auto untested = reports::untested_text(play.review->conformance)) play.reasons.push_back(*untested);
+  if (play.review->conformance.outcome.agrees()) {
+    for (const sim::Fault& fault : play.review->idle_faults) {
+      play.reasons.push_back("\"" + fault.text + "\" at " + reports::short_seconds({fault.at.us}) +
+                             " had no effect; correct or remove that fault");
+    }
+  }
   if (play.reasons.empty()) {
     play.verdict =
         play.review->conformance.outcome.agrees() ? reports::PlayVerdict::agrees : reports::PlayVerdict::differs;

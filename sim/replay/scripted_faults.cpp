@@ -8,9 +8,6 @@
 namespace sim {
 namespace {
 
-// The player reports a step that is later than this as a deviation.
-constexpr Millis kLatestStep = 1'000;
-
 // Returns the time at which the player applied a timed fault, and removes that row from `recorded`. A fault without
 // any effect has no row, and keeps its time.
 Time take_played_time(const Fault& fault, std::vector<Fault>& recorded) {

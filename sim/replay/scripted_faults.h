@@ -11,6 +11,9 @@
 
 namespace sim {
 
+// The player reports a step that is later than this as a deviation.
+inline constexpr Millis kLatestStep = 1'000;
+
 // Whether the fault waits for a fact or a state.
 bool has_trigger(const Fault& fault);
 

@@ -66,6 +66,17 @@ def test_agrees():
     same(PLACE.run("conform", f"first/{NAME}-1/recording.json", "--seeds", "5").returncode, 0)
 
 
+def test_idle_fault():
+    """A fault without any effect prevents an agreement, but hides no difference"""
+    scenario = library(NAME)
+    scenario["faults"].append({"at": "50s", "start": "b2"})
+    scenario["expect"] = [{"at": "59s", "leader(t-0)": "b1"}]
+    play = played(scenario, skipped_epoch(), *AS_RECORDED)
+    same((play["exit"], play["reasons"]), (12, ['"start b2" at 50 s had no effect; correct or remove that fault']))
+    has(play["expectations"][0]["detail"], "it was b2 from 22.")  # later changes of the ISR keep the leader
+    same(played(scenario, with_larger_loss(), *AS_RECORDED)["exit"], 10)
+
+
 def test_differs():
     """A recording with a much larger loss differs, with exit code 10 and the first difference"""
     play = played(library(NAME), with_larger_loss(), *AS_RECORDED)

@@ -6,6 +6,7 @@
 
 #include "model/data/sizes.h"
 #include "sim/replay/replay.h"
+#include "sim/replay/scripted_faults.h"
 #include "sim/run/run.h"
 #include "tools/rehearse/compare/recorded_episodes.h"
 
@@ -36,6 +37,25 @@ std::vector<Episode> episodes_of_run(Plan plan, const Simulated& simulated) {
   plan.boot_draw = simulated.boot_draw;
   plan.expectations.clear();
   return run(plan, {.keep_figures = true}).impact.episodes;
+}
+
+// The player records only the steps that changed something. A step can still matter without a row, as when a second
+// crash keeps a server down for longer, so the model must agree.
+std::vector<Fault> idle_faults_of(const Recording& recording, const Plan& played) {
+  std::vector<Fault> idle;
+  std::optional<Outcome> simulated;
+  for (std::size_t row = 0; row < played.faults.size(); ++row) {
+    const Fault& fault = played.faults[row];
+    const auto is_its_row = [&](const Fault& recorded) {
+      const Millis delay = millis_of(recorded.at) - millis_of(fault.at);
+      return recorded.kind == fault.kind && delay >= 0 && delay <= kLatestStep;
+    };
+    if (fault.is_old_topic || has_trigger(fault) || std::ranges::any_of(recording.setup.faults, is_its_row)) continue;
+    if (!simulated) simulated = run(played, {});
+    const auto has_effect = [&](const RecordedFault& one) { return one.applied.row == row && one.effect.any(); };
+    if (std::ranges::none_of(simulated->faults, has_effect)) idle.push_back(fault);
+  }
+  return idle;
 }
 
 }  // namespace
@@ -89,6 +109,7 @@ Review review_of(const Recording& recording, const Plan& written, const Timing& 
   if (!comparison.agrees()) review.unpredicted = comparison.differences.front();
   review.has_predicted_harm = forecast.harm && has_harm(review.outcome, *forecast.harm, recording.setup.config);
   review.episodes = recorded_episodes(recording, review.outcome);
+  review.idle_faults = idle_faults_of(recording, retimed(written, timing));
   return review;
 }
 

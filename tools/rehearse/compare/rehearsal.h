@@ -45,6 +45,7 @@ struct Review {
   std::vector<CheckedExpectation> expectations;  // by Plan::expectations
   bool has_predicted_harm = false;
   std::vector<Episode> episodes{};
+  std::vector<Fault> idle_faults{};  // they found nothing to change in the play, and have no effect in the model
 };
 // The recording is of `written` with that timing, and has observations.
 Review review_of(const Recording& recording, const Plan& written, const Timing& timing, const Forecast& forecast,

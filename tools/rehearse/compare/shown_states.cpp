@@ -34,8 +34,9 @@ StateValues partition_values(const Condition& condition, const Recording& record
   StateValues values{{INT64_MIN, "none"}};
   for (const StoryFact& fact : recording.observed.story) {
     if (fact.kind != StoryFact::Kind::partition_state || fact.partition != condition.partition) continue;
-    values.push_back(
-        {fact.t, condition.word == Condition::Word::isr ? set_text(fact.isr, config) : config.name_of(fact.node)});
+    const std::string text =
+        condition.word == Condition::Word::isr ? set_text(fact.isr, config) : config.name_of(fact.node);
+    if (text != values.back().text) values.push_back({fact.t, text});
   }
   return values;
 }

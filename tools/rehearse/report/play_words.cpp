@@ -101,6 +101,9 @@ std::string harm_clause(const sim::Forecast& forecast, const sim::Review& review
   if (sim::totals_of(review.outcome).lost > 0 && forecast.harm != sim::RehearsedHarm::loss)
     return "Kafka lost records, which was not predicted; ";
   if (!forecast.harm) return "";
+  // The harm's size may be the very difference.
+  if (review.has_predicted_harm && !review.conformance.outcome.agrees())
+    return fmt::format("a {} occurred, but ", name_of(*forecast.harm));
   if (2 * forecast.seeds_harmed < sim::kForecastSeeds) {
     return fmt::format("{} {} occurred, as in {} of {} predictions; ", review.has_predicted_harm ? "a" : "no",
                        name_of(*forecast.harm),
@@ -147,10 +150,7 @@ std::string conclusion_of(const Play& play) {
   const std::string share =
       fmt::format("{} of {} seeds ({})", found.outcome.seeds, found.seeds_tried, share_text(found.outcome.share));
   const std::string judge = judging_model(play, *play.preparation);
-  if (play.verdict == PlayVerdict::not_played) {
-    return fmt::format("the play departed from its script, so it decides nothing; {} has its outcome in {}", judge,
-                       share);
-  }
+  if (play.verdict == PlayVerdict::not_played) return "the play departed from its script, so it decides nothing";
   return fmt::format("{}{} has the outcome of Kafka {}{} in {}", harm_clause(play.preparation->forecast, *play.review),
                      judge, play.kafka_version, play.has_own_classes ? " with your classes" : "", share);
 }
