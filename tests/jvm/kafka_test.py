@@ -133,15 +133,17 @@ def test_repeatable():
 
 
 def test_first_controller():
-    """Each seed has its own fingerprint, and c1 wins the first election even among two voters"""
+    """Each seed has its own fingerprint, and the script's controller wins the first election even among two voters"""
     cluster = {"mode": "kraft", "version": "4.4", "controllers": 2, "brokers": 1}
     cluster["topics"] = {"t": {"partitions": [[1]]}}
+    cluster["config"] = {"controller.quorum.election.timeout.ms": 150}  # either voter could win
     PLACE.write("two.json", json.dumps({"cluster": cluster, "until": "1s"}))
     found = agreeing("two.json", "--repeat", 8)
     same(len({play["fingerprint"] for play in found}), 8)
     for play in found:
-        facts = json.loads(play["recording"])["metadata_facts"]
-        same({fact["leader"] for fact in facts if fact["fact"] == "leader_change"}, {101})
+        recording = json.loads(play["recording"])
+        wanted = recording["node_ids"][json.loads(PLACE.read(play["folder"] + "/script.json"))["controller_at_0"]]
+        same({fact["leader"] for fact in recording["metadata_facts"] if fact["fact"] == "leader_change"}, {wanted})
 
 
 def test_request_timeout():

@@ -15,6 +15,7 @@ import contextlib
 import dataclasses
 import json
 import sys
+from datetime import datetime, timezone
 from pathlib import Path
 
 from fencepost.rehearse import distribution, isolation, machine
@@ -114,8 +115,11 @@ def _play_virtual(folder: Path, home: Path | None, own_classes: list[Path], seed
 
 def _boot_and_play(cluster: Cluster, progress: Progress) -> Play:
     cluster.boot()
-    progress.say(f"playing {cluster.script.name} for {cluster.script.until_ms / 1000:g} s")
-    return Player(cluster, progress).run()
+    player, script = Player(cluster, progress), cluster.script
+    zero = datetime.fromtimestamp(player.zero, timezone.utc).time().isoformat("milliseconds")
+    progress.say(f"playing {script.name} for {script.until_ms / 1000:g} s; 0 s is {zero} in the logs")
+    progress.event(0, f"  {cluster.state.controller} is the controller")
+    return player.run()
 
 
 def _record(folder: Path, script: Script, release: str, replaced: dict[str, str], play: Play) -> None:

@@ -70,7 +70,8 @@ class Cluster:
             self._boot_zookeeper(self.script.controller_at_0)
         self.servers.start(names)
         brokers = {name for name in names if self.script.server(name).is_broker}
-        self._await("the brokers did not start", lambda: brokers <= self.state.registered & self.state.started)
+        self._await("the brokers did not register", lambda: brokers <= self.state.registered)
+        self._await('not every broker logged the usual line "started"', lambda: brokers <= self.state.started)
         if self.machine.is_virtual:
             self._clock.sleep(_WARM_UP)
         for topic in self.script.topics:

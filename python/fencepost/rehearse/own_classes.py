@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import sys
 import zipfile
 from pathlib import Path
 
@@ -46,4 +47,7 @@ def replaced_classes(kafka: Kafka) -> dict[str, str]:
             f"--classpath replaces no class of Kafka {kafka.release}; "
             "name a jar, or the folder that `javac -d` wrote, which contains org/ or kafka/"
         )
+    for entry in kafka.own_classes:
+        if not _class_files(entry) & released:  # it may be a library that the other entries need
+            print(f"fencepost rehearse: warning: {entry} of --classpath replaces no class of Kafka", file=sys.stderr)
     return {name.removesuffix(".class").replace("/", "."): digests[name] for name in sorted(digests)}

@@ -53,6 +53,10 @@ class Player:
         self._facts_seen = 0
         self._last_step = self._script.until + _LEAD  # a fault that began a little late still ends
 
+    @property
+    def zero(self) -> float:
+        return self._play.zero
+
     def run(self) -> Play:
         """Returns when the scenario has ended and all processes are killed."""
         return self.finish(self.play_steps(lambda: False))

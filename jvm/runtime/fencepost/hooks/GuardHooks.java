@@ -51,7 +51,8 @@ public final class GuardHooks {
 
   @Hook(at = AFTER, of = "java.lang.UnsupportedClassVersionError.<init>")
   public static void newerClass(Throwable error, String message) {
-    throw Failure.ofCaller("needs a newer JDK: " + message);
+    String cure = "compile it with javac --release " + Runtime.version().feature();
+    throw Failure.ofCaller("cannot load a class: " + message + "; " + cure);
   }
 
   /** The messages are those of strerror, which the player keeps in English. */

@@ -30,6 +30,7 @@ _USUAL_HOMES = [
 class Jdk:
     home: Path
     version: str  # "17.0.15"
+    passed_over: tuple[str, ...] = ()  # the unsupported installations that were found first
 
     def tool(self, name: str) -> str:
         return str(self.home / "bin" / name)
@@ -83,7 +84,7 @@ def find_jdk(homes: Iterable[Path]) -> Jdk:
             continue
         flaw = _flaw_of(home, release)
         if flaw is None:
-            return Jdk(home, release["JAVA_VERSION"])
+            return Jdk(home, release["JAVA_VERSION"], tuple(unsupported.values()))
         unsupported[home] = f"{flaw} in {home}"
     found = "only " + " and ".join(unsupported.values()) if unsupported else "no Java"
     raise UnavailableError(

@@ -29,7 +29,9 @@ _OPTIONS = [
 
 def require_tools(versions: Iterable[str]) -> None:
     """Raises UnavailableError unless there is a JDK, and a way to get these versions of Kafka."""
-    find_jdk(installed_homes())
+    jdk = find_jdk(installed_homes())
+    if jdk.passed_over:
+        print(f"--virtual does not support {jdk.passed_over[0]}, and uses {jdk.home} instead", file=sys.stderr)
     if not all(map(is_cached, versions)) and shutil.which("mvn") is None:
         raise UnavailableError(
             "this machine lacks mvn, which fetches Kafka; on Debian or Ubuntu, run: sudo apt-get install maven; "

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import re
 import shutil
 import tempfile
 from collections.abc import Callable, Sequence
@@ -121,7 +122,11 @@ def program_for(
     def fill(folder: Path) -> None:
         with tempfile.TemporaryDirectory(dir=folder) as compiled:
             compile_into(Path(compiled))
-            _run_builder(runtime, "OverlayBuilder", folder / "overlay.jar", *entries, Path(compiled))
+            try:
+                _run_builder(runtime, "OverlayBuilder", folder / "overlay.jar", *entries, Path(compiled))
+            except RehearsalError as error:
+                cause = re.search(r"(?:Exception|Error): (.+)", str(error))
+                raise RehearsalError(f"the classes cannot be prepared: {cause[1] if cause else error}") from error
 
     key = key_of([runtime.folder / "launcher.zip", *entries, *sources])
     folder = cached(f"{name.lower().replace(' ', '-')}-{key}", name, fill)
