@@ -96,5 +96,5 @@ def play_application(application: Application, cluster: Cluster, progress: Progr
             *play.deviations,
             *overload_of(cluster.script, play, logs),
         ],
-        "story": [{"t_us": round(t * 1e6), "text": text.strip()} for t, text in sorted(progress.events)],
+        "story": [{"t_us": round(t * 1e6), "text": text.strip()} for t, text in progress.events],
     }

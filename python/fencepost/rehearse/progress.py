@@ -18,6 +18,8 @@ class Progress:
         print(text, file=sys.stderr, flush=True)
 
     def event(self, t: float, text: str) -> None:
+        # A metadata record has the time of its batch, which can have been opened just before the step that caused it.
+        t = max(t, self.events[-1][0]) if self.events else t
         self.events.append((t, text))
         self.say(f"{t:8.3f}  {text}")
 
