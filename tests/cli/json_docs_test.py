@@ -103,7 +103,12 @@ def rehearsed():
     for name in plays:
         PLACE.write(f"played/{name}.json", json.dumps(library("skipped-epoch-wide")))
     PLACE.write("played/skipped.json", json.dumps({**library("skipped-epoch-wide"), "defects": ["never-truncates"]}))
-    return [rehearse(PLACE, "played", "s/bad.json", "--kafka-version", "4.4", "--format", "json", plays=plays).json]
+    options = ["--kafka-version", "4.4", "--format", "json"]
+    virtual = {**skipped_epoch(), "virtual": {"seed": 1, "jdk": "17.0.15", "fingerprint": "0123456789abcdef"}}
+    return [
+        rehearse(PLACE, "played", "s/bad.json", *options, plays=plays).json,
+        rehearse(PLACE, "--virtual", "skipped-epoch-wide", *options, plays={"skipped-epoch-wide": virtual}).json,
+    ]
 
 
 def served():

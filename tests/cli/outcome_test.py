@@ -204,7 +204,7 @@ def test_controller():
 def test_load():
     """A real cluster that carried a third of the load has not played the scenario"""
     PLACE.write("load.json", json.dumps(stored("rehearsals", "differing/story-load")))
-    has(PLACE.run("conform", "load.json", "--seeds", "1").out, "not played as written: the real cluster did not carry")
+    has(PLACE.run("conform", "load.json", "--seeds", "1").out, "not played as written: the cluster did not carry")
 
 
 def test_timing_is_no_difference():
