@@ -47,6 +47,7 @@ impact_sources = files(
   'run/ledger/open_records.cpp',
   'run/ledger/real_groups.cpp',
   'run/ledger/unacknowledged.cpp',
+  'run/record_guards.cpp',
   'run/session_verdict.cpp',
   'why/causes_of_episodes.cpp',
 )

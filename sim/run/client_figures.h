@@ -33,6 +33,26 @@ struct Waits {
   bool operator==(const Waits&) const = default;
 };
 
+// How far the writes of one producer to one partition are settled at the end of a run.
+struct StreamEnd {
+  model::PartitionId partition{};
+  std::int32_t acks = 0;
+  bool has_records = false, has_acknowledged = false;
+  bool is_held_up = false;         // its records can still fail, or be repeated
+  Doubt of_losses = Doubt::none;   // why more of its records can be lost
+  std::int32_t silently_lost = 0;  // records with acks=0, whose loss is no fact
+  bool operator==(const StreamEnd&) const = default;
+};
+// Returns why the number of lost records of these streams is not exact.
+inline Doubt doubt_of_losses(const std::vector<StreamEnd>& streams) {
+  Doubt doubt = Doubt::no_writes;
+  for (const StreamEnd& stream : streams) {
+    if (stream.of_losses != Doubt::none) return stream.of_losses;
+    if (stream.has_acknowledged) doubt = Doubt::none;
+  }
+  return doubt;
+}
+
 // sent = acknowledged + failed + open
 struct ProducerFigures {
   std::int64_t sent = 0;          // records that its application has handed to it, by each of its processes
@@ -52,7 +72,7 @@ struct ProducerFigures {
   std::int64_t reordered = 0;                 // records committed behind a later record of the same partition
   std::int64_t abandoned = 0;                 // of `open`, those that died with a process
   std::vector<model::NodeId> lost_by{};       // the brokers that had acknowledged the lost records of a real writer
-  bool has_uncommitted = false;               // at the end, among the records that were acknowledged long before
+  std::vector<StreamEnd> streams{};           // by partition number; empty if it never started
   Waits waits{};
   bool operator==(const ProducerFigures&) const = default;
 };

@@ -7,6 +7,7 @@
 
 #include "model/text.h"
 #include "sim/run/impact/impact.h"
+#include "sim/run/record_guards.h"
 
 namespace sim {
 namespace {
@@ -57,19 +58,6 @@ std::string amount_text(std::size_t harm, const Impact& impact) {
   if (longest.us > 0 && measure.value - longest.us >= kNoticed.us)
     text += " in total (the longest episode took " + seconds_text({longest.us}) + ")";
   return text;
-}
-
-// A guard against losses needs the same evidence as a limit on them. An invariant of the user's is left out, because a
-// search keeps no figures, and so is a scenario without producers, because one guard may cover a whole folder.
-Doubt doubt_of_guard(const Expectation& row, const Impact& impact) {
-  if (row.form != Expectation::Form::never || row.pattern.fact != model::kFactIndex<model::RecordLost> ||
-      row.is_invariant())
-    return Doubt::none;
-  const Doubt doubt = impact.harms[harm_index("records_lost")].doubt;
-  const bool covers_all = row.pattern.fields.empty() && row.to.us == INT64_MAX;
-  return doubt == Doubt::no_writes || ((doubt == Doubt::uncommitted || doubt == Doubt::unreached) && covers_all)
-             ? doubt
-             : Doubt::none;
 }
 
 }  // namespace
@@ -326,9 +314,14 @@ std::vector<ExpectationResult> Expectations::conclude(const Impact& impact) {
     // the run.
     const bool seen = row.from <= plan_.until && (row.to <= plan_.until || row.to.us == INT64_MAX);
     if (!seen) continue;
-    const Doubt doubt = doubt_of_guard(row, impact);
-    if (doubt != Doubt::none) {
-      results_[i].found = explanation_of(doubt);
+    const Measure forbidden = count_for_guard(plan_, row, impact);
+    if (forbidden.value > 0) {
+      results_[i].found = std::to_string(forbidden.value) + " of the records that were sent with acks=0 are lost";
+      decide(i, false, std::min(row.to, plan_.until));
+      continue;
+    }
+    if (!forbidden.is_exact()) {
+      results_[i].found = explanation_of(forbidden.doubt);
       continue;
     }
     const bool met = row.form == Expectation::Form::never || row.is_relation() ||

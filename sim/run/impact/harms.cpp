@@ -129,9 +129,10 @@ class HarmMeter {
   void measure_records() {
     const auto& producers = impact_.producers;
     const auto& consumers = impact_.consumers;
-    Doubt of_losses = writes_.missing;
-    if (sum_over(producers, &ProducerFigures::acknowledged) == 0) of_losses = first_doubt(of_losses, Doubt::no_writes);
-    if (std::ranges::any_of(producers, &ProducerFigures::has_uncommitted)) of_losses = Doubt::uncommitted;
+    std::vector<StreamEnd> streams;
+    for (const ProducerFigures& one : producers) streams.insert(streams.end(), one.streams.begin(), one.streams.end());
+    const Doubt of_streams = doubt_of_losses(streams);
+    const Doubt of_losses = of_streams == Doubt::uncommitted ? of_streams : first_doubt(writes_.missing, of_streams);
     harms_[harm_index("records_lost")] = {sum_over(producers, &ProducerFigures::lost), of_losses};
     harms_[harm_index("records_failed")] = {sum_over(producers, &ProducerFigures::failed), writes_.of_outcomes()};
     harms_[harm_index("records_duplicated")] = {sum_over(producers, &ProducerFigures::duplicated),

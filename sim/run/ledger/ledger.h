@@ -257,6 +257,7 @@ class Ledger {
   bool follows_fault(Time proven, Time end) const;
   bool is_leaderless(model::PartitionId partition, Time at) const;
   void add_open_writes(Time end, model::NodeId producer, const Stream& stream, OpenRecords& open);
+  StreamEnd end_of_stream(Time end, model::NodeId producer, model::PartitionId partition);
   void measure_writes(Time end, model::NodeId producer);
   void add_open_reads(Time end, Reader& group, model::PartitionId partition, model::NodeId producer,
                       const RecordSet& unwanted, OpenRecords& open);

@@ -99,12 +99,38 @@ void Ledger::add_open_writes(Time end, model::NodeId producer, const Stream& str
     } else {
       proven = entry.due;
       is_failing = false;
-      if (entry.fate == Fate::acknowledged && entry.first >= committed && plan_.until - entry.sealed > kStillOnTheWay)
-        sender.figures.has_uncommitted = true;
     }
   }
   if (is_failing || is_leaderless(partition, end) || (is_waiting && follows_fault(proven, end)))
     waits.cut_short = Doubt::ongoing;
+}
+
+StreamEnd Ledger::end_of_stream(Time end, model::NodeId producer, model::PartitionId partition) {
+  const Writer& sender = writer(producer);
+  const Stream& stream = sender.streams[number_of(partition)];
+  const std::int32_t committed = past(partition).committed_values[config_.producer_index(producer)];
+  StreamEnd state{partition, static_cast<std::int32_t>(sender.terms.acks), !stream.entries.empty(),
+                  stream.totals.acknowledged > 0};
+  const Entry* last = nullptr;  // with a known outcome
+  model::Duration longest_gap;
+  for (const Entry& entry : stream.entries) {
+    const bool is_open = entry.first >= committed && entry.fate != Fate::lost && entry.fate != Fate::failed;
+    if (is_open && entry.fate == Fate::acknowledged && plan_.until - entry.sealed > kStillOnTheWay)
+      state.of_losses = Doubt::uncommitted;
+    if (entry.fate == Fate::lost && sender.terms.acks == model::Acks::none) state.silently_lost += entry.count;
+    if (entry.fate == Fate::abandoned && entry.sealed >= end)
+      state.is_held_up |= end - entry.due >= kLate || last == nullptr || follows_fault(last->due, end);
+    if (is_open || entry.fate == Fate::abandoned) continue;
+    if (last != nullptr) longest_gap = std::max(longest_gap, entry.due - last->due);
+    last = &entry;
+  }
+  const bool is_failing = last != nullptr && last->fate == Fate::failed;
+  state.is_held_up |= is_failing || is_leaderless(partition, end) || !sender.unsent.empty();
+  // The loss goes on if the latest records were lost, and the producer has not yet paused for longer than usual.
+  const bool is_losing = last != nullptr && last->fate == Fate::lost && !config_.is_real(producer) &&
+                         end - stream.entries.back().due <= longest_gap + kStillOnTheWay;
+  if (is_losing) state.of_losses = Doubt::ongoing;
+  return state;
 }
 
 void Ledger::measure_writes(Time end, model::NodeId producer) {
@@ -114,6 +140,8 @@ void Ledger::measure_writes(Time end, model::NodeId producer) {
   for (const Stream& stream : sender.streams) {
     if (!stream.entries.empty()) add_open_writes(end, producer, stream, open);
   }
+  for (std::int32_t number = 0; number < std::ssize(sender.streams); ++number)
+    sender.figures.streams.push_back(end_of_stream(end, producer, config_.partition_of(sender.terms.topic, number)));
   for (const Entry& entry : sender.unsent) open.add_waiting({end - entry.due, entry.count}, end - entry.due >= kLate);
   if (stalls_at(waits, end)) waits.cut_short = Doubt::ongoing;
   waits.waiting = records_in(open.late) + records_in(open.in_flight);

@@ -1,0 +1,18 @@
+// A guard such as {"never": "record_lost", "producer": "p1"} asks whether a count of records is 0. The absence of the
+// fact therefore proves the guard only if the ledger's count of the matching records is exact.
+#pragma once
+
+#include "sim/kernel/measure.h"
+#include "sim/kernel/plan.h"
+#include "sim/run/impact/impact.h"
+
+namespace sim {
+
+// Returns the count that the guard forbids, for a run that has not emitted a matching fact. The count is above 0 only
+// for lost records with acks=0, which have no fact.
+//
+// The result is exactly 0 for any other kind of expectation, and for a named invariant. So it is in a search, which
+// keeps no figures, and in a scenario without producers, because one guard may cover a whole folder.
+Measure count_for_guard(const Plan& plan, const Expectation& guard, const Impact& impact);
+
+}  // namespace sim
