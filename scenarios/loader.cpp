@@ -10,6 +10,7 @@
 #include "scenarios/plan/fault_windows.h"
 #include "scenarios/plan/mode_change.h"
 #include "scenarios/plan/own_invariants.h"
+#include "scenarios/plan/release.h"
 #include "scenarios/plan/vacuous_expectations.h"
 
 namespace scenarios {
@@ -32,6 +33,11 @@ sim::Plan::Notes apply_options(const LoadOptions& options, Value& root, Problems
   sim::Plan::Notes notes;
   const Value* cluster = root.find("cluster");
   if (cluster == nullptr || !cluster->is_object() || root.find("session") != nullptr) return notes;
+  if (cluster->find("mode") == nullptr && implies_kraft(cluster->find("version"))) {
+    Value mode = *cluster->find("version");  // the edits read the mode from the JSON
+    mode.text = "kraft";
+    member_in(member_in(root, "cluster"), "mode") = mode;
+  }
   const bool changes_mode = is_other_mode(*cluster, options.mode);
   if (options.without_expectations) {
     for (const std::string_view key : {"exposes", "lesson"}) erase_member(root, key);

@@ -17,20 +17,31 @@ struct Unit {
   std::string_view name;
   std::int64_t us;
 };
-constexpr std::array kUnits{Unit{"us", 1},           Unit{"µs", 1},         Unit{"ms", 1'000},
-                            Unit{"s", 1'000'000},    Unit{"m", 60'000'000}, Unit{"min", 60'000'000},
-                            Unit{"h", 3'600'000'000}};
+constexpr std::array kUnits{
+    Unit{"us", 1},
+    Unit{"µs", 1},
+    Unit{"ms", 1'000},
+    Unit{"s", 1'000'000},
+    Unit{"m", 60'000'000},
+    Unit{"min", 60'000'000},
+    Unit{"h", 3'600'000'000},
+    Unit{"millisecond", 1'000},
+    Unit{"milliseconds", 1'000},
+    Unit{"second", 1'000'000},
+    Unit{"seconds", 1'000'000},
+    Unit{"minute", 60'000'000},
+    Unit{"minutes", 60'000'000},
+    Unit{"hour", 3'600'000'000},
+    Unit{"hours", 3'600'000'000},
+};
 // Other names that people write for units. A message then names the right one.
 struct OtherName {
   std::string_view name, unit;
 };
 constexpr std::array kOtherNames{
-    OtherName{"msec", "ms"},   OtherName{"millis", "ms"}, OtherName{"milliseconds", "ms"},
-    OtherName{"sec", "s"},     OtherName{"secs", "s"},    OtherName{"second", "s"},
-    OtherName{"seconds", "s"}, OtherName{"mins", "m"},    OtherName{"minute", "m"},
-    OtherName{"minutes", "m"}, OtherName{"hr", "h"},      OtherName{"hrs", "h"},
-    OtherName{"hour", "h"},    OtherName{"hours", "h"},   OtherName{"MS", "ms"},
-    OtherName{"S", "s"},       OtherName{"M", "m"},       OtherName{"H", "h"},
+    OtherName{"msec", "ms"}, OtherName{"millis", "ms"}, OtherName{"sec", "s"}, OtherName{"secs", "s"},
+    OtherName{"mins", "m"},  OtherName{"hr", "h"},      OtherName{"hrs", "h"}, OtherName{"MS", "ms"},
+    OtherName{"S", "s"},     OtherName{"M", "m"},       OtherName{"H", "h"},
 };
 
 std::string quoted_quantity(std::string_view text) {
@@ -97,6 +108,18 @@ std::string joined(const Groups& groups, std::size_t count) {
   return text;
 }
 
+// `unit` is the end of the text, from where a unit was expected.
+Mistake no_duration(std::string_view text, std::string_view unit) {
+  std::string hint = advice_on_number(text, false);
+  const auto other = std::ranges::find(kOtherNames, unit, &OtherName::name);
+  if (hint.empty() && other != kOtherNames.end()) {
+    const std::string_view digits = trimmed(text.substr(0, text.size() - unit.size()));
+    hint = "write \"" + std::string(digits) + std::string(other->unit) + "\"";
+  }
+  if (hint.empty()) hint = "write a number and us, ms, s, m or h: \"250ms\", \"1.5s\"";
+  return {"bad-duration", quoted_quantity(text) + " is not a duration", std::move(hint)};
+}
+
 }  // namespace
 
 std::string sentence_of(const Mistake& mistake) {
@@ -138,27 +161,26 @@ std::optional<std::int64_t> scaled(Decimal number, std::int64_t unit) {
 }
 
 std::variant<model::Duration, Mistake> duration_of(std::string_view text, bool bare) {
+  constexpr int kPartsMax = 5;  // as in "1h30m15s"; their sum cannot overflow
   std::string_view rest = text;
   const bool is_negative = rest.starts_with('-');
   if (is_negative) rest.remove_prefix(1);
-  const std::optional<Decimal> number = take_decimal(rest);
-  if (rest.starts_with(' ') && rest.size() > 1) rest.remove_prefix(1);
-  if (bare && rest.empty()) rest = "s";
-  const auto unit = std::find_if(kUnits.begin(), kUnits.end(), [&](const Unit& row) { return row.name == rest; });
-  if (!number || unit == kUnits.end()) {
-    std::string hint = advice_on_number(text, false);
-    const auto other =
-        std::find_if(kOtherNames.begin(), kOtherNames.end(), [&](const OtherName& row) { return row.name == rest; });
-    if (hint.empty() && number && other != kOtherNames.end()) {
-      const std::string_view digits = trimmed(text.substr(0, text.size() - rest.size()));
-      hint = "write \"" + std::string(digits) + std::string(other->unit) + "\"";
-    }
-    if (hint.empty()) hint = "write a number and us, ms, s, m or h: \"250ms\", \"1.5s\"";
-    return Mistake{"bad-duration", quoted_quantity(text) + " is not a duration", std::move(hint)};
+  std::int64_t total = 0;
+  for (int part = 0; part < kPartsMax; ++part) {
+    const std::optional<Decimal> number = take_decimal(rest);
+    if (!number) return no_duration(text, "");
+    if (rest.starts_with(' ') && rest.size() > 1) rest.remove_prefix(1);
+    if (bare && part == 0 && rest.empty()) rest = "s";
+    const auto unit = std::ranges::find(kUnits, rest.substr(0, rest.find_first_of(" 0123456789")), &Unit::name);
+    if (unit == kUnits.end()) return no_duration(text, rest);
+    const std::optional<std::int64_t> us = scaled(*number, unit->us);
+    if (!us) return Mistake{"bad-duration", quoted_quantity(text) + " is too long, or finer than a microsecond", {}};
+    total += *us;
+    rest.remove_prefix(unit->name.size());
+    if (rest.empty()) return model::Duration{is_negative ? -total : total};
+    if (rest.starts_with(' ')) rest.remove_prefix(1);
   }
-  const std::optional<std::int64_t> us = scaled(*number, unit->us);
-  if (!us) return Mistake{"bad-duration", quoted_quantity(text) + " is too long, or finer than a microsecond", {}};
-  return model::Duration{is_negative ? -*us : *us};
+  return no_duration(text, "");
 }
 
 std::optional<std::uint64_t> grouped_number(std::string_view text) {

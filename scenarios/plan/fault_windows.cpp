@@ -13,7 +13,7 @@
 namespace scenarios {
 namespace {
 
-constexpr std::string_view kWindowSign = "..";
+constexpr std::string_view kWindowSign = "..", kDigits = "0123456789.";
 // By then the clients have connected, and a group has formed.
 constexpr sim::Time kWindowStart{10'000'000};
 
@@ -66,6 +66,8 @@ std::optional<sim::FaultWindow> read_fault_time(const Value& at, DurationRange r
     const std::string_view text = at.text;
     from.text = trimmed(text.substr(0, text.find(kWindowSign)));
     to.text = trimmed(text.substr(text.find(kWindowSign) + kWindowSign.size()));
+    if (from.text.find_first_not_of(kDigits) == std::string::npos)  // "10..25s"
+      from.text += to.text.substr(to.text.find_last_of(kDigits) + 1);
     range.min = {};
   }
   const auto first = read_duration(from, is_window(&at) ? "the start of the window" : "\"at\"", range, problems);
@@ -114,6 +116,14 @@ void add_windows(const LoadOptions& options, Value& root, Problems& problems) {
     put_typed(root, "until", spelled_time(end));
   }
   give_window(root, last);
+}
+
+ScenarioEdits with_window(ScenarioEdits typed, model::Duration period) {
+  const std::string window = fmt::format("{}..{}", spelled_time(kWindowStart), spelled_time(kWindowStart + period));
+  for (std::string& words : typed.faults) {
+    if (lacks_time(tree_of_json(json_of_timed_fault(words)))) words = with_exact_time(words, nullptr, window);
+  }
+  return typed;
 }
 
 ScenarioEdits with_drawn_times(const ScenarioEdits& typed, const sim::Plan& plan) {

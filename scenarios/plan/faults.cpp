@@ -208,6 +208,7 @@ std::string_view advice_on_fault(std::string_view key) {
   constexpr auto kUnmodelled = std::to_array<Unmodelled>({
       {"kill", R"(write "crash" for SIGKILL, or "stop" for SIGTERM)"},
       {"partition", R"(write "cut" or "isolate" for a network partition)"},
+      {"until", R"(write how long the fault lasts in "for"; only a typed fault with an exact start takes "until")"},
       {"disk_full", kOfDisks},
       {"disk_failure", kOfDisks},
       {"disk_error", kOfDisks},

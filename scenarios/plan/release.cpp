@@ -188,4 +188,9 @@ std::optional<ChosenRelease> read_release(const ClusterParts& parts, std::string
   return chosen;
 }
 
+bool implies_kraft(const Value* version) {
+  if (version == nullptr || !version->is_string() || !is_known_version(version->text)) return false;
+  return !model::find_profile(kafka_version_of(version->text))->zookeeper;
+}
+
 }  // namespace scenarios

@@ -38,4 +38,8 @@ std::string_view feature_level_key(bool is_kraft);
 // Complains if the text is no feature level, or if it is newer than the release.
 Complaint check_feature_level(std::string_view text, const model::Release& release, bool is_kraft);
 
+// Whether a cluster's "version", which may be null, names a release without ZooKeeper. The "mode" is then KRaft by
+// default.
+bool implies_kraft(const Value* version);
+
 }  // namespace scenarios

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "model/base/ensure.h"
+#include "model/base/lower_case.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/quantities.h"
 #include "scenarios/json/source.h"
@@ -145,6 +146,13 @@ Result<std::string> json_of_fact(std::string_view form, std::string_view words) 
   return {json + "}", {}, {}};
 }
 
+// Results print "Writes stopped" for the measure writes_stopped.
+std::string as_name(std::string_view words) {
+  std::string name = model::lower_case(std::string(words));
+  std::ranges::replace(name, ' ', '_');
+  return name;
+}
+
 std::string json_of_harm(const Comparison& asked) {
   const auto bound = [&](std::string_view key) {
     return ", " + json_string(key) + ": " + plain_or_quoted(asked.value);
@@ -161,7 +169,7 @@ std::string json_of_harm(const Comparison& asked) {
 
 constexpr auto kTwoSided = std::to_array<std::string_view>({"cut", "delay", "heal", "isolate", "lose", "reset"});
 constexpr auto kMembers = std::to_array<std::string_view>(
-    {"at", "by", "every", "factor", "for", "jitter", "one_way", "rate", "ratio", "type"});
+    {"at", "by", "every", "factor", "for", "jitter", "one_way", "rate", "ratio", "type", "until"});
 
 template <typename Words>
 bool is_in(const Words& words, std::string_view word) {
@@ -203,6 +211,27 @@ std::vector<std::string_view> parts_of_fault(std::string_view words) {
   return parts;
 }
 
+std::optional<model::Duration> spoken_duration(std::string_view text) {
+  const std::variant<model::Duration, Mistake> read = duration_of(text);
+  const auto* duration = std::get_if<model::Duration>(&read);
+  return duration == nullptr ? std::nullopt : std::optional(*duration);
+}
+
+// "after 10s until 40s" and "from 10s until 40s" mean "at 10s for 30s". The parts then refer to `length`. An "until"
+// without an exact, earlier start stays, and the loader refuses it.
+void use_keys_of_times(std::vector<std::string_view>& parts, std::string& length) {
+  std::optional<model::Duration> start;
+  for (std::size_t i = 1; i + 1 < parts.size(); ++i) {
+    const std::optional<model::Duration> time = spoken_duration(parts[i + 1]);
+    if (parts[i] == "after" || (parts[i] == "from" && time)) parts[i] = "at";
+    if (parts[i] == "at") start = time;
+    if (parts[i] != "until" || !start || !time || *time <= *start || !length.empty()) continue;
+    length = spelled_time({(*time - *start).us});
+    parts[i] = "for";
+    parts[i + 1] = length;
+  }
+}
+
 // The timeline prints "power loss of b1 for 5 s", which means "power_loss b1 for 5s".
 std::string without_phrases(std::string_view words) {
   constexpr auto kPhrases = std::to_array<std::pair<std::string_view, std::string_view>>({
@@ -213,7 +242,6 @@ std::string without_phrases(std::string_view words) {
       {"expire the session ", "expire_session "},
       {"rolling restart ", "rolling_restart "},
   });
-  constexpr auto kUnits = std::to_array<std::string_view>({"ms", "s", "min", "h", "%"});
   std::string text;
   for (const auto& [phrase, verb] : kPhrases) {
     if (!text.empty() || !words.starts_with(phrase)) continue;
@@ -225,7 +253,10 @@ std::string without_phrases(std::string_view words) {
   for (const std::string_view word : split(words, " ")) {
     // A window may have blanks too: "10 s .. 25 s".
     const std::size_t dots = word.find("..");
-    const bool joins = (follows_number && is_in(kUnits, word.substr(0, dots))) || dots == 0 || text.ends_with("..");
+    const std::string unit(word.substr(0, dots));
+    const bool is_unit = unit == "%" || (!unit.empty() && !is_digit(unit.front()) && spoken_duration("1" + unit));
+    const bool extends_duration = is_digit(word.front()) && spoken_duration(text.substr(text.rfind(' ') + 1));
+    const bool joins = (follows_number && is_unit) || extends_duration || dots == 0 || text.ends_with("..");
     text.append(joins ? "" : " ").append(word);
     follows_number =
         word.find_first_not_of("0123456789.", dots == std::string_view::npos ? 0 : dots) == std::string_view::npos;
@@ -236,7 +267,9 @@ std::string without_phrases(std::string_view words) {
 // The members of the fault's object, without its time.
 std::string json_of_fault(std::string_view words) {
   const std::string plain = without_phrases(words);
-  const std::vector<std::string_view> parts = parts_of_fault(plain);
+  std::vector<std::string_view> parts = parts_of_fault(plain);
+  std::string length;
+  use_keys_of_times(parts, length);
   const std::string_view verb = parts.front();
   std::vector<std::vector<std::string_view>> sides(1);
   std::string members;
@@ -255,7 +288,7 @@ std::string json_of_fault(std::string_view words) {
       members += ", \"one_way\": true";
     } else if (is_in(kMembers, word) && i + 1 < parts.size()) {
       members += ", " + json_string(word) + ": " + plain_or_quoted(parts[++i]);
-    } else {
+    } else if (word != "and") {
       sides.back().push_back(word);
     }
   }
@@ -324,8 +357,11 @@ Result<std::string> json_of_expectation(std::string_view words) {
   const bool is_never = words.starts_with(kNever);
   if (is_never) words = bare(words.substr(kNever.size()));
   const bool is_fact = std::ranges::count(model::fact_rows(), words, &model::FactRow::name) > 0;
-  if (!is_fact && find_harm(words)) return {json_of_harm({words, is_never ? "<=" : ">", "0"}), {}, {}};
+  if (!is_fact && find_harm(as_name(words)))
+    return {json_of_harm({as_name(words), is_never ? "<=" : ">", "0"}), {}, {}};
   const std::optional<Comparison> asked = comparison_in(words);
+  if (!is_never && asked && find_harm(as_name(asked->state)))
+    return {json_of_harm({as_name(asked->state), asked->sign, asked->value}), {}, {}};
   if (is_never || !asked || asked->state.find(' ') != std::string_view::npos) {
     Result<std::string> json = json_of_fact(is_never ? "never" : "fact", words);
     if (json.value && !is_never) json.value->insert(json.value->size() - 1, R"(, "after": "0s")");

@@ -33,11 +33,14 @@ TEST_CASE("a duration is a number with its unit, as the program prints it too") 
   CHECK(read("2 min") == "120000000");
   CHECK(read("1.500s") == "1500000");
   CHECK(read("0.25h") == "900000000");
+  CHECK(read("1m30s") == "90000000");
+  CHECK(read("-1 minute 30 seconds") == "-90000000");
   CHECK(read("3 µs") == "3");
   CHECK(read("16.205", true) == "16205000");
   CHECK(read("-3", true) == "-3000000");
   CHECK(read("500ms", true) == "500000");
-  for (const std::string_view text : {"", "-", "s", "5", "1.s", ".5s", "5  s", "5 ", "5s ", "--5s", "ever"}) {
+  for (const std::string_view text :
+       {"", "-", "s", "5", "1.s", ".5s", "5  s", "5 ", "5s ", "--5s", "1m30", "1m-5s", "ever"}) {
     CAPTURE(text);
     CHECK(read(text).find("is not a duration") != std::string::npos);
   }
@@ -50,7 +53,7 @@ TEST_CASE("what can be read in two ways is refused with both, and nothing is lef
   CHECK(read("1,500s") == "\"1,500s\" is not a duration; that can be 1500s or 1.500s: write the one that is meant");
   CHECK(read("1.234,5s") == "\"1.234,5s\" is not a duration; write 1234.5s, with a point");
   CHECK(read("1 500 ms") == "\"1 500 ms\" is not a duration; write 1500 ms");
-  CHECK(read("10 seconds") == "\"10 seconds\" is not a duration; write \"10s\"");
+  CHECK(read("10 secs") == "\"10 secs\" is not a duration; write \"10s\"");
   CHECK(read("“5s”") == "\"“5s”\" is not a duration; write 5s without the quotes around it");
   CHECK(read("${PAUSE}") == "\"${PAUSE}\" is not a duration; ${PAUSE} is a placeholder that is not filled in");
 }
