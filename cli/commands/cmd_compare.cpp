@@ -1,5 +1,6 @@
 #include <algorithm>
 #include <iterator>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -16,6 +17,9 @@
 #include "reports/text/escape.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/loader.h"
+#include "scenarios/plan/fault_windows.h"
+#include "scenarios/plan/settings.h"
+#include "scenarios/plan/spoken.h"
 #include "sim/kernel/fault_moment.h"
 #include "sim/run/tally.h"
 #include "sim/why/causes_of_episodes.h"
@@ -49,38 +53,55 @@ std::string why_not_in_mode(const RunArguments& arguments, const std::string& pa
 }
 
 // In each mode, without those that a version lacks. A file that is left with none is loaded to be refused.
-int load_modes(const CompareArguments& arguments, std::vector<Sides>& files) {
+std::vector<RunArguments> modes_of_file(const CompareArguments& arguments, std::size_t file, Sides& sides) {
+  std::vector<RunArguments> variants;
   for (const std::string& mode : arguments.modes) {
     RunArguments in_mode = arguments.run;
     in_mode.mode = mode;
-    in_mode.files.clear();
-    std::vector<std::size_t> places;
-    for (std::size_t i = 0; i < files.size(); ++i) {
-      const std::string& path = arguments.run.files[i];
-      const bool is_last_chance = mode == arguments.modes.back() && files[i].plans.empty();
-      const std::string why_not = is_last_chance ? "" : why_not_in_mode(in_mode, path);
-      if (!why_not.empty()) {
-        files[i].left_out.push_back({mode, why_not});
-        continue;
-      }
-      in_mode.files.push_back(path);
-      places.push_back(i);
+    const bool is_last_chance = mode == arguments.modes.back() && variants.empty();
+    const std::string why_not = is_last_chance ? "" : why_not_in_mode(in_mode, in_mode.files[file]);
+    if (why_not.empty()) {
+      variants.push_back(std::move(in_mode));
+    } else {
+      sides.left_out.push_back({mode, why_not});
     }
-    LoadedPlans loaded = load_plans(in_mode, Notes::left_to_caller, true);
-    if (loaded.exit != kGood) return loaded.exit;
-    for (std::size_t i = 0; i < places.size(); ++i) files[places[i]].plans.push_back(std::move(loaded.plans[i]));
   }
-  return kGood;
+  return variants;
 }
 
-int load_sides(const CompareArguments& arguments, std::vector<Sides>& files) {
-  for (const RunArguments& side : arguments.variants) {
-    LoadedPlans loaded = load_plans(side, Notes::left_to_caller, true);
+// A window and an end that the user has not given derive from the settings. All sides get the longest of each, or the
+// side with the longer run would look better in every quantile. The real load reports any mistake.
+void share_window_and_end(std::vector<RunArguments>& variants) {
+  if (variants.front().edits.faults.empty() && !variants.front().files.front().empty()) return;
+  model::Duration period;
+  for (const RunArguments& variant : variants) {
+    std::optional<sim::Plan> plan = load_plan(variant.files.front(), variant, true).value;
+    if (!plan) return;
+    scenarios::apply_settings(*plan, variant.settings);
+    period = std::max(period, sim::longest_period(*plan));
+  }
+  std::set<sim::Time> ends;
+  for (RunArguments& variant : variants) {
+    variant.edits = scenarios::with_window(variant.edits, period);
+    const std::optional<sim::Plan> plan = load_plan(variant.files.front(), variant, true).value;
+    if (plan) ends.insert(plan->until);
+  }
+  for (RunArguments& variant : variants) {
+    if (ends.size() > 1 && variant.edits.until.empty()) variant.edits.until = scenarios::spelled_time(*ends.rbegin());
+  }
+}
+
+int load_sides(const CompareArguments& arguments, std::size_t file, Sides& sides) {
+  for (const RunArguments& side : arguments.variants)
+    sides.changes.push_back((arguments.with.empty() ? "" : " " + shown_name(side.files[file])) + changes_of(side));
+  std::vector<RunArguments> variants =
+      arguments.variants.empty() ? modes_of_file(arguments, file, sides) : arguments.variants;
+  for (RunArguments& variant : variants) variant.files = {variant.files[file]};
+  share_window_and_end(variants);
+  for (const RunArguments& variant : variants) {
+    LoadedPlans loaded = load_plans(variant, Notes::left_to_caller, true);
     if (loaded.exit != kGood) return loaded.exit;
-    for (std::size_t i = 0; i < files.size(); ++i) {
-      files[i].plans.push_back(std::move(loaded.plans[i]));
-      files[i].changes.push_back((arguments.with.empty() ? "" : " " + shown_name(side.files[i])) + changes_of(side));
-    }
+    sides.plans.push_back(std::move(loaded.plans.front()));
   }
   return kGood;
 }
@@ -132,7 +153,9 @@ int compare_command(const CompareArguments& arguments) {
   const RunArguments& run = arguments.run;
   std::vector<Sides> files(run.files.size());
   const bool has_variants = !arguments.variants.empty();
-  const int exit = has_variants ? load_sides(arguments, files) : load_modes(arguments, files);
+  int exit = kGood;
+  for (std::size_t i = 0; i < files.size() && exit != kUsage; ++i)
+    exit = std::max(exit, load_sides(arguments, i, files[i]));
   if (exit != kGood) return exit;
   if (run.format == Format::html) return print_comparison_page(files.front());
   std::uint64_t runs = 0;
