@@ -33,7 +33,7 @@ int main(int argc, char** argv) {
     return cli::print(std::string(cli::version_line()) + "\n") ? cli::kGood : cli::kUsage;
   }
   try {
-    return cli::run_command_line(cli::kCommands, cli::welcome_command, argc, argv);
+    return cli::run_command_line(cli::kCommands, argc, argv);
   } catch (const std::bad_alloc&) {
     return lack_of_memory();
   } catch (const std::exception& error) {

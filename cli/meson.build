@@ -49,7 +49,6 @@ cli_sources = with_nodes + with_rules + files(
   'commands/cmd_test.cpp',
   'commands/cmd_twice.cpp',
   'commands/cmd_validate.cpp',
-  'commands/cmd_welcome.cpp',
   'commands/event_name.cpp',
   'commands/gate_search.cpp',
   'commands/lab_screens.cpp',

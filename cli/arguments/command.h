@@ -37,9 +37,9 @@ struct Command {
 
 // --- parser.cpp ---
 
-// Runs the command that the line names, or `welcome` if the line is empty. Prints the help, the version and mistakes
+// Runs the command that the line names. An empty line means -h. Prints the help, the version and mistakes
 // itself. Returns the exit code.
-int run_command_line(std::span<const Command* const> commands, int (*welcome)(), int argc, const char* const* argv);
+int run_command_line(std::span<const Command* const> commands, int argc, const char* const* argv);
 
 // Fills in the values of the options. Returns an exit code if the command must not run, because the help or a mistake
 // has been printed.

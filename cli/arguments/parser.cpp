@@ -161,7 +161,7 @@ std::optional<int> parse(const CommandHelp& help, const Call& call, const Option
   return std::nullopt;
 }
 
-int run_command_line(std::span<const Command* const> commands, int (*welcome)(), int argc, const char* const* argv) {
+int run_command_line(std::span<const Command* const> commands, int argc, const char* const* argv) {
   Call call{program_of(argc > 0 ? argv[0] : "fencepost"), {argv + std::min(argc, 1), argv + argc}, {}};
   if (!call.words.empty() && call.words.front() == "help") {
     call.words.erase(call.words.begin());
@@ -181,7 +181,8 @@ int run_command_line(std::span<const Command* const> commands, int (*welcome)(),
     app.add_subcommand(help.name, help.summary)->group(kTaskHeadings.at(static_cast<std::size_t>(help.task)));
   }
   const std::optional<int> exit = parse_words(app, call, "");
-  return exit ? *exit : welcome();
+  if (exit) return *exit;
+  return print(short_help(commands)) ? kGood : kUsage;
 }
 
 std::vector<OptionShape> shapes_of(const Options& options) {

@@ -19,7 +19,4 @@ inline constexpr std::array kCommands{
     &kWhyCommand,      &kStepCommand,  &kDiffCommand,       &kReportCommand,   &kExportCommand, &kConformCommand,
     &kRehearseCommand, &kLabCommand,   &kPlaygroundCommand, &kDescribeCommand, &kSchemaCommand, &kCompletionCommand};
 
-// Suggests what to try first. It runs when there are no arguments.
-int welcome_command();
-
 }  // namespace cli

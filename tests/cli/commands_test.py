@@ -418,9 +418,8 @@ def test_help_groups():
     groups = {heading: commands_in(lines) for heading, lines in re.findall(r"^(\w[\w ]+):\n((?:  .*\n)+)", text, re.M)}
     for heading, command in [("Run and test", "run"), ("Check a cluster", "audit"), ("Investigate", "why"), ("Learn", "lab")]:
         same((heading, command in groups[heading]), (heading, True))
-    for first_words in (text, run().out):
-        has(first_words.split(".")[0], "with KRaft or with ZooKeeper")
-        has(first_words, "fencepost audit --")
+    has(text.split(".")[0], "with KRaft or with ZooKeeper")
+    has(text, "fencepost audit --")
 
 
 def test_documented_exit_codes():

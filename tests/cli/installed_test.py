@@ -57,20 +57,11 @@ def test_rehearse():
     same(wanted ^ {path.relative_to(installed) for path in installed.rglob("*")}, set())
 
 
-def test_welcome():
-    """What the welcome text proposes is there"""
-    proposed = re.findall(r"^  fencepost ((?:\S+ ?)+?)(?: &&.*?)?  ", PLACE.run().out, re.M)
-    for command in proposed:
-        if command.startswith(("test ", "conform ", "new ")):  # tested with all that they run
-            continue
-        USER.good(*command.split())
-    same(len(proposed), 8)
-    # A program that was copied alone proposes nothing that it does not have.
-    alone = Place(PROGRAM)
-    os.makedirs(alone.path("bin"))
-    subprocess.run(["cp", PROGRAM, alone.path("bin")], check=True)
-    told = subprocess.run([alone.path("bin", "fencepost")], cwd=alone.path("bin"), capture_output=True, check=True).stdout
-    same([word in told.decode() for word in ("post list", "post lab", "conform", "new mine")], [False, False, False, True])
+def test_no_arguments():
+    """Without arguments, the program prints its short help"""
+    result = PLACE.run()
+    same((result.returncode, result.out), (0, PLACE.run("-h").out))
+    assert "--fault" in result.out
 
 
 def test_called_by_a_link():
