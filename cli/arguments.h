@@ -28,6 +28,7 @@ struct RealCluster {
   std::string origins{};                 // the same as JSON; only for `new`
   // Returns the story that the same files give with another --kafka-version, or nullopt. It prints nothing.
   std::function<std::optional<std::string>(const std::string&)> story_with_version{};
+  std::vector<std::string> paths{};  // of the files that were read
 };
 
 struct RunArguments {

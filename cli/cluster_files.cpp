@@ -109,6 +109,7 @@ std::optional<RealCluster> real_cluster(const char* command, const RunArguments&
         "fencepost: some files were not understood. If they do not affect the cluster, name only the others:\n  " +
         files->understood_command + "\n");
   if (std::string_view(command) == "new") cluster.origins = json_of(scenarios::origins_of(*described, *files));
+  cluster.paths = files->paths;
   cluster.story_with_version = [given = *std::move(files)](const std::string& version) {
     scenarios::ClusterFiles upgraded = given;
     upgraded.version = version;

@@ -9,6 +9,7 @@
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
+#include <filesystem>
 
 #include "cli/targets.h"
 #include "reports/text/colour.h"
@@ -36,6 +37,15 @@ bool put(const std::string& path, std::string_view text, const char* mode) {
   return is_written;
 }
 
+// A device, a descriptor such as /dev/stdout, and a file in a protected folder can be written only in place.
+bool is_replaceable(const std::string& path) {
+  if (path == "-" || path.starts_with("/dev/") || path.starts_with("/proc/")) return false;
+  std::error_code error;
+  const std::filesystem::path file = std::filesystem::canonical(path, error);
+  return std::filesystem::is_regular_file(file, error) && access(file.c_str(), W_OK) == 0 &&
+         access(file.parent_path().c_str(), W_OK) == 0;
+}
+
 constexpr std::size_t kColumnsMin = 40, kColumnsMax = 100;
 
 }  // namespace
@@ -52,7 +62,10 @@ void print_error(std::string_view text) {
   std::fwrite(lines.data(), 1, lines.size(), stderr);
 }
 
-bool write_file(const std::string& path, std::string_view text) { return put(path, text, "wb"); }
+bool write_file(const std::string& path, std::string_view text) {
+  return is_replaceable(path) ? replace_file(path, text) : put(path, text, "wb");
+}
+
 bool append_file(const std::string& path, std::string_view text) { return put(path, text, "ab"); }
 
 bool create_file(std::string_view command, const std::string& path, std::string_view text) {
@@ -73,11 +86,21 @@ bool create_file(std::string_view command, const std::string& path, std::string_
 }
 
 bool replace_file(const std::string& path, std::string_view text) {
-  const std::string beside = path + ".new" + std::to_string(getpid());  // shards of a search share a folder
-  if (!put(beside, text, "wb")) return false;
-  if (std::rename(beside.c_str(), path.c_str()) == 0) return true;
-  print_error("fencepost: cannot write to " + path + ": " + std::strerror(errno) + "\n");
+  namespace fs = std::filesystem;
+  std::error_code error;
+  const fs::file_status old = fs::status(path, error);
+  const std::string target = fs::exists(old) ? fs::canonical(path, error).string() : path;  // a link stays a link
+  const std::string beside = target + ".new" + std::to_string(getpid());  // shards of a search share a folder
+  std::FILE* file = std::fopen(beside.c_str(), "wb");
+  if (file != nullptr && fs::exists(old)) fs::permissions(beside, old.permissions(), error);
+  const bool is_written = file != nullptr && fill(file, text);
+  const bool is_replaced = is_written && std::rename(beside.c_str(), target.c_str()) == 0;
+  if (is_replaced) return true;
+  const int cause = errno;
   std::remove(beside.c_str());
+  // A file that is mounted into a container, or that another user owns in /tmp, cannot be renamed over.
+  if (is_written && (cause == EBUSY || cause == EPERM)) return put(path, text, "wb");
+  print_error("fencepost: cannot write to " + path + ": " + std::strerror(cause) + "\n");
   return false;
 }
 

@@ -15,7 +15,8 @@ inline constexpr const char* kVersion = FENCEPOST_VERSION;  // of meson.build
 bool print(std::string_view text);
 void print_error(std::string_view text);  // to standard error
 
-// The path "-" means standard output. After a failure, these print the cause and return false.
+// The path "-" means standard output. After a failure, these print the cause and return false. A failed
+// write_file() keeps the old file.
 bool write_file(const std::string& path, std::string_view text);
 bool append_file(const std::string& path, std::string_view text);
 // A new one: a file that exists, or that somebody else makes at this moment, stays as it is. `command`: who says so.

@@ -86,7 +86,8 @@ scenarios::FileKind kind_of_file(const std::string& path) {
   return root ? scenarios::kind_of(*root) : scenarios::FileKind::other;
 }
 
-bool may_write(std::string_view command, const std::string& path, const std::vector<std::string>& inputs) {
+bool may_write(std::string_view command, const std::string& path, const RunArguments& run,
+               std::vector<std::string> inputs) {
   namespace fs = std::filesystem;
   std::error_code error;
   if (path.empty() || path == "-") return true;
@@ -96,6 +97,10 @@ bool may_write(std::string_view command, const std::string& path, const std::vec
   }
   // Reading a pipe or a terminal would wait for what never comes.
   if (!fs::is_regular_file(path, error)) return true;
+  inputs.push_back(run.invariants);
+  inputs.insert(inputs.end(), run.files.begin(), run.files.end());
+  inputs.insert(inputs.end(), run.from.begin(), run.from.end());
+  if (run.cluster) inputs.insert(inputs.end(), run.cluster->paths.begin(), run.cluster->paths.end());
   const auto is_same = [&](const std::string& input) {
     std::error_code missing;
     return fs::equivalent(input, path, missing);

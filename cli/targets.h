@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "cli/arguments.h"
 #include "scenarios/json/file_kind.h"
 
 namespace cli {
@@ -22,8 +23,9 @@ bool holds_session(const std::string& path);
 // to. Empty: the file can be written.
 std::string obstacle_to(const std::string& path);
 
-// False, which is said on standard error: there is an obstacle, or `path` is one of the command's `inputs`, or a
-// scenario, a recording or an answer sheet. Empty and "-" are no files.
-bool may_write(std::string_view command, const std::string& path, const std::vector<std::string>& inputs);
+// False, which is said on standard error: there is an obstacle, or `path` is one of the files of `run` or the further
+// `inputs`, or a scenario, a recording or an answer sheet. Empty and "-" are no files.
+bool may_write(std::string_view command, const std::string& path, const RunArguments& run,
+               std::vector<std::string> inputs = {});
 
 }  // namespace cli

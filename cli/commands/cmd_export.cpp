@@ -35,7 +35,7 @@ std::string exported(const sim::Plan& plan, const std::string& format, const rep
 }
 
 int export_command(const ExportArguments& arguments) {
-  if (!may_write("export", arguments.out, arguments.run.files)) return kUsage;
+  if (!may_write("export", arguments.out, arguments.run)) return kUsage;
   const LoadedPlans loaded = load_plans(arguments.run);
   if (loaded.exit != kGood) return loaded.exit;
   const std::string text = exported(loaded.plans.front().plan, arguments.format, arguments.labels);

@@ -89,7 +89,7 @@ int playground_command(const PlaygroundArguments& arguments) {
     contents.opening = load_to_embed(path.empty() ? "scenario" : path, true, changed);
     if (!contents.opening) return kBadScenario;
   }
-  if (!may_write("playground", out, inputs)) return kUsage;
+  if (!may_write("playground", out, arguments.run, inputs)) return kUsage;
   if (!embed_all(find_scenarios({library}).files, contents.library)) return kBadScenario;
   for (const bool is_own : {false, true}) {
     for (const std::string& path : is_own ? arguments.lessons : lessons) {

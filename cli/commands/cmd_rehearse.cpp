@@ -152,7 +152,7 @@ int rehearse_command(const RehearseArguments& arguments) {
   if (!arguments.client.empty()) return rehearse_application(arguments);
   const Found found = scenarios_to_run(arguments.run);
   for (const std::string& mistake : found.mistakes) print_error("fencepost rehearse: " + mistake + "\n");
-  if (!found.mistakes.empty() || !may_write("rehearse", arguments.junit, found.files)) return kUsage;
+  if (!found.mistakes.empty() || !may_write("rehearse", arguments.junit, arguments.run, found.files)) return kUsage;
   if (!found.left_out.empty()) print_error("fencepost rehearse: " + found.left_out + "\n");
   std::vector<RehearsedFile> files;
   for (const std::string& path : found.files) {

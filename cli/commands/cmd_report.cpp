@@ -29,7 +29,7 @@ int report_command(const ReportArguments& arguments) {
                            : one.path == kStandardInput ? "standard-input"
                                                         : name_of(one.plan.file);
   const std::string out = arguments.out.empty() ? name + ".html" : arguments.out;
-  if (!may_write("report", out, arguments.run.files)) return kUsage;
+  if (!may_write("report", out, arguments.run)) return kUsage;
   const std::string repeat = repeat_command(arguments.run, "run", one.path, one.plan.seed);
   const reports::Page page = reports::page_of(one.plan, repeat, arguments.has_curtain);
   if (out == "-") return print(page.html) ? kGood : kUsage;

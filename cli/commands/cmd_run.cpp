@@ -318,7 +318,7 @@ bool write_all(Runs& runs, const std::vector<LoadedPlan>& plans) {
 }
 
 int run_command(const RunArguments& arguments) {
-  if (!may_write("run", arguments.trace, arguments.files)) return kUsage;
+  if (!may_write("run", arguments.trace, arguments)) return kUsage;
   LoadedPlans loaded = load_plans(arguments, Notes::left_to_caller);
   if (loaded.exit != kGood) return loaded.exit;
   if (arguments.seeds && arguments.seeds->first == arguments.seeds->second) {

@@ -242,7 +242,7 @@ int test_command(const TestArguments& arguments) {
   if (!found.mistakes.empty()) return kUsage;
   if (!found.left_out.empty()) print_error("fencepost test: " + found.left_out + "\n");
   for (const std::string& target : {arguments.out, arguments.summary, arguments.junit}) {
-    if (!may_write("test", target, found.files)) return kUsage;
+    if (!may_write("test", target, arguments.run, found.files)) return kUsage;
   }
   Meter meter;
   const TestFiles test = [&](const auto& run, const auto& files, std::uint64_t events_most) {

@@ -188,6 +188,10 @@ std::optional<sim::Goal> goal_for(const GoalArguments& arguments, const sim::Pla
 }
 
 std::optional<std::string> made_folder(const std::string& path) {
+  if (path == "-" || path == "-/") {
+    print_error("fencepost: --out takes a folder here, not standard output; leave it out, or name a folder\n");
+    return std::nullopt;
+  }
   std::error_code error;
   std::filesystem::create_directories(path, error);
   if (!error) return path.ends_with('/') ? path : path + "/";

@@ -6,7 +6,7 @@ called += ['exhaustive', 'outcome', 'random_clusters', 'rehearse', 'rehearse_cli
 called += ['audit_commands', 'audit_folders', 'compose_rules', 'rehearse_scaling', 'disks', 'commits', 'librdkafka']
 called += ['docs_links', 'impact', 'incidents', 'own_invariants', 'protocol', 'rehearse_prediction', 'serve', 'workloads']
 called += ['answers', 'blame', 'laws', 'set_owners', 'guards', 'one_input', 'what_if', 'groups', 'gate', 'teachers']
-called += ['audit_patch', 'drill', 'from_files', 'gate_script', 'group_promises']
+called += ['audit_patch', 'drill', 'from_files', 'equal_answers', 'gate_script', 'outputs', 'group_promises']
 called += ['limits', 'measures', 'moments', 'questions', 'rehearse_virtual', 'remedies', 'translations']
 foreach area : called
   test(
