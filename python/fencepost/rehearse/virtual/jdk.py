@@ -77,7 +77,7 @@ def _flaw_of(home: Path, release: dict[str, str]) -> str | None:
 
 def find_jdk(homes: Iterable[Path]) -> Jdk:
     """Returns the first supported JDK. Raises UnavailableError, which says how to get one."""
-    unsupported = {}
+    unsupported: dict[Path, str] = {}
     for home in map(Path.resolve, homes):
         release = _release_of(home)
         if "JAVA_VERSION" not in release:
