@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "cli/question.h"
 #include "model/base/ensure.h"
-#include "scenarios/plan/settings.h"
 #include "sim/kernel/fault_moment.h"
 
 namespace cli {
@@ -35,21 +35,13 @@ std::optional<sim::Plan> plan_with_remedy(RunArguments run, const LoadedPlan& lo
     if (!story) return std::nullopt;
     run.cluster->described.story = *story;
   }
-  std::optional<sim::Plan> plan = load_plan(loaded.path, run).value;
-  if (!plan) return std::nullopt;
-  sim::set_seed(*plan, loaded.plan.seed);
-  const std::vector<std::vector<scenarios::Problem>> problems = scenarios::apply_settings(*plan, run.settings);
-  for (std::size_t i = 0; i < problems.size(); ++i) {
-    const bool is_refused =
-        std::ranges::count(problems[i], scenarios::Problem::Severity::error, &scenarios::Problem::severity) > 0;
-    if (is_refused || (i >= own_settings && !problems[i].empty())) return std::nullopt;
-  }
-  separate_static_members(run, *plan);
-  RunArguments defects;
-  defects.defects = run.defects;
-  defects.shared_defects = run.defects.size();  // a shared defect is not warned about again
-  const bool is_planted = change_plan(defects, *plan);
-  return is_planted ? plan : std::nullopt;
+  run.seed = loaded.plan.seed;
+  run.invariants.clear();
+  run.expect.clear();
+  run.never.clear();
+  // The end follows from the window. Only a rolling restart of more brokers needs a later one.
+  if (!run.edits.faults.empty()) run.edits.period = sim::longest_period(loaded.plan);
+  return reloaded_plan(loaded.path, run, run.settings.size() - own_settings);
 }
 
 }  // namespace
@@ -57,7 +49,8 @@ std::optional<sim::Plan> plan_with_remedy(RunArguments run, const LoadedPlan& lo
 remedies::Advice advice_for(const RunArguments& arguments, const LoadedPlan& loaded, const sim::Outcome& outcome,
                             sim::EpisodeKind harm) {
   const auto load = [&](remedies::Options& options) { return plan_with_remedy(arguments, loaded, options); };
-  return remedies::find_remedies({loaded.plan, outcome, harm}, load, arguments.moment_jobs);
+  Progress progress(0);
+  return remedies::find_remedies({loaded.plan, outcome, harm}, load, experiment_with(arguments.moment_jobs, progress));
 }
 
 }  // namespace cli

@@ -101,9 +101,12 @@ std::optional<RealCluster> real_cluster(const char* command, const RunArguments&
   const std::optional<scenarios::DescribedCluster> described = described_cluster(*files, exit);
   if (!described) return std::nullopt;
   const scenarios::ClusterKnowledge& known = described->knowledge;
-  RealCluster cluster{
-      {described->scenario, described->placed_topics, known.not_understood, !known.unknown_racks.empty()},
-      assumptions_of(*described)};
+  RealCluster cluster{{described->scenario,
+                       described->placed_topics,
+                       known.not_understood,
+                       !known.unknown_racks.empty(),
+                       {known.ignored_settings.begin(), known.ignored_settings.end()}},
+                      assumptions_of(*described)};
   if (!files->understood_command.empty())
     print_error(
         "fencepost: some files were not understood. If they do not affect the cluster, name only the others:\n  " +

@@ -26,7 +26,6 @@
 #include "scenarios/write/random_cluster.h"
 #include "scenarios/write/writer.h"
 #include "sim/kernel/fault_moment.h"
-#include "sim/run/run.h"
 #include "tools/cluster_files/what_if.h"
 
 namespace cli {
@@ -156,6 +155,12 @@ void note_side_effects(const std::string& path, const RunArguments& arguments, s
   std::vector<std::string>& notes = plan.notes.sentences;
   if (!arguments.edits.rate.empty() && scenarios::writes_end_before_faults(plan))
     notes.emplace_back(R"(at this --rate, every producer reaches its "count" before the first fault)");
+  const auto is_costly = [](const model::ProducerConfig& one) {
+    return one.burst == 1 && one.interval < model::milliseconds(1);
+  };
+  if (!arguments.edits.rate.empty() && arguments.edits.rate.find('B') == std::string::npos &&
+      model::has_any(plan.config.producers, is_costly))
+    notes.emplace_back("this --rate simulates each record alone; a rate in bytes, such as 5MB/s, runs much faster");
   const bool sets_minimum = model::has_any(arguments.settings, [](const std::string& setting) {
     return setting.find("min.insync.replicas=") != std::string::npos;
   });
@@ -182,6 +187,10 @@ Found scenarios_to_run(const RunArguments& arguments) {
   Found found;
   found.files = arguments.files;
   return found;
+}
+
+std::string one_moment_note(const sim::Plan& plan) {
+  return fmt::format("this is only the moment that seed {} draws; \"fencepost run\" finds the worst one", plan.seed);
 }
 
 void print_notes(const sim::Plan& plan) {
@@ -231,6 +240,7 @@ scenarios::Result<sim::Plan> load_plan(const std::string& path, const RunArgumen
         problem.hint = "add --mode zookeeper";
     }
   }
+  if (result.value) result.value->origins.has_written_end = false;
   if (result.value && arguments.cluster) {
     std::ranges::copy(arguments.cluster->assumptions, std::back_inserter(result.value->notes.sentences));
   }
@@ -345,8 +355,7 @@ LoadedPlans load_plans(const RunArguments& arguments, Notes notes, bool without_
     if (loaded.exit == kGood && !change_plan(arguments, plan)) loaded.exit = kUsage;
     note_side_effects(path, arguments, plan);
     if (notes == Notes::printed && sim::has_windows(plan) && !arguments.seed && !arguments.seeds)
-      plan.notes.sentences.push_back(
-          fmt::format("this is only the moment that seed {} draws; \"fencepost run\" finds the worst one", plan.seed));
+      plan.notes.sentences.push_back(one_moment_note(plan));
     if (notes == Notes::printed) print_notes(plan);
     loaded.plans.push_back({path, std::move(plan), rules, clients, defects});
   }
@@ -355,13 +364,22 @@ LoadedPlans load_plans(const RunArguments& arguments, Notes notes, bool without_
   return loaded;
 }
 
-std::optional<std::pair<std::uint64_t, std::uint64_t>> seeds_to_try(const RunArguments& arguments,
-                                                                    const sim::Plan& plan) {
-  if (arguments.seeds || arguments.seed || !arguments.trace.empty() || !sim::has_windows(plan) ||
-      plan.config.has_application())
-    return arguments.seeds;
-  const std::uint64_t moments = sim::moments_for(sim::cost_of(plan, sim::run(plan, {.keep_figures = true})));
-  return std::pair(plan.seed, plan.seed + moments - 1);
+std::optional<sim::Plan> reloaded_plan(const std::string& path, RunArguments arguments, std::size_t new_settings) {
+  std::optional<sim::Plan> plan = load_plan(path, arguments).value;
+  if (!plan) return std::nullopt;
+  sim::set_seed(*plan, arguments.seed.value_or(plan->seed));
+  const std::vector<std::vector<scenarios::Problem>> problems = scenarios::apply_settings(*plan, arguments.settings);
+  for (std::size_t i = 0; i < problems.size(); ++i) {
+    const bool is_refused =
+        std::ranges::count(problems[i], scenarios::Problem::Severity::error, &scenarios::Problem::severity) > 0;
+    if (is_refused || (i + new_settings >= problems.size() && !problems[i].empty())) return std::nullopt;
+  }
+  separate_static_members(arguments, *plan);
+  note_side_effects(path, arguments, *plan);
+  arguments.settings.clear();
+  arguments.shared_defects = arguments.defects.size();
+  const bool is_changed = change_plan(arguments, *plan);
+  return is_changed ? plan : std::nullopt;
 }
 
 std::string changes_of(const RunArguments& arguments) {

@@ -34,6 +34,7 @@ LoadedPlans load_plans(const RunArguments& arguments, Notes notes = Notes::print
 // Like find_scenarios(), but keeps the empty name of a scenario without a file.
 Found scenarios_to_run(const RunArguments& arguments);
 void print_notes(const sim::Plan& plan);
+std::string one_moment_note(const sim::Plan& plan);  // of a command that does not try the other moments of a window
 // How a scenario is read for them.
 scenarios::LoadOptions load_options(const RunArguments& arguments);
 
@@ -50,11 +51,9 @@ std::string saved_scenario(const std::string& text, const RunArguments& argument
 // What --set, --defect and --never change. False: they are wrong, which is said on standard error.
 bool change_plan(const RunArguments& arguments, sim::Plan& plan);
 
-// Returns the first and last seed that `run`, `test` and `compare` try: those of --seeds, or, without --seed and
-// --trace, the moments of a plan with windows. Their number depends on the size of a trial run. nullopt: the plan runs
-// once.
-std::optional<std::pair<std::uint64_t, std::uint64_t>> seeds_to_try(const RunArguments& arguments,
-                                                                    const sim::Plan& plan);
+// Loads a scenario again after a change of its options, and repeats no warning. nullopt: the options do not apply, or
+// one of the last `new_settings` settings gives a warning.
+std::optional<sim::Plan> reloaded_plan(const std::string& path, RunArguments arguments, std::size_t new_settings = 0);
 
 std::string shell_word(const std::string& word);  // for a shell
 // " --mode kraft --set acks=1": what the command line changes in a scenario, but for its seed, quoted for a shell.

@@ -71,6 +71,7 @@ cli_sources = with_nodes + with_rules + files(
   'process/process.cpp',
   'process/signals.cpp',
   'progress.cpp',
+  'question.cpp',
   'rehearse/application.cpp',
   'rehearse/folders.cpp',
   'rehearse/play_queue.cpp',

@@ -10,6 +10,8 @@
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
+#include <fstream>
+#include <utility>
 
 #include "cli/targets.h"
 #include "reports/text/colour.h"
@@ -39,7 +41,8 @@ bool put(const std::string& path, std::string_view text, const char* mode) {
 
 // A device, a descriptor such as /dev/stdout, and a file in a protected folder can be written only in place.
 bool is_replaceable(const std::string& path) {
-  if (path == "-" || path.starts_with("/dev/") || path.starts_with("/proc/")) return false;
+  if (path == "-" || path.starts_with("/dev/std") || path.starts_with("/dev/fd/") || path.starts_with("/proc/"))
+    return false;
   std::error_code error;
   const std::filesystem::path file = std::filesystem::canonical(path, error);
   return std::filesystem::is_regular_file(file, error) && access(file.c_str(), W_OK) == 0 &&
@@ -85,23 +88,43 @@ bool create_file(std::string_view command, const std::string& path, std::string_
   return false;
 }
 
-bool replace_file(const std::string& path, std::string_view text) {
+OutputFile::OutputFile(const std::string& path, bool always_replaces) {
   namespace fs = std::filesystem;
+  if (!always_replaces && !is_replaceable(path)) {
+    stream_ = path == "-" ? stdout : std::fopen(path.c_str(), "wb");
+    return;
+  }
   std::error_code error;
   const fs::file_status old = fs::status(path, error);
-  const std::string target = fs::exists(old) ? fs::canonical(path, error).string() : path;  // a link stays a link
-  const std::string beside = target + ".new" + std::to_string(getpid());  // shards of a search share a folder
-  std::FILE* file = std::fopen(beside.c_str(), "wb");
-  if (file != nullptr && fs::exists(old)) fs::permissions(beside, old.permissions(), error);
-  const bool is_written = file != nullptr && fill(file, text);
-  const bool is_replaced = is_written && std::rename(beside.c_str(), target.c_str()) == 0;
-  if (is_replaced) return true;
-  const int cause = errno;
-  std::remove(beside.c_str());
+  target_ = fs::exists(old) ? fs::canonical(path, error).string() : path;  // a link stays a link
+  beside_ = target_ + ".new" + std::to_string(getpid());                   // shards of a search share a folder
+  stream_ = std::fopen(beside_.c_str(), "wb");
+  if (stream_ != nullptr && fs::exists(old)) fs::permissions(beside_, old.permissions(), error);
+}
+
+OutputFile::~OutputFile() {
+  close(false);
+  if (!beside_.empty()) std::remove(beside_.c_str());
+}
+
+bool OutputFile::close(bool is_complete) {
+  std::FILE* stream = std::exchange(stream_, nullptr);
+  const bool is_closed = stream != nullptr && (stream == stdout ? std::fflush(stream) : std::fclose(stream)) == 0;
+  if (!is_closed || !is_complete) return false;
+  const bool is_in_place = beside_.empty() || std::rename(beside_.c_str(), target_.c_str()) == 0;
   // A file that is mounted into a container, or that another user owns in /tmp, cannot be renamed over.
-  if (is_written && (cause == EBUSY || cause == EPERM)) return put(path, text, "wb");
-  print_error("fencepost: cannot write to " + path + ": " + std::strerror(cause) + "\n");
-  return false;
+  if (is_in_place || (errno != EBUSY && errno != EPERM)) return is_in_place;
+  std::ofstream target(target_, std::ios::binary);
+  target << std::fstream(beside_, std::ios::in | std::ios::binary).rdbuf() << std::flush;
+  return target.good();
+}
+
+bool replace_file(const std::string& path, std::string_view text) {
+  OutputFile file(path, true);
+  const bool is_replaced =
+      file.close(file.stream() != nullptr && std::fwrite(text.data(), 1, text.size(), file.stream()) == text.size());
+  if (!is_replaced) print_error("fencepost: cannot write to " + path + ": " + std::strerror(errno) + "\n");
+  return is_replaced;
 }
 
 bool is_coloured(Colour asked) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdio>
 #include <string>
 #include <string_view>
 
@@ -23,6 +24,23 @@ bool append_file(const std::string& path, std::string_view text);
 bool create_file(std::string_view command, const std::string& path, std::string_view text);
 // In the place of one that exists, whole or not at all.
 bool replace_file(const std::string& path, std::string_view text);
+
+// A file that is written in parts. Like write_file(), it replaces an old file only when all of it has been written.
+class OutputFile {
+ public:
+  explicit OutputFile(const std::string& path, bool always_replaces = false);
+  ~OutputFile();
+  OutputFile(const OutputFile&) = delete;
+  OutputFile& operator=(const OutputFile&) = delete;
+
+  std::FILE* stream() const { return stream_; }  // null if the file could not be opened
+  // `is_complete`: every write has succeeded. After a failure, errno has the cause.
+  bool close(bool is_complete);
+
+ private:
+  std::string target_, beside_;  // empty: the file is written in place
+  std::FILE* stream_ = nullptr;
+};
 
 bool is_coloured(Colour asked);       // standard output
 bool shows_wall_clock(bool verbose);  // on standard error

@@ -53,6 +53,12 @@ void Progress::add(std::uint64_t runs, const std::string& state) {
                    total_ == 0 ? "" : " of " + reports::grouped(total_), reports::grouped(rate()), state));
 }
 
+void Progress::count(std::uint64_t done, std::uint64_t total) {
+  done_ = done;
+  total_ = total;
+  add(0);
+}
+
 void Progress::reach(sim::Time now, const sim::Plan& plan) {
   if (!is_due()) return;
   const auto seconds = [](sim::Time t) { return reports::grouped(static_cast<std::uint64_t>(t.us) / 1'000'000); };

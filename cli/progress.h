@@ -19,6 +19,7 @@ class Progress {
   Progress& operator=(const Progress&) = delete;
 
   void add(std::uint64_t runs);
+  void count(std::uint64_t done, std::uint64_t total);  // of an experiment, whose total can grow
   // A search: `state` follows the count and the speed. A total of 0 is not shown.
   void add(std::uint64_t runs, const std::string& state);
   void reach(sim::Time now, const sim::Plan& plan);  // of the run that is under way

@@ -8,6 +8,7 @@
 #include "scenarios/lab/lesson.h"
 #include "scenarios/plan/apply_key.h"
 #include "scenarios/plan/fault_windows.h"
+#include "scenarios/plan/ignored_settings.h"
 #include "scenarios/plan/mode_change.h"
 #include "scenarios/plan/own_invariants.h"
 #include "scenarios/plan/release.h"
@@ -62,6 +63,7 @@ sim::Plan::Notes apply_options(const LoadOptions& options, Value& root, Problems
     notes.sentences.emplace_back("--controllers and --combined have no effect in ZooKeeper mode");
   std::erase(notes.sentences, "");
   add_windows(options, root, problems);
+  fix_moment(options.edits.moment, root, problems);
   if (changes_mode) notes.dropped_expectations = keep_portable_expectations(original, options, problems.source(), root);
   return notes;
 }
@@ -77,7 +79,12 @@ Result<sim::Plan> load_scenario(std::string_view file_name, std::string_view tex
     sim::Plan::Notes notes = apply_options(options, *root, problems);
     plan = read_plan(*root, file_name, problems, options);
     plan.notes = std::move(notes);
-    if (!problems.has_errors()) mark_vacuous_expectations(plan);
+    plan.origins.has_typed_faults = !options.edits.faults.empty();
+    plan.origins.has_written_end = root->find("until") != nullptr && root->find("until")->at.line > 0;
+    if (!problems.has_errors()) {
+      mark_vacuous_expectations(plan);
+      read_ignored_settings(*root, plan);
+    }
     if (root->find("lesson") != nullptr && !problems.has_errors()) check_lesson(*root, plan.file, problems);
   }
   Result<sim::Plan> result = problems.finish(std::move(plan));

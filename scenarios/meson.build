@@ -44,6 +44,7 @@ scenarios_sources = with_rules + files(
   'plan/fault_windows.cpp',
   'plan/faults.cpp',
   'plan/harm_expectations.cpp',
+  'plan/ignored_settings.cpp',
   'plan/key_homes.cpp',
   'plan/librdkafka_checks.cpp',
   'plan/misnamed.cpp',

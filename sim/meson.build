@@ -27,16 +27,20 @@ run_sources = files(
   'search/scout.cpp',
 )
 # These judge a finished run, and explain its harms.
-impact_sources = files(
+impact_sources = number_words_source + files(
   'run/application_checks.cpp',
+  'run/blind_spots.cpp',
   'run/checks.cpp',
+  'run/experiment/experiment.cpp',
+  'run/experiment/paired.cpp',
+  'run/experiment/races.cpp',
+  'run/experiment/summary.cpp',
   'run/impact/client_reach.cpp',
   'run/impact/client_waits.cpp',
   'run/impact/diagnosis.cpp',
   'run/impact/episode.cpp',
   'run/impact/episodes.cpp',
   'run/impact/group_waits.cpp',
-  'run/impact/harm_spread.cpp',
   'run/impact/harms.cpp',
   'run/impact/impairment_index.cpp',
   'run/impact/node_logs.cpp',
@@ -47,6 +51,7 @@ impact_sources = files(
   'run/ledger/open_records.cpp',
   'run/ledger/real_groups.cpp',
   'run/ledger/unacknowledged.cpp',
+  'run/losses.cpp',
   'run/record_guards.cpp',
   'run/session_verdict.cpp',
   'why/causes_of_episodes.cpp',

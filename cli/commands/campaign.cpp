@@ -12,7 +12,7 @@
 #include "cli/output.h"
 #include "cli/progress.h"
 #include "cli/scenario_file.h"
-#include "reports/run/text_run.h"
+#include "reports/run/check_words.h"
 #include "reports/search/coverage.h"
 #include "reports/search/search_report.h"
 #include "reports/text/words.h"

@@ -1,14 +1,12 @@
 #include <algorithm>
 #include <iterator>
-#include <set>
 #include <utility>
 #include <vector>
 
 #include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
-#include "cli/load.h"
 #include "cli/output.h"
-#include "cli/progress.h"
+#include "cli/question.h"
 #include "cli/standard_input.h"
 #include "reports/page/comparison_data.h"
 #include "reports/page/page.h"
@@ -17,11 +15,7 @@
 #include "reports/text/escape.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/loader.h"
-#include "scenarios/plan/fault_windows.h"
-#include "scenarios/plan/settings.h"
-#include "scenarios/plan/spoken.h"
 #include "sim/kernel/fault_moment.h"
-#include "sim/run/tally.h"
 #include "sim/why/causes_of_episodes.h"
 
 namespace cli {
@@ -40,7 +34,8 @@ struct CompareArguments {
 // A file, and what stands side by side of it.
 struct Sides {
   std::vector<LoadedPlan> plans;
-  std::vector<std::string> changes;  // of A and B; of modes none
+  std::vector<RunArguments> variants;  // with which the plans were loaded
+  std::vector<std::string> changes;    // of A and B; of modes none
   std::vector<reports::LeftOutMode> left_out;
 };
 
@@ -69,39 +64,22 @@ std::vector<RunArguments> modes_of_file(const CompareArguments& arguments, std::
   return variants;
 }
 
-// A window and an end that the user has not given derive from the settings. All sides get the longest of each, or the
-// side with the longer run would look better in every quantile. The real load reports any mistake.
-void share_window_and_end(std::vector<RunArguments>& variants) {
-  if (variants.front().edits.faults.empty() && !variants.front().files.front().empty()) return;
-  model::Duration period;
-  for (const RunArguments& variant : variants) {
-    std::optional<sim::Plan> plan = load_plan(variant.files.front(), variant, true).value;
-    if (!plan) return;
-    scenarios::apply_settings(*plan, variant.settings);
-    period = std::max(period, sim::longest_period(*plan));
-  }
-  std::set<sim::Time> ends;
-  for (RunArguments& variant : variants) {
-    variant.edits = scenarios::with_window(variant.edits, period);
-    const std::optional<sim::Plan> plan = load_plan(variant.files.front(), variant, true).value;
-    if (plan) ends.insert(plan->until);
-  }
-  for (RunArguments& variant : variants) {
-    if (ends.size() > 1 && variant.edits.until.empty()) variant.edits.until = scenarios::spelled_time(*ends.rbegin());
-  }
-}
-
 int load_sides(const CompareArguments& arguments, std::size_t file, Sides& sides) {
   for (const RunArguments& side : arguments.variants)
     sides.changes.push_back((arguments.with.empty() ? "" : " " + shown_name(side.files[file])) + changes_of(side));
-  std::vector<RunArguments> variants =
+  std::vector<RunArguments>& variants = sides.variants =
       arguments.variants.empty() ? modes_of_file(arguments, file, sides) : arguments.variants;
   for (RunArguments& variant : variants) variant.files = {variant.files[file]};
-  share_window_and_end(variants);
+  const bool has_moved_end = share_window_and_end(variants);
   for (const RunArguments& variant : variants) {
     LoadedPlans loaded = load_plans(variant, Notes::left_to_caller, true);
     if (loaded.exit != kGood) return loaded.exit;
     sides.plans.push_back(std::move(loaded.plans.front()));
+    if (has_moved_end)
+      sides.plans.back().plan.notes.sentences.push_back("all sides run until " + variant.edits.until +
+                                                        ", the latest of their ends");
+    sim::set_seed(sides.plans.back().plan,
+                  arguments.run.seeds ? arguments.run.seeds->first : sides.plans.front().plan.seed);
   }
   return kGood;
 }
@@ -118,7 +96,6 @@ int print_comparison_page(Sides& sides) {
                             (sides.left_out.empty() ? "the options give " + std::to_string(sides.plans.size())
                                                     : sides.left_out.front().why));
   }
-  sim::set_seed(sides.plans[1].plan, sides.plans[0].plan.seed);
   const auto side = [&](std::size_t i) -> reports::ComparedPlan {
     const sim::Plan& plan = sides.plans[i].plan;
     if (sides.changes.empty()) return {plan, plan.config.is_kraft() ? "KRaft" : "ZooKeeper"};
@@ -138,53 +115,42 @@ int print_comparison_page(Sides& sides) {
              : kUsage;
 }
 
-// All sides get the same seeds: as many as the largest side can afford.
-std::pair<std::uint64_t, std::uint64_t> common_seeds(const RunArguments& run, const Sides& sides) {
-  std::optional<std::uint64_t> further;
-  for (const LoadedPlan& side : sides.plans) {
-    const auto seeds = seeds_to_try(run, side.plan);
-    if (seeds) further = std::min(further.value_or(UINT64_MAX), seeds->second - seeds->first);
+reports::Comparison run_comparison(const RunArguments& run, const std::string& path, const Sides& sides) {
+  const std::uint64_t seed = sides.plans.front().plan.seed;
+  reports::Comparison comparison{
+      path.empty() ? shown_name("") : path, seed, seed, {}, sides.left_out, !sides.changes.empty()};
+  std::optional<std::uint64_t> seeds = UINT64_MAX;
+  for (std::size_t i = 0; i < sides.plans.size(); ++i) {
+    comparison.modes.push_back({&sides.plans[i].plan, comparison.is_of_sides ? sides.changes[i] : ""});
+    seeds = std::min(seeds, seeds_of(run, sides.plans[i].plan));  // one side with windows gives all a range
   }
-  const std::uint64_t first = run.seeds ? run.seeds->first : sides.plans.front().plan.seed;
-  return {first, first + further.value_or(0)};
+  Progress progress(0);
+  reports::run_sides(experiment_with(run.moment_jobs, progress), comparison.modes, seeds, true);
+  comparison.last_seed += comparison.modes.front().shown.moments - 1;
+  for (std::size_t i = 0; i < sides.plans.size(); ++i) {
+    reports::ComparedMode& side = comparison.modes[i];
+    sim::prove_causes(*side.plan, side.first);
+    for (const sim::RunResult& race : side.shown.races())
+      side.race_commands += race_line(sides.variants[i], {sides.plans[i]}, race.moment);
+  }
+  return comparison;
 }
 
 int compare_command(const CompareArguments& arguments) {
   const RunArguments& run = arguments.run;
   std::vector<Sides> files(run.files.size());
-  const bool has_variants = !arguments.variants.empty();
   int exit = kGood;
   for (std::size_t i = 0; i < files.size() && exit != kUsage; ++i)
     exit = std::max(exit, load_sides(arguments, i, files[i]));
   if (exit != kGood) return exit;
   if (run.format == Format::html) return print_comparison_page(files.front());
-  std::uint64_t runs = 0;
-  for (const Sides& sides : files) runs += sides.plans.size();
-  Progress progress(runs * (run.seeds ? run.seeds->second - run.seeds->first + 1 : 1));
   std::vector<reports::Comparison> comparisons;
-  for (std::size_t i = 0; i < files.size(); ++i) {
-    const Sides& sides = files[i];
-    const auto [first, last] = common_seeds(run, sides);
-    reports::Comparison comparison{
-        run.files[i].empty() ? shown_name("") : run.files[i], first, last, {}, sides.left_out, has_variants};
-    for (std::size_t side = 0; side < sides.plans.size(); ++side) {
-      const sim::Plan& plan = sides.plans[side].plan;
-      comparison.modes.push_back(
-          reports::run_compared(plan, first, last, sim::has_windows(plan) ? run.moment_jobs : run.jobs,
-                                [&](std::uint64_t count) { progress.add(run.seeds ? count : 0); }));
-      if (!run.seeds) progress.add(1);
-      sim::prove_causes(plan, comparison.modes.back().first);
-      if (has_variants) comparison.modes.back().changes = sides.changes[side];
-    }
-    reports::test_differences(comparison.modes, run.moment_jobs);
-    comparisons.push_back(std::move(comparison));
-  }
-  progress.clear();
+  for (std::size_t i = 0; i < files.size(); ++i) comparisons.push_back(run_comparison(run, run.files[i], files[i]));
   if (run.format == Format::json) return print(reports::json_of_comparisons(comparisons)) ? kGood : kUsage;
   std::string text;
   for (const reports::Comparison& comparison : comparisons)
-    text += (text.empty() ? "" : "\n") +
-            (run.quiet ? reports::answer_of_comparison(comparison) : reports::text_of_comparison(comparison));
+    text += (text.empty() ? "" : "\n") + (run.quiet ? reports::answer_of_comparison(comparison, columns())
+                                                    : reports::text_of_comparison(comparison, columns()));
   return print(text) ? kGood : kUsage;
 }
 
@@ -200,7 +166,8 @@ setting, or of a scenario option such as brokers, replicas, library, fault or ka
 
 The table shows one run, or the medians of --seeds or of a fault's window. The conclusion names
 broken invariants, and then what is better and worse on average when all faults move together to
-other moments. Of the scenario's expectations, only named invariants are checked.
+other moments. Of the scenario's expectations, only named invariants are checked. All variants
+get the same window and the same end.
 
 Examples:
   fencepost compare --fault 'cut b2 from b1 for 60s' --set-b replica.lag.time.max.ms=10000

@@ -4,123 +4,112 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
-#include <memory>
-#include <optional>
-#include <set>
+#include <deque>
 
 #include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
-#include "cli/load.h"
 #include "cli/meter.h"
 #include "cli/output.h"
-#include "cli/progress.h"
+#include "cli/question.h"
 #include "cli/targets.h"
 #include "model/rules/defect.h"
 #include "reports/export/trace_jsonl.h"
+#include "reports/run/answer.h"
 #include "reports/run/harm_table.h"
 #include "reports/run/invariants.h"
 #include "reports/run/json_run.h"
-#include "reports/run/limits.h"
-#include "reports/run/moments.h"
 #include "reports/run/text_run.h"
+#include "reports/run/verdict.h"
 #include "reports/text/escape.h"
 #include "reports/text/wrap.h"
 #include "reports/why/why.h"
-#include "scenarios/plan/fault_windows.h"
 #include "scenarios/plan/settings.h"
 #include "sim/kernel/fault_moment.h"
 #include "sim/run/run.h"
 #include "sim/run/story_facts.h"
-#include "sim/run/threads.h"
 #include "sim/why/causes_of_episodes.h"
 
 namespace cli {
 namespace {
 
-// The file of --trace and what writes to it.
-class Trace {
- public:
-  // False: the file cannot be written, which is said.
-  bool open(const std::string& path, const sim::Plan& plan) {
-    path_ = path;
-    is_stdout_ = path == "-";
-    file_ = is_stdout_ ? stdout : std::fopen(path.c_str(), "wb");
-    if (file_ == nullptr) return complain();
-    writer_ = std::make_unique<reports::TraceWriter>(file_, plan);
-    return true;
-  }
-  bool close() {
-    if (file_ == nullptr) return true;
-    const bool is_written = writer_->finish() && std::fflush(file_) == 0;
-    const bool is_closed = is_stdout_ || std::fclose(file_) == 0;
-    file_ = nullptr;
-    return (is_written && is_closed) || complain();
-  }
-  sim::Observer* observer() { return writer_.get(); }
-
- private:
-  bool complain() const {
-    print_error("fencepost: cannot write the trace to " + path_ + ": " + std::strerror(errno) + "\n");
-    return false;
-  }
-
-  std::string path_;
-  std::FILE* file_ = nullptr;
-  bool is_stdout_ = false;
-  std::unique_ptr<reports::TraceWriter> writer_;
-};
-
 struct Runs {
   const RunArguments& arguments;
-  bool colour = false;
-  Progress progress;
-  Meter meter;
-  int exit = kGood;
+  Progress progress{0};
+  Meter meter{};
+  std::string pending{};  // lines about runs that a later end may still replace
+  bool is_written = true;
 
-  reports::TextOptions text_options(const LoadedPlan& loaded, std::uint64_t seed) const {
-    reports::TextOptions options{colour, loaded.path, repeat_command(arguments, "run", loaded.path, seed)};
-    options.why_lost = why_lost(loaded, seed);
-    options.columns = columns();
-    options.is_verbose = arguments.verbose;
-    options.is_quiet = arguments.quiet;
-    return options;
-  }
-  std::string why_lost(const LoadedPlan& loaded, std::uint64_t seed) const {
-    return repeat_command(arguments, "why", loaded.path, seed);
-  }
-  bool print_text(const std::string& text) {
+  void print_text(const std::string& text) {
     progress.clear();
-    return print(text);
-  }
-  void count(const sim::Outcome& outcome) {
-    meter.add(outcome);
-    exit = worse_of(exit, sim::exit_code(outcome.verdict));
+    is_written = is_written && print(text);
   }
 };
 
 // For a story or, as JSON has them, with every fact but those that come with each record.
-std::optional<sim::Outcome> run_one(Runs& runs, const sim::Plan& plan, bool for_story) {
-  Trace trace;
-  if (!runs.arguments.trace.empty() && !trace.open(runs.arguments.trace, plan)) {
-    return std::nullopt;
+sim::Outcome run_with_facts(Runs& runs, const sim::Plan& plan, sim::Observer* trace) {
+  RunProgress progress(runs.progress, plan, trace);
+  return runs.arguments.format == Format::text
+             ? sim::run_for_story(plan, &progress)
+             : sim::run(plan, {.keep_facts = true, .observer = &progress, .decides_liveness = true});
+}
+
+// Only the run that decides the verdict is traced.
+void run_traced(Runs& runs, Question& question) {
+  const sim::Plan& plan = question.loaded.plan;
+  if (may_end_later(runs.arguments, question)) ask(runs.arguments, {&question, 1}, {});
+  OutputFile file(runs.arguments.trace);
+  runs.is_written = file.stream() != nullptr;
+  if (runs.is_written) {
+    reports::TraceWriter writer(file.stream(), plan);
+    question.summary = summary_of(plan, run_with_facts(runs, plan, &writer));
+    runs.is_written = file.close(writer.finish());
   }
-  RunProgress progress(runs.progress, plan, trace.observer());
-  sim::RunOptions options{.decides_liveness = true};
-  options.keep_facts = true;
-  options.observer = &progress;
-  sim::Outcome outcome = for_story ? sim::run_for_story(plan, &progress) : sim::run(plan, options);
-  sim::prove_causes(plan, outcome);
-  if (for_story && !runs.arguments.quiet)
-    sim::prove_timeouts(plan, scenarios::try_setting, outcome.impact.episodes, outcome);
+  if (!runs.is_written)
+    print_error("fencepost: cannot write the trace to " + runs.arguments.trace + ": " + std::strerror(errno) + "\n");
+}
+
+void run_single(Runs& runs, Question& question) {
+  if (runs.arguments.trace.empty()) {
+    ask(runs.arguments, {&question, 1},
+        {.run = [&](const sim::Plan& plan) { return run_with_facts(runs, plan, nullptr); }});
+  } else {
+    run_traced(runs, question);
+  }
+  runs.meter.add(question.summary.worst);
   runs.progress.clear();
-  if (!trace.close()) return std::nullopt;
-  runs.count(outcome);
-  return outcome;
+}
+
+// `line_of` returns what to print about a run. The reader gets that at once, unless the end may still move.
+template <typename LineOf>
+void run_several(
+    Runs& runs, Question& question, const LineOf& line_of, const std::function<void()>& on_restart = [] {}) {
+  sim::Experiment experiment = experiment_with(runs.arguments.jobs, runs.progress);
+  if (runs.arguments.format == Format::text) {
+    experiment.caveats_of = reports::range_caveats;
+  } else {
+    experiment.run = [](const sim::Plan& plan) {
+      sim::Outcome outcome = sim::run(plan, {.keep_facts = true, .decides_liveness = true});
+      sim::prove_causes(plan, outcome);
+      return outcome;
+    };
+  }
+  experiment.on_run = [&](const sim::Variant& /*variant*/, const sim::RunResult& result, const sim::Outcome& outcome) {
+    runs.meter.add(outcome);
+    runs.pending += line_of(result.moment, outcome);
+    if (!runs.pending.empty() && !may_end_later(runs.arguments, question))
+      runs.print_text(std::exchange(runs.pending, ""));
+    return runs.is_written;
+  };
+  ask(runs.arguments, {&question, 1}, experiment, [&] {
+    runs.pending.clear();
+    on_restart();
+  });
+  runs.print_text(std::exchange(runs.pending, ""));
 }
 
 // Explains each broken invariant. That takes a second run, which is the same but keeps every fact. A known gap of a
 // version needs no explanation.
-std::vector<std::string> whys_of(const Runs& runs, const LoadedPlan& loaded, sim::Outcome& outcome) {
+std::vector<std::string> whys_of(const std::string& why, const LoadedPlan& loaded, sim::Outcome& outcome) {
   const auto& results = outcome.invariants;
   bool has_question = false;
   for (std::size_t i = 0; i < results.size(); ++i) {
@@ -130,8 +119,7 @@ std::vector<std::string> whys_of(const Runs& runs, const LoadedPlan& loaded, sim
   sim::CausalRun run = sim::run_with_causes(loaded.plan);
   std::vector<std::string> whys;
   for (std::size_t i = 0; i < results.size(); ++i) {
-    const std::string name(model::invariants()[i].name);
-    const std::string command = repeat_command(runs.arguments, "why", loaded.path, outcome.seed) + " " + name;
+    const std::string command = fmt::format("{} {}", why, model::invariants()[i].name);
     whys.push_back(reports::short_why(loaded.plan, run, i, command));
   }
   run.outcome.impact = std::move(outcome.impact);  // with its proven causes
@@ -159,176 +147,119 @@ std::vector<std::string> idle_defects(const Runs& runs, const LoadedPlan& loaded
   return idle;
 }
 
-bool run_to_text(Runs& runs, const LoadedPlan& loaded) {
-  std::optional<sim::Outcome> outcome = run_one(runs, loaded.plan, true);
-  if (!outcome) return false;
-  reports::TextOptions options = runs.text_options(loaded, outcome->seed);
-  if (!options.is_quiet) options.whys = whys_of(runs, loaded, *outcome);
-  options.idle = idle_defects(runs, loaded, *outcome);
+void print_single(Runs& runs, Question& question) {
+  const LoadedPlan& loaded = question.loaded;
+  sim::Outcome& outcome = question.summary.worst;
+  reports::TextOptions options = prepare_answer(runs.arguments, question);
+  if (!options.is_quiet) {
+    sim::prove_timeouts(loaded.plan, scenarios::try_setting, outcome.impact.episodes, outcome);
+    options.whys = whys_of(options.why_lost, loaded, outcome);
+  }
+  options.idle = idle_defects(runs, loaded, outcome);
   const bool needs_name = options.is_quiet && runs.arguments.files.size() > 1;
   const std::string text =
-      (needs_name ? reports::one_line(loaded.path) + "\n" : "") + reports::text_of_run(loaded.plan, *outcome, options);
+      (needs_name ? reports::one_line(loaded.path) + "\n" : "") + reports::text_of_run(loaded.plan, outcome, options);
   // A trace on standard output stays alone there.
-  if (runs.arguments.trace != "-") return print(text);
-  print_error(text);
-  return true;
+  if (runs.arguments.trace == "-") return print_error(text);
+  runs.print_text(text);
 }
 
-// Seeds are run in blocks of this size, and the lines of a block are printed after it. One block of all seeds would
-// keep every outcome in memory and print no line for long.
-constexpr std::uint64_t kSeedsAtOnce = 200;
+void print_seeds(Runs& runs, const Question& question) {
+  const sim::Summary& summary = question.summary;
+  print_notes(question.loaded.plan);
+  std::string text;
+  for (const std::string& line : summary.caveats) reports::append_wrapped(text, line, 0, columns());
+  text += reports::with_broken_lines(reports::text_of_tally(summary), columns()) + reports::text_of_spread(summary);
+  const sim::RunResult& loss = reports::worst_loss_of(summary);
+  if (loss.lost() > 0) text += "why: " + command_for("why", runs.arguments, question, loss.moment) + "\n";
+  if (summary.worst.verdict == sim::Verdict::passed)
+    return runs.print_text(text + reports::text_without_limit(question.loaded.plan, columns()));
+  runs.print_text(text + fmt::format("\nThe worst seed, {}:\n\n", summary.worst.seed));
+  Question worst{question.loaded, {}, question.later_end};
+  sim::Plan& plan = worst.loaded.plan;
+  sim::set_seed(plan, summary.worst.seed);
+  worst.summary = summary_of(plan, run_with_facts(runs, plan, nullptr));
+  print_single(runs, worst);
+}
 
-bool run_moments_to_text(Runs& runs, const LoadedPlan& loaded, std::uint64_t first, std::uint64_t last) {
-  reports::MomentSummary summary;
-  sim::HarmSpread spread;
-  std::string details;
-  for (std::uint64_t from = first;; from += kSeedsAtOnce) {
-    const std::uint64_t to = last - from < kSeedsAtOnce ? last : from + kSeedsAtOnce - 1;
-    for (const sim::Outcome& outcome : sim::run_seeds(loaded.plan, from, to, runs.arguments.moment_jobs,
-                                                      {.keep_figures = true, .decides_liveness = true})) {
-      summary.add(loaded.plan, outcome);
-      spread.add(outcome.seed, outcome.impact.harms);
-      runs.count(outcome);
-      if (runs.arguments.verbose) details += reports::text_of_seed(outcome, runs.text_options(loaded, outcome.seed));
-    }
-    if (runs.arguments.seeds) runs.progress.add(to - from + 1);
-    if (to == last) break;
+void run_to_text(Runs& runs, Question& question) {
+  const RunArguments& arguments = runs.arguments;
+  const LoadedPlan& loaded = question.loaded;
+  if (seeds_of(arguments, loaded.plan) == 1U) {
+    run_single(runs, question);
+    if (runs.is_written) print_single(runs, question);
+    return;
   }
-  if (runs.arguments.verbose) details += reports::text_of_spread(spread) + "\n";
-  sim::Plan worst = loaded.plan;
-  sim::set_seed(worst, summary.worst().seed);
-  RunArguments exact = runs.arguments;
-  exact.edits = scenarios::with_drawn_times(exact.edits, worst);
-  reports::TextOptions options = runs.text_options(loaded, worst.seed);
-  options.repeat = repeat_command(exact, "run", loaded.path, worst.seed);
-  options.why_lost = repeat_command(exact, "why", loaded.path, worst.seed);
-  const std::string name = runs.arguments.files.size() > 1 ? reports::one_line(loaded.path) + "\n" : "";
-  return runs.print_text(name + details + summary.text(worst, options));
-}
-
-bool run_seeds_to_text(Runs& runs, const LoadedPlan& loaded, std::uint64_t first, std::uint64_t last) {
-  if (sim::has_windows(loaded.plan)) return run_moments_to_text(runs, loaded, first, last);
-  print_notes(loaded.plan);
-  if (!runs.print_text((loaded.path.empty() ? loaded.plan.file : loaded.path) + "\n")) return false;
-  std::set<std::string> caveats;
-  std::optional<std::uint64_t> first_failing;
-  reports::SeedTally tally;
-  sim::HarmSpread spread;
-  sim::RunOptions options{.decides_liveness = true};
-  options.keep_figures = true;
-  for (std::uint64_t from = first;; from += kSeedsAtOnce) {
-    const std::uint64_t to = last - from < kSeedsAtOnce ? last : from + kSeedsAtOnce - 1;
-    std::string text;
-    for (const sim::Outcome& outcome : sim::run_seeds(loaded.plan, from, to, runs.arguments.jobs, options)) {
-      for (const std::string& line : reports::caveat_lines(loaded.plan, outcome)) caveats.insert(line);
-      if (!runs.arguments.quiet) text += reports::text_of_seed(outcome, runs.text_options(loaded, outcome.seed));
-      runs.count(outcome);
-      tally.add(outcome);
-      spread.add(outcome.seed, outcome.impact.harms);
-      if (outcome.verdict != sim::Verdict::passed && !first_failing) first_failing = outcome.seed;
-    }
-    if (!runs.print_text(text)) return false;
-    runs.progress.add(to - from + 1);
-    if (to == last) break;
-  }
-  std::string caveat_text;
-  for (const std::string& line : caveats) reports::append_wrapped(caveat_text, line, 0, columns());
-  if (!runs.print_text(caveat_text + reports::text_of_tally(tally))) return false;
-  if (!print(reports::text_of_spread(spread))) return false;
-  if (tally.losing > 0 && !print("why: " + runs.why_lost(loaded, tally.worst_seed) + "\n")) return false;
-  if (!first_failing) return true;
-  LoadedPlan failing = loaded;
-  sim::set_seed(failing.plan, *first_failing);
-  return print(fmt::format("\nThe first seed that fails, {}:\n\n", *first_failing)) && run_to_text(runs, failing);
-}
-
-bool run_all_to_text(Runs& runs, const std::vector<LoadedPlan>& plans) {
-  bool is_first = true;
-  for (const LoadedPlan& loaded : plans) {
-    if (!is_first && !print("\n")) return false;
-    is_first = false;
-    const auto seeds = seeds_to_try(runs.arguments, loaded.plan);
-    if (seeds && seeds->first != seeds->second) {
-      if (!run_seeds_to_text(runs, loaded, seeds->first, seeds->second)) return false;
-    } else if (!run_to_text(runs, loaded)) {
-      return false;
-    }
-  }
-  return true;
-}
-
-// Runs all plans with all seeds, one after the other. `take` gets each outcome, and returns false to stop.
-template <typename Take>
-bool run_each(Runs& runs, const std::vector<LoadedPlan>& plans, const Take& take) {
-  for (const LoadedPlan& loaded : plans) {
-    const auto seeds = seeds_to_try(runs.arguments, loaded.plan);
-    if (!seeds) {
-      std::vector<sim::Outcome> outcomes;
-      std::optional<sim::Outcome> outcome = run_one(runs, loaded.plan, false);
-      if (!outcome) return false;
-      outcomes.push_back(std::move(*outcome));
-      if (!take(loaded, std::move(outcomes))) return false;
-      continue;
-    }
-    sim::RunOptions options{.decides_liveness = true};
-    options.keep_facts = true;
-    for (std::uint64_t from = seeds->first;; from += kSeedsAtOnce) {
-      const std::uint64_t to = seeds->second - from < kSeedsAtOnce ? seeds->second : from + kSeedsAtOnce - 1;
-      const int jobs = sim::has_windows(loaded.plan) ? runs.arguments.moment_jobs : runs.arguments.jobs;
-      std::vector<sim::Outcome> outcomes = sim::run_seeds(loaded.plan, from, to, jobs, options);
-      sim::for_each_on_threads(outcomes.size(), jobs,
-                               [&](std::size_t i) { sim::prove_causes(loaded.plan, outcomes[i]); });
-      for (const sim::Outcome& outcome : outcomes) runs.count(outcome);
-      if (!take(loaded, std::move(outcomes))) return false;
-      if (runs.arguments.seeds) runs.progress.add(to - from + 1);
-      if (to == seeds->second) break;
-    }
-  }
-  runs.progress.clear();
-  return true;
-}
-
-bool run_all_to_json(Runs& runs, const std::vector<LoadedPlan>& plans) {
-  std::vector<std::pair<const LoadedPlan*, sim::Outcome>> results;
-  const bool is_run = run_each(runs, plans, [&](const LoadedPlan& loaded, std::vector<sim::Outcome> outcomes) {
-    for (sim::Outcome& outcome : outcomes) results.emplace_back(&loaded, std::move(outcome));
-    return true;
+  const bool is_range = sim::has_windows(loaded.plan);
+  if (!is_range || arguments.files.size() > 1)
+    runs.print_text(reports::one_line(loaded.path.empty() ? loaded.plan.file : loaded.path) + "\n");
+  const reports::TextOptions plain{
+      .colour = is_coloured(arguments.colour), .path = "", .repeat = "", .columns = columns()};
+  run_several(runs, question, [&](const sim::Moment& moment, const sim::Outcome& outcome) {
+    const bool is_listed = moment.race == sim::Race::none && (is_range ? arguments.verbose : !arguments.quiet);
+    return is_listed ? reports::text_of_seed(outcome, plain) : "";
   });
-  if (!is_run) return false;
+  if (!is_range) return print_seeds(runs, question);
+  if (arguments.verbose) runs.print_text(reports::text_of_spread(question.summary) + "\n");
+  const reports::TextOptions options = prepare_answer(arguments, question);
+  runs.print_text(reports::text_of_run(loaded.plan, question.summary.worst, options));
+}
+
+// The runs that --format json prints at the end.
+struct JsonRuns {
   std::vector<reports::JsonRun> rows;
-  for (const auto& result : results) rows.push_back({&result.first->plan, &result.second, result.first->path});
-  const bool is_single = rows.size() == 1 && !runs.arguments.seeds;
-  return print(is_single ? reports::json_of_run(rows.front()) : reports::json_of_runs(rows));
-}
+  std::deque<sim::Outcome> outcomes;
+};
 
-// Prints each run as soon as it is over. So memory does not grow with the number of runs, and the reader can begin.
-bool run_all_to_jsonl(Runs& runs, const std::vector<LoadedPlan>& plans) {
-  return run_each(runs, plans, [&](const LoadedPlan& loaded, const std::vector<sim::Outcome>& outcomes) {
-    std::string lines;
-    for (const sim::Outcome& outcome : outcomes)
-      lines += reports::json_line_of_run({&loaded.plan, &outcome, loaded.path});
-    return runs.print_text(lines);
-  });
-}
-
-bool write_all(Runs& runs, const std::vector<LoadedPlan>& plans) {
-  if (runs.arguments.format == Format::json) return run_all_to_json(runs, plans);
-  if (runs.arguments.format == Format::jsonl) return run_all_to_jsonl(runs, plans);
-  return run_all_to_text(runs, plans);
+void run_to_json(Runs& runs, Question& question, JsonRuns& kept) {
+  const LoadedPlan& loaded = question.loaded;
+  sim::Summary& summary = question.summary;
+  const auto take = [&](const sim::Moment& moment, const sim::Outcome& outcome) -> std::string {
+    // A caller of --seeds expects one run for each seed, so a race is listed only if it decides the verdict.
+    if (moment.race != sim::Race::none && runs.arguments.seeds &&
+        severity_of(outcome.verdict) <= severity_of(summary.worst.verdict))
+      return "";
+    reports::JsonRun row{&loaded.plan, &outcome, loaded.path, {}, moment.race, options_for(moment, question.later_end),
+                         &summary};
+    if (runs.arguments.format == Format::jsonl) return reports::json_line_of_run(row);
+    if (&outcome != &summary.worst) row.outcome = &kept.outcomes.emplace_back(outcome);
+    kept.rows.push_back(std::move(row));
+    return "";
+  };
+  if (seeds_of(runs.arguments, loaded.plan) != 1U)
+    return run_several(runs, question, take, [&kept, earlier = kept.rows.size()] { kept.rows.resize(earlier); });
+  run_single(runs, question);
+  if (!runs.is_written) return;
+  sim::prove_causes(loaded.plan, summary.worst);
+  runs.print_text(take(summary.worst_moment, summary.worst));
 }
 
 int run_command(const RunArguments& arguments) {
   if (!may_write("run", arguments.trace, arguments)) return kUsage;
   LoadedPlans loaded = load_plans(arguments, Notes::left_to_caller);
   if (loaded.exit != kGood) return loaded.exit;
-  if (arguments.seeds && arguments.seeds->first == arguments.seeds->second) {
-    for (LoadedPlan& plan : loaded.plans) sim::set_seed(plan.plan, arguments.seeds->first);
+  Runs runs{arguments};
+  std::deque<Question> questions;
+  JsonRuns kept;
+  int exit = kGood;
+  for (LoadedPlan& plan : loaded.plans) {
+    if (arguments.format == Format::text && !questions.empty()) runs.print_text("\n");
+    if (arguments.format != Format::json) questions.clear();
+    Question& question = questions.emplace_back(Question{std::move(plan)});
+    if (arguments.format == Format::text) {
+      run_to_text(runs, question);
+    } else {
+      run_to_json(runs, question, kept);
+    }
+    if (!runs.is_written) return kUsage;
+    exit = worse_of(exit, sim::exit_code(question.summary.worst.verdict));
   }
-  const std::uint64_t seeds = arguments.seeds ? arguments.seeds->second - arguments.seeds->first + 1 : 1;
-  Runs runs{arguments, is_coloured(arguments.colour), Progress(seeds * loaded.plans.size()), {}, kGood};
-  if (!write_all(runs, loaded.plans)) return kUsage;
+  if (arguments.format == Format::json)
+    runs.print_text(kept.rows.size() == 1 && !arguments.seeds ? reports::json_of_run(kept.rows.front())
+                                                              : reports::json_of_runs(kept.rows));
+  if (!runs.is_written) return kUsage;
   if (!arguments.quiet && shows_wall_clock(arguments.verbose)) runs.meter.report();
-  return runs.exit;
+  return exit;
 }
 
 constexpr const char* kRunHelp = R"(
@@ -337,11 +268,13 @@ suffered and why, and the verdict. docs/guide/reading-a-run.md explains each lin
 that every invariant held, but acknowledged records were lost and the scenario does not expect that.
 
 A fault without a time, or with a window such as 'at 10s..25s', strikes at a time that the seed
-draws. The command then tries 20 seeds (fewer for a large scenario), prints the range of each harm,
-and requires each expectation in all of them. --seed shows one of these runs.
+draws. The command then tries 20 seeds (fewer for a large scenario), and races with a write in
+flight. It prints the range of each harm, and requires each expectation in every run. --seed and
+--moment show one of these runs. If you give no end and a limit is undecided, the command runs once
+more with a later end.
 
 With --seeds the command prints one line for each seed, the median and worst value of each harm,
-and the first failing run in full. It exits with the code of the worst run.
+and the worst failing run in full. It exits with the code of the worst run.
 
 --format json prints one object, which lists several runs under "runs". --format jsonl prints one
 line for each run. docs/reference/results.schema.json lists the members.

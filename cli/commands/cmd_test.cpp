@@ -1,27 +1,23 @@
 #include <algorithm>
-#include <atomic>
-#include <exception>
-#include <mutex>
-#include <tuple>
 
 #include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/protocol_gate.h"
 #include "cli/lesson_checks.h"
-#include "cli/load.h"
 #include "cli/meter.h"
 #include "cli/output.h"
 #include "cli/paths.h"
-#include "cli/progress.h"
+#include "cli/question.h"
 #include "cli/scenario_file.h"
 #include "cli/targets.h"
+#include "reports/run/answer.h"
+#include "reports/run/verdict.h"
 #include "reports/test/github.h"
 #include "reports/test/junit.h"
 #include "reports/test/test_report.h"
 #include "reports/text/words.h"
 #include "sim/kernel/fault_moment.h"
 #include "sim/run/run.h"
-#include "sim/run/threads.h"
 
 namespace cli {
 namespace {
@@ -39,12 +35,6 @@ const std::vector<std::string>& report_formats() {
   static const std::vector<std::string> kWords{"text", "json", "junit", "github"};
   return kWords;
 }
-
-struct Tests {
-  std::vector<ScenarioFile> files;
-  std::vector<reports::TestedScenario> scenarios;  // by file
-  std::uint64_t events_most = 0;                   // of a scenario, which then has only one seed; 0: no limit
-};
 
 // A run that is cut short has no outcome, so the limit leaves the run by an exception.
 class EventLimit : public sim::Observer {
@@ -64,133 +54,39 @@ class EventLimit : public sim::Observer {
   std::uint64_t left_;
 };
 
-void add_endless_run(reports::TestedScenario& scenario, std::uint64_t events, sim::Time at) {
-  scenario.verdict = sim::Verdict::not_met;
-  scenario.verdict_seed = scenario.first_seed;
-  scenario.events = events;
-  ++scenario.by_verdict[static_cast<std::size_t>(scenario.verdict)];
-  scenario.checks = {
-      {.kind = reports::Check::Kind::expectation,
-       .text = "at most " + reports::grouped(events) + " events",
-       .standing = reports::Standing::failed,
-       .seed = scenario.first_seed,
-       .found = "more by " + reports::tenths({at.us}) + ", so some node repeats its work without a pause"}};
+sim::Outcome run_within(std::uint64_t events, const sim::Plan& plan) {
+  EventLimit limit(events);
+  try {
+    return sim::run(plan, {.keep_figures = true, .observer = &limit, .decides_liveness = true});
+  } catch (const EventLimit::Exceeded& exceeded) {
+    sim::Outcome outcome;
+    outcome.seed = plan.seed;
+    outcome.events = events;
+    const std::string name = "at most " + reports::grouped(events) + " events";
+    outcome.checks = {{sim::Check::Subject::run, 0, name, sim::CheckState::broken,
+                       "expected " + name + "; found: more by " + reports::tenths({exceeded.at.us}) +
+                           ", so some node repeats its work without a pause"}};
+    outcome.verdict = verdict_of(outcome.checks);
+    return outcome;
+  }
 }
 
-reports::TestedScenario bad_scenario(const ScenarioFile& file) {
-  reports::TestedScenario scenario;
-  scenario.file = file.path;
-  scenario.is_bad = true;
-  return scenario;
+void add_answer(const RunArguments& run, Question& question, reports::TestedScenario& scenario) {
+  const std::string& path = question.loaded.path;
+  const sim::Plan& plan = question.loaded.plan;
+  sim::Summary& summary = question.summary;
+  if (summary.worst.has_figures && (plan.origins.has_typed_faults || has_windows(plan))) {
+    reports::TextOptions options = prepare_answer(run, question);
+    options.columns -= 2;
+    options.range = &summary;
+    scenario.answer = reports::text_of_answer(plan, summary.worst, options);
+    if (!run.quiet) scenario.race_commands = options.race_commands;
+  }
+  scenario.repeat = command_for("run", run, question, summary.worst_moment);
+  const sim::RunResult& loss = reports::worst_loss_of(summary);
+  if (loss.lost() > 0) scenario.why_lost = command_for("why", run, question, loss.moment) + " record_lost";
+  reports::add_summary(scenario, plan, std::move(summary), places_of(path, text_of_file(path)));
 }
-
-// False: what the command line changes in the plans is wrong, which is said.
-bool load(const RunArguments& run, const std::vector<std::string>& paths, Tests& tests) {
-  for (const std::string& path : paths) {
-    ScenarioFile file = load_file(path, run);
-    if (!file.plan && paths.size() == 1 && run.describes_scenario() && exit_of_refusal(path, run) == kUsage) {
-      print_problems(load_plan(path, run).errors);
-      return false;
-    }
-    const std::string text = file.plan ? text_of_file(path) : "";
-    if (file.plan) {
-      if (!change_plan(run, *file.plan)) return false;
-      if (run.seed) sim::set_seed(*file.plan, *run.seed);
-      warn_of_answer_key(path, text);
-    }
-    reports::TestedScenario scenario =
-        file.plan ? reports::scenario_of(*file.plan, path, places_of(path, text)) : bad_scenario(file);
-    scenario.name = file.name;
-    scenario.problems = file.problems;
-    if (file.plan) {
-      std::tie(scenario.first_seed, scenario.last_seed) =
-          seeds_to_try(run, *file.plan).value_or(std::pair(file.plan->seed, file.plan->seed));
-    }
-    tests.files.push_back(std::move(file));
-    tests.scenarios.push_back(std::move(scenario));
-  }
-  return true;
-}
-
-// Some seeds of one scenario: what a thread takes at once.
-struct Work {
-  std::size_t scenario = 0;
-  std::uint64_t first = 0, last = 0;
-};
-constexpr std::uint64_t kTestedAtOnce = 16;
-
-std::vector<Work> work_of(const Tests& tests) {
-  std::vector<Work> work;
-  for (std::size_t i = 0; i < tests.files.size(); ++i) {
-    if (!tests.files[i].plan) continue;
-    const std::uint64_t last = tests.scenarios[i].last_seed;
-    const std::uint64_t block =
-        std::clamp<std::uint64_t>((last - tests.scenarios[i].first_seed) / kTestedAtOnce, 1, kTestedAtOnce);
-    for (std::uint64_t from = tests.scenarios[i].first_seed;; from += block) {
-      const std::uint64_t to = last - from < block ? last : from + block - 1;
-      work.push_back({i, from, to});
-      if (to == last) break;
-    }
-  }
-  return work;
-}
-
-class Workers {
- public:
-  Workers(Tests& tests, Meter& meter) : tests_(tests), meter_(meter), work_(work_of(tests)), progress_(total()) {}
-
-  void run(int jobs) {
-    const std::size_t others = std::min(static_cast<std::size_t>(std::max(jobs, 1)), work_.size());
-    sim::on_threads(others, [this](std::size_t) { take_all(); });
-    if (failure_) std::rethrow_exception(failure_);
-  }
-
- private:
-  std::uint64_t total() const {
-    std::uint64_t runs = 0;
-    for (const Work& part : work_) runs += part.last - part.first + 1;
-    return runs;
-  }
-
-  void take_all() {
-    try {
-      for (std::size_t i = next_++; i < work_.size(); i = next_++) take(work_[i]);
-    } catch (...) {
-      const std::lock_guard<std::mutex> lock(mutex_);
-      if (!failure_) failure_ = std::current_exception();
-      next_ = work_.size();
-    }
-  }
-
-  void take(const Work& part) {
-    sim::Plan plan = *tests_.files[part.scenario].plan;
-    for (std::uint64_t seed = part.first;; ++seed) {
-      sim::set_seed(plan, seed);
-      EventLimit limit(tests_.events_most);
-      sim::Outcome outcome;
-      try {
-        outcome = sim::run(
-            plan,
-            {.keep_figures = true, .observer = tests_.events_most > 0 ? &limit : nullptr, .decides_liveness = true});
-      } catch (const EventLimit::Exceeded& exceeded) {
-        return add_endless_run(tests_.scenarios[part.scenario], tests_.events_most, exceeded.at);
-      }
-      const std::lock_guard<std::mutex> lock(mutex_);
-      reports::add_outcome(tests_.scenarios[part.scenario], plan, outcome);
-      meter_.add(outcome);
-      progress_.add(1);
-      if (seed == part.last) return;
-    }
-  }
-
-  Tests& tests_;
-  Meter& meter_;
-  const std::vector<Work> work_;
-  Progress progress_;
-  std::atomic<std::size_t> next_{0};
-  std::mutex mutex_;  // of what follows, of the scenarios, the meter and the progress
-  std::exception_ptr failure_;
-};
 
 std::string report_of(Format format, const std::vector<reports::TestedScenario>& scenarios) {
   switch (format) {
@@ -221,19 +117,35 @@ bool deliver(const TestArguments& arguments, const std::vector<reports::TestedSc
 std::optional<std::vector<reports::TestedScenario>> test_files(const RunArguments& run,
                                                                const std::vector<std::string>& files,
                                                                std::uint64_t events_most, Meter& meter) {
-  Tests tests;
-  tests.events_most = events_most;
-  if (!load(run, files, tests)) return std::nullopt;
-  Workers(tests, meter)
-      .run(std::ranges::any_of(tests.scenarios, &reports::TestedScenario::has_windows) ? run.moment_jobs : run.jobs);
-  for (reports::TestedScenario& scenario : tests.scenarios) {
-    if (scenario.is_bad) continue;
-    scenario.repeat = repeat_command(run, "run", scenario.file, scenario.verdict_seed);
-    if (scenario.most_lost > 0)
-      scenario.why_lost = repeat_command(run, "why", scenario.file, scenario.lost_seed) + " record_lost";
+  std::vector<reports::TestedScenario> scenarios;
+  std::vector<Question> questions;
+  std::vector<std::size_t> asked_by;  // for each question, its scenario
+  for (const std::string& path : files) {
+    ScenarioFile file = load_file(path, run);
+    if (!file.plan && files.size() == 1 && run.describes_scenario() && exit_of_refusal(path, run) == kUsage) {
+      print_problems(load_plan(path, run).errors);
+      return std::nullopt;
+    }
+    scenarios.push_back({path.empty() ? file.name : path, file.name, file.problems});
+    if (!file.plan) continue;
+    if (!change_plan(run, *file.plan)) return std::nullopt;
+    if (run.seed) sim::set_seed(*file.plan, *run.seed);
+    warn_of_answer_key(path, text_of_file(path));
+    questions.push_back({{path, *std::move(file.plan), {}, {}, {}}});
+    asked_by.push_back(scenarios.size() - 1);
   }
-  if (files == std::vector{std::string()}) tests.scenarios.front().file = tests.scenarios.front().name;
-  return std::move(tests.scenarios);
+  Progress progress(0);
+  sim::Experiment experiment = experiment_with(run.jobs, progress);
+  if (events_most > 0) experiment.run = [&](const sim::Plan& plan) { return run_within(events_most, plan); };
+  experiment.caveats_of = reports::range_caveats;
+  experiment.on_run = [&](const sim::Variant& /*variant*/, const sim::RunResult& /*result*/,
+                          const sim::Outcome& outcome) {
+    meter.add(outcome);
+    return true;
+  };
+  ask(run, questions, experiment);
+  for (std::size_t i = 0; i < questions.size(); ++i) add_answer(run, questions[i], scenarios[asked_by[i]]);
+  return scenarios;
 }
 
 int test_command(const TestArguments& arguments) {
@@ -254,7 +166,8 @@ int test_command(const TestArguments& arguments) {
     gate.shows_stages = !arguments.run.quiet && (arguments.run.format == Format::text || !arguments.out.empty());
     result = run_gate(arguments.run, gate, found.files, test);
   } else if (const auto tested = test(arguments.run, found.files, 0)) {
-    result = {*tested, reports::text_of_test(*tested, is_coloured(arguments.run.colour), arguments.run.quiet)};
+    result = {*tested,
+              reports::text_of_test(*tested, is_coloured(arguments.run.colour), columns(), arguments.run.quiet)};
   }
   if (!result) return kUsage;
   int exit = kGood;
@@ -271,7 +184,8 @@ hidden files and *.schema.json, and lists other files that are not scenarios.
 A scenario fails if it breaks an invariant, misses an expectation, has a fault without effect (it is
 "vacuous"), or cannot be loaded. The last line is "N passed, N failed". The command exits with the
 code of the worst scenario. From worst to best, the codes are 65, 10, 11, 12 and 0.
-If a fault has a window or no time, the scenario must pass at 20 moments (fewer if it is large).
+If a fault has a window or no time, the scenario must pass at 20 moments (fewer if it is large),
+and in races with a write in flight.
 
 --format junit is for GitLab and Jenkins, and --format github writes annotations for GitHub Actions.
 With --out FILE, the report goes to that file and the text goes to standard output.

@@ -1,3 +1,5 @@
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <filesystem>
 #include <functional>
@@ -8,20 +10,23 @@
 #include "cli/commands/commands.h"
 #include "cli/commands/event_name.h"
 #include "cli/known_words.h"
-#include "cli/load.h"
 #include "cli/output.h"
+#include "cli/question.h"
+#include "reports/run/answer.h"
+#include "reports/run/check_words.h"
 #include "reports/run/impact_words.h"
 #include "reports/run/invariants.h"
 #include "reports/run/limits.h"
 #include "reports/run/log_words.h"
-#include "reports/run/text_run.h"
 #include "reports/story/waits.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
 #include "reports/why/episode_history.h"
 #include "reports/why/violation_history.h"
 #include "reports/why/why.h"
+#include "scenarios/plan/harm_expectations.h"
 #include "scenarios/plan/settings.h"
+#include "sim/run/record_guards.h"
 #include "sim/why/causes_of_episodes.h"
 #include "sim/why/explain.h"
 #include "sim/why/wrong_step.h"
@@ -35,6 +40,8 @@ struct WhyArguments {
   std::string event;            // number, fact, "fact:2", invariant, "violation"
   std::string format = "text";  // of why_formats()
   bool has_no_remedies = false;
+  std::vector<std::string> repeat_options;
+  std::string preface;  // the lines that say which moment of a window is explained
 };
 
 const std::vector<std::string>& why_formats() {
@@ -88,8 +95,8 @@ std::string breaking_event(const sim::Expectation& row, const sim::ExpectationRe
 std::string culprit_of(const sim::Plan& plan, const sim::Outcome& outcome, const std::string& name) {
   for (std::size_t i = 0; i < plan.expectations.size(); ++i) {
     const sim::Expectation& row = plan.expectations[i];
-    if (row.is_invariant() && row.why_vacuous.empty() && !outcome.expectations[i].met &&
-        (name.empty() || name == row.name))
+    if (row.is_invariant() && outcome.expectations[i].decided && !outcome.expectations[i].met &&
+        (!sim::limited_harm(row) || outcome.expectations[i].culprit > 0) && (name.empty() || name == row.name))
       return breaking_event(row, outcome.expectations[i], plan, outcome);
   }
   return "";
@@ -181,12 +188,24 @@ bool has_trouble(const sim::Impact& impact) {
          !reports::redundancy_line(impact).empty();
 }
 
+std::string harmless_text(const sim::Plan& plan, const sim::Outcome& outcome) {
+  const sim::Impact& impact = outcome.impact;
+  const bool has_broken_check = std::ranges::count(outcome.checks, sim::CheckState::broken, &sim::Check::state) > 0;
+  const bool is_unharmed = !has_broken_check && impact.ending.dead_clients.empty() && impact.server_waits.empty();
+  return wrapped_lines({!is_unharmed          ? ""
+                        : has_trouble(impact) ? "No record or client was harmed in this run."
+                                              : "Nothing was harmed in this run."}) +
+         wrapped_lines(reports::server_wait_lines(plan.config, impact)) +
+         wrapped_lines({reports::clients_sentence(plan, outcome), reports::redundancy_line(impact),
+                        reports::recovery_line(plan, outcome)}) +
+         wrapped_lines(reports::caveat_lines(plan, outcome));
+}
+
 // Returns the explanation of the worst episode, or of the worst one of the kind that `event` names. Returns "" if there
-// is no such episode, or if a broken invariant needs the chain of events.
-std::string episode_answer(const WhyArguments& arguments, const LoadedPlan& loaded) {
+// is no episode of that kind, or if a broken invariant needs the chain of events.
+std::string episode_answer(const WhyArguments& arguments, const LoadedPlan& loaded, sim::Outcome& outcome) {
   const std::string& event = arguments.event;
   const sim::Plan& plan = loaded.plan;
-  sim::Outcome outcome = sim::run(plan, {.keep_facts = true, .decides_liveness = true});
   const std::optional<sim::Episode> worst = worst_episode(plan, outcome, event, true);
   const bool has_lost_disks = worst && worst->kind == sim::EpisodeKind::metadata_lost && !worst->faults.empty();
   if (event.empty() && !has_lost_disks && !deciding_violation(plan, outcome).empty()) return "";
@@ -196,21 +215,24 @@ std::string episode_answer(const WhyArguments& arguments, const LoadedPlan& load
       event.empty() && !complaints.empty()) {
     reports::append_wrapped(text, "The run does not pass: " + complaints.front(), 0, columns());
   }
-  if (!worst && event.empty() && has_trouble(outcome.impact) && default_event(plan, outcome).empty()) {
-    text += wrapped_lines(reports::server_wait_lines(plan.config, outcome.impact)) +
-            wrapped_lines({reports::clients_sentence(plan, outcome), reports::redundancy_line(outcome.impact),
-                           reports::recovery_line(plan, outcome)}) +
-            wrapped_lines(reports::caveat_lines(plan, outcome));
-  }
+  if (!worst && event.empty() && default_event(plan, outcome).empty()) text += harmless_text(plan, outcome);
   if (!worst) return text;
   if (event.empty() && !outcome.impact.ending.dead_clients.empty())
     text += wrapped_lines({reports::clients_sentence(plan, outcome)});
-  const std::string advice = advice_text(arguments, loaded, outcome);
+  if (event.empty() && !outcome.impact.ending.moving.empty())
+    text += wrapped_lines({reports::capitalized(reports::recovery_line(plan, outcome))});
   if (arguments.run.quiet)
     return text + wrapped_lines({reports::episode_sentence(plan, outcome, *worst)}) +
-           wrapped_lines(reports::caveat_lines(plan, outcome)) + advice;
-  if (sim::counts_records(worst->kind)) outcome = sim::run(plan, {.keep_facts = true, .keep_record_facts = true});
-  return reports::text_of_episode(plan, outcome, *worst, columns(), text) + advice;
+           wrapped_lines(reports::caveat_lines(plan, outcome));
+  if (!sim::counts_records(worst->kind)) return reports::text_of_episode(plan, outcome, *worst, columns(), text);
+  return reports::text_of_episode(plan, sim::run(plan, {.keep_facts = true, .keep_record_facts = true}), *worst,
+                                  columns(), text);
+}
+
+// The reader gets the explanation while the remedies are tried.
+int print_with_advice(const std::string& text, const WhyArguments& arguments, const LoadedPlan& loaded,
+                      const sim::Outcome& outcome) {
+  return print(arguments.preface + text) && print(advice_text(arguments, loaded, outcome)) ? kGood : kUsage;
 }
 
 // "records_failed" is also the name of a fact, which comes first.
@@ -222,13 +244,39 @@ bool names_episode(const std::string& event) {
   return false;
 }
 
-int why_command(const WhyArguments& arguments) {
-  LoadedPlans loaded = load_plans(arguments.run);
-  if (loaded.exit != kGood) return loaded.exit;
-  const sim::Plan& plan = loaded.plans.front().plan;
+// Of a scenario with windows, a question about a harm or a violation is about the worst moment. This function changes
+// the arguments and the plan to that moment. The number of an event has a meaning only in one run.
+void choose_run(WhyArguments& arguments, Question& question) {
+  sim::Plan& plan = question.loaded.plan;
+  const std::string& event = arguments.event;
+  const std::optional<std::size_t> harm = scenarios::find_harm(episode_name_of(event));
+  const bool is_range = !seeds_of(arguments.run, plan);
+  const bool is_about_trouble =
+      harm || event.empty() || event == "violation" || model::find_invariant(event) != nullptr;
+  arguments.repeat_options = options_for({plan.seed}, "");
+  if (is_range && !is_about_trouble) plan.notes.sentences.push_back(one_moment_note(plan));
+  if (!is_about_trouble || (!is_range && !may_end_later(arguments.run, question))) return;
+  Progress progress(0);
+  ask(arguments.run, {&question, 1}, experiment_with(arguments.run.moment_jobs, progress));
+  const sim::Summary& summary = question.summary;
+  const sim::Moment moment = harm ? worst_run_for(summary, *harm).moment : summary.worst_moment;
+  arguments.repeat_options = options_for(moment, question.later_end);
+  // Remedies are tried within the windows, which only a race must give up.
+  arguments.run =
+      at_moment(arguments.run, moment.race == sim::Race::none ? sim::Moment{moment.seed} : moment, question.later_end);
+  if (!is_range) return;
+  plan = reloaded_plan(question.loaded.path, arguments.run).value();
+  arguments.preface = wrapped_lines(
+      {reports::assumptions_sentence(plan), fmt::format("This is the worst of {}: {}", reports::runs_text(summary),
+                                                        reports::joined(arguments.repeat_options, " "))});
+}
+
+int explain_run(const WhyArguments& arguments, const LoadedPlan& loaded) {
+  const sim::Plan& plan = loaded.plan;
   if (arguments.format == "text" && (arguments.event.empty() || names_episode(arguments.event))) {
-    if (const std::string text = episode_answer(arguments, loaded.plans.front()); !text.empty())
-      return print(text) ? kGood : kUsage;
+    sim::Outcome outcome = sim::run(plan, {.keep_facts = true, .decides_liveness = true});
+    const std::string text = episode_answer(arguments, loaded, outcome);
+    if (!text.empty()) return print_with_advice(text, arguments, loaded, outcome);
     if (!arguments.event.empty()) return refuse_question("this run has no episode of the kind " + arguments.event);
   }
   sim::CausalRun run = sim::run_with_causes(plan);
@@ -242,11 +290,12 @@ int why_command(const WhyArguments& arguments) {
   const bool is_json = arguments.format == "json";
   const std::string kind = is_json && arguments.event.empty() ? "" : episode_name_of(event);
   const auto write_advice = [&](reports::JsonWriter& json) {
-    remedies::write_advice(json, advice_on(arguments, loaded.plans.front(), run.outcome).value_or(remedies::Advice{}));
+    json.list("repeat_options", arguments.repeat_options);
+    remedies::write_advice(json, advice_on(arguments, loaded, run.outcome).value_or(remedies::Advice{}));
   };
   const auto episode =
       is_json || arguments.format == "text" ? worst_episode(plan, run.outcome, kind, !is_json) : std::nullopt;
-  if (is_json && (episode ? event.empty() || names_episode(event) : event.empty() && has_trouble(run.outcome.impact))) {
+  if (is_json && (event.empty() || (episode && names_episode(event)))) {
     const std::string question(episode ? sim::name_of(episode->kind) : "");
     return print(reports::json_of_why(plan, run, {}, question, nullptr, episode, write_advice)) ? kGood : kUsage;
   }
@@ -275,8 +324,18 @@ int why_command(const WhyArguments& arguments) {
     text += reports::text_of_why(plan, run, explanation, options);
   }
   if (!is_json && !episode) text += wrapped_lines(reports::caveat_lines(plan, run.outcome));
-  if (!is_json) text += advice_text(arguments, loaded.plans.front(), run.outcome);
+  if (!is_json) return print_with_advice(text, arguments, loaded, run.outcome);
   return print(text) ? kGood : kUsage;
+}
+
+int why_command(const WhyArguments& asked) {
+  LoadedPlans plans = load_plans(asked.run, Notes::left_to_caller);
+  if (plans.exit != kGood) return plans.exit;
+  WhyArguments arguments = asked;
+  Question question{std::move(plans.plans.front())};
+  choose_run(arguments, question);
+  print_notes(question.loaded.plan);
+  return explain_run(arguments, question.loaded);
 }
 
 constexpr const char* kWhyHelp = R"(
@@ -293,7 +352,8 @@ EVENT has one of six forms.
   writes_stopped      the worst episode of this kind (docs/guide/reading-a-run.md); text or JSON
 
 Without EVENT, the command briefly explains the first broken invariant, or else the worst episode:
-the history of a typical harmed record, or what the clients waited for.
+the history of a typical harmed record, or what the clients waited for. If a fault has a window or
+no time, the command explains the worst moment, unless --seed chooses one.
 
 For a harm, the command also runs the scenario with other settings, more replicas and a newer
 release. It lists the options that remove at least a quarter of the harm, each with its price.
@@ -315,6 +375,7 @@ void add_why_options(Options& options, WhyArguments& why) {
   add_jobs(options, "try remedies on N threads (default: one per core)");
   add_quiet(options, why.run);
   add_colour(options);
+  add_expectations(options, why.run);
   add_invariants(options, why.run);
 }
 
@@ -337,6 +398,6 @@ Wrong read_why(const Texts& texts, WhyArguments& why) {
 }  // namespace
 
 constexpr Command kWhyCommand = make_command<WhyArguments, add_why_options, read_why, why_command>(
-    {"why", Task::investigate, "trace an event back to the faults that caused it", kWhyHelp});
+    {"why", Task::investigate, "explain a harm or an event, and try what helps", kWhyHelp});
 
 }  // namespace cli

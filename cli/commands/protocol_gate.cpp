@@ -45,23 +45,31 @@ void add_warning(reports::TestedScenario& search, const std::string& code, const
   search.problems.push_back({.is_warning = true, .code = code, .message = message, .hint = "", .text = message});
 }
 
+// Reports show a search, or a check across all stages, like a scenario with one run.
+reports::TestedScenario gate_entry(std::string file, std::string name, std::vector<sim::Check> checks,
+                                   std::uint64_t seed) {
+  reports::TestedScenario scenario{std::move(file), std::move(name)};
+  sim::Outcome outcome;
+  const sim::Verdict verdict = outcome.verdict = sim::verdict_of(checks);
+  outcome.checks = std::move(checks);
+  add_run(scenario.summary, {{seed}, verdict}, std::move(outcome));
+  return scenario;
+}
+
 reports::TestedScenario passed_search(const std::string& name, const GateSearch& search, std::uint64_t seed) {
-  reports::TestedScenario scenario;
-  scenario.file = scenario.name = name;
-  scenario.first_seed = scenario.last_seed = scenario.verdict_seed = seed;
-  scenario.verdict = sim::Verdict::passed;
-  scenario.by_verdict[static_cast<std::size_t>(sim::Verdict::passed)] = search.coverage.runs;
-  scenario.events = search.events;
+  std::vector<sim::Check> checks;
   for (const auto& [invariant, runs] : search.coverage.invariants) {
-    const bool is_own = model::find_invariant(invariant) == nullptr;
-    if (is_own && runs.exercised == 0) continue;
-    reports::Check& check = scenario.checks.emplace_back();
-    check.kind = is_own ? reports::Check::Kind::expectation : reports::Check::Kind::invariant;
-    check.text = invariant;
-    check.seed = seed;
-    check.standing = runs.exercised > 0 ? reports::Standing::held : reports::Standing::skipped;
-    check.is_suspended = runs.suspended > 0;
+    const model::Invariant* row = model::find_invariant(invariant);
+    if (row == nullptr && runs.exercised == 0) continue;
+    checks.push_back({.subject = row == nullptr ? sim::Check::Subject::expectation : sim::Check::Subject::invariant,
+                      .row = row == nullptr ? 0 : static_cast<std::size_t>(model::id_of(*row)),
+                      .name = invariant,
+                      .state = runs.exercised > 0 ? sim::CheckState::held : sim::CheckState::undecided,
+                      .is_required = false,
+                      .is_suspended = runs.suspended > 0});
   }
+  reports::TestedScenario scenario = gate_entry(name, name, std::move(checks), seed);
+  scenario.summary.events = search.events;
   return scenario;
 }
 
@@ -81,7 +89,7 @@ struct GateStages {
   bool fail(const std::string& stage, const reports::TestedScenario& scenario) {
     has_failed = true;
     result.scenarios.push_back(scenario);
-    const std::string text = reports::text_of_test({scenario}, is_coloured(run.colour));
+    const std::string text = reports::text_of_test({scenario}, is_coloured(run.colour), columns());
     show("FAIL  " + stage + "\n\n" + text.substr(0, text.rfind(reports::text_of_totals({scenario}))));
     return false;
   }
@@ -120,7 +128,7 @@ struct GateStages {
           show("VACUOUS  " + one.name + " is stale; another \"seed\" may renew it\n");
         } else {
           fail(stage, one);
-          if (!one.is_bad && (events_most == 0 || one.events <= kShrunkEventsMost)) shrink_failure(one.file);
+          if (!one.is_bad() && (events_most == 0 || one.summary.events <= kShrunkEventsMost)) shrink_failure(one.file);
           return false;
         }
       }
@@ -197,21 +205,17 @@ struct GateStages {
   // A rule that checks nothing must not pass.
   void demand_own_invariants() {
     for (const std::string& name : scenarios::names_of_invariants(run.invariants_text)) {
-      const auto is_exercise = [&](const reports::Check& check) {
-        return check.standing == reports::Standing::held && (check.text == name || check.text.starts_with(name + ": "));
+      const auto is_exercise = [&](const sim::Check& check) {
+        return check.state != sim::CheckState::undecided && (check.name == name || check.name.starts_with(name + ": "));
       };
       const auto exercises = [&](const reports::TestedScenario& one) {
-        return model::has_any(one.checks, is_exercise);
+        return model::has_any(one.summary.checks, is_exercise);
       };
       if (model::has_any(result.scenarios, exercises)) continue;
-      reports::TestedScenario& idle = result.scenarios.emplace_back();
-      idle.file = run.invariants;
-      idle.name = name;
-      idle.verdict = sim::Verdict::vacuous;
-      idle.checks.push_back({.kind = reports::Check::Kind::expectation,
-                             .text = name,
-                             .standing = reports::Standing::idle,
-                             .found = "no run exercised it"});
+      const sim::Check idle{
+          sim::Check::Subject::expectation,  0, name, sim::CheckState::undecided, "no run exercised it",
+          "check its fact, nodes and topics"};
+      result.scenarios.push_back(gate_entry(run.invariants, name, {idle}, 0));
       show("VACUOUS  No run exercised your invariant " + name + ". Check its fact, nodes and topics.\n");
     }
   }
@@ -221,9 +225,9 @@ struct GateStages {
 std::string unexercised_in(const std::vector<reports::TestedScenario>& scenarios) {
   std::map<std::string, bool> is_exercised;
   for (const reports::TestedScenario& scenario : scenarios) {
-    for (const reports::Check& check : scenario.checks) {
-      if (check.kind == reports::Check::Kind::invariant)
-        is_exercised[check.text] |= check.standing == reports::Standing::held;
+    for (const sim::Check& check : scenario.summary.checks) {
+      if (check.subject == sim::Check::Subject::invariant)
+        is_exercised[check.name] |= check.state != sim::CheckState::undecided;
     }
   }
   std::vector<std::string> names;

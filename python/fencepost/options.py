@@ -27,6 +27,7 @@ class Options(TypedDict, total=False):
     rate: Union[str, int, None]
     consumers: Optional[int]
     until: Optional[str]
+    moment: Optional[str]
     acks: Union[str, int, None]
     settings: Optional[Mapping[str, object]]
     mode: Optional[str]

@@ -142,7 +142,7 @@ class Run(dict[str, Any]):
     def _again(self, command: str, *arguments: str) -> str:
         if self._stamp_now() != self._stamp:
             raise FencepostError(f"{self['file']} has changed since this run; run it again")
-        return self._asked.answer(command, *arguments, "--seed", str(self.seed)).out
+        return self._asked.answer(command, *arguments, *self.get("repeat_options", ["--seed", str(self.seed)])).out
 
     def __repr__(self) -> str:
         lost = f", {self.lost:,} acknowledged records lost" if self.lost else ""
@@ -175,7 +175,7 @@ class Runs(list[Run]):
         for key in self[0].harms if self else ():
             by_seed = dict(sorted((run.seed, run.harms[key]) for run in self))
             seed = max(by_seed, key=by_seed.__getitem__)
-            values, kinds = zip(*sorted((run.harms[key], run.harm_kinds[key]) for run in self))
+            values, kinds = zip(*sorted((run.harms[key], run.harm_kinds[key]) for run in self if "race" not in run))
             middle = (len(values) - 1) // 2
             # An exact median could still move if a smaller value is not exact.
             may_move = kinds[middle] == "exact" and set(kinds[: middle + 1]) != {"exact"}
@@ -207,14 +207,7 @@ def run(scenario: Optional[Scenario] = None, *, seed: Optional[int] = None, **op
     answer = asked.answer("run", "--format", "json", *([] if seed is None else ["--seed", str(operator.index(seed))]))
     _warn(answer)
     printed = json.loads(answer.out)
-    return max((Run(members, asked) for members in printed.get("runs", [printed])), key=_severity)
-
-
-def _severity(one: Run) -> tuple[int, ...]:
-    harms = one.harms
-    verdict = ("passed", "vacuous", "not met", "safety violated").index(one.verdict)
-    stop = max(harms["writes_stopped_us"], harms["reads_stopped_us"])
-    return verdict, harms["metadata_lost_us"], harms["records_lost"], harms["records_skipped"], stop, *harms.values()
+    return Run(printed["runs"][printed["scenarios"][0]["worst_run"]] if "runs" in printed else printed, asked)
 
 
 def runs(

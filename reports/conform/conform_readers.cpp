@@ -8,7 +8,7 @@ void write_reader(JsonWriter& json, const sim::ReaderResult& reader, const model
   json.member("read", reader.read);
   json.key("last_read");
   if (reader.last_read) {
-    json.raw(sim::seconds_text(*reader.last_read));
+    json.raw(sim::recorded_time_text(*reader.last_read));
   } else {
     json.null();
   }
@@ -43,7 +43,7 @@ void write_reader(JsonWriter& json, const sim::ReaderResult& reader, const model
 
 void write_seconds(JsonWriter& json, std::string_view key, sim::Millis t) {
   json.key(key);
-  json.raw(sim::seconds_text(t));
+  json.raw(sim::recorded_time_text(t));
 }
 
 void write_silent(JsonWriter& json, const std::vector<sim::SilentWindow>& windows) {
@@ -51,8 +51,8 @@ void write_silent(JsonWriter& json, const std::vector<sim::SilentWindow>& window
   json.begin_array();
   for (const sim::SilentWindow& window : windows) {
     json.begin_array();
-    json.raw(sim::seconds_text(window.from));
-    json.raw(sim::seconds_text(window.to));
+    json.raw(sim::recorded_time_text(window.from));
+    json.raw(sim::recorded_time_text(window.to));
     json.end_array();
   }
   json.end_array();

@@ -14,7 +14,7 @@ namespace {
 std::string change_text(const std::optional<sim::Leadership>& state, const model::ClusterConfig& config) {
   if (!state) return "no further change";
   return fmt::format("{}{} at {} s", state->leader == model::kNoNode ? "" : "leader ", leadership_text(*state, config),
-                     sim::seconds_text(state->from));
+                     sim::recorded_time_text(state->from));
 }
 
 std::string amount_text(sim::OutcomeDifference::Kind kind, std::int64_t amount) {
@@ -82,7 +82,7 @@ std::string difference_text(const sim::OutcomeDifference& difference, const mode
                                  difference.client == model::kNoNode ? "controller" : config.name_of(difference.client),
                                  partition.empty() ? "" : " on " + partition,
                                  difference.kind == Kind::silence || difference.kind == Kind::vacancy
-                                     ? "from " + sim::seconds_text(difference.t) + " s on, "
+                                     ? "from " + sim::recorded_time_text(difference.t) + " s on, "
                                      : "",
                                  amount_text(difference.kind, difference.recorded), run,
                                  amount_text(difference.kind, difference.simulated));

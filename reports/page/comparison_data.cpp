@@ -35,7 +35,7 @@ ComparedRow measured_row(std::string_view label, bool is_time, sim::Measure a, s
   if (is_better(is_time, b, a)) row.change = "falls";
   if (is_better(is_time, a, b)) row.change = "rises";
   row.is_slight = is_time && std::abs(a.value - b.value) < model::milliseconds(20).us;
-  row.is_open = row.change.empty() && is_noticeable(is_time, a.value, b.value);
+  row.is_open = row.change.empty() && sim::is_noticeable(is_time, a.value, b.value);
   return row;
 }
 
@@ -109,7 +109,7 @@ std::string change_in_words(const ComparedRow& row) {
 // Names the first real difference, and the first one in the other direction.
 std::string comparison_headline(const std::string& label, const std::vector<ComparedRow>& rows,
                                 const Conclusion& conclusion) {
-  using enum HarmDifference::Kind;
+  using enum sim::Ranking;
   if (!conclusion.invariants.empty()) return conclusion.invariants.front();
   const auto is_real = [&](const ComparedRow& row) {
     const auto found = std::ranges::find(conclusion.differences, row.key, &HarmDifference::key);
@@ -118,7 +118,7 @@ std::string comparison_headline(const std::string& label, const std::vector<Comp
     return !row.change.empty() && !row.is_phase && !row.is_slight && (row.key.empty() || is_confirmed);
   };
   const auto first = std::ranges::find_if(rows, is_real);
-  if (first == rows.end() && std::ranges::any_of(rows, &ComparedRow::is_open))
+  if (first == rows.end() && (conclusion.is_open || std::ranges::any_of(rows, &ComparedRow::is_open)))
     return fmt::format("With {}, no harm is proven to be smaller or larger.", label);
   if (first == rows.end()) return fmt::format("With {}, clients notice hardly any difference.", label);
   const auto opposite = std::find_if(first, rows.end(), [&](const ComparedRow& row) {
@@ -148,9 +148,8 @@ std::string amount_in_words(bool is_time, sim::Measure measure) {
 }
 
 ComparisonData comparison_data(const BothPlans& sides, bool may_rerun) {
-  const auto run = [](const sim::Plan& plan) { return run_compared(plan, plan.seed, plan.seed); };
-  std::array runs{run(sides[0].plan), run(sides[1].plan)};
-  if (may_rerun) test_differences(runs, 1);
+  std::array runs{ComparedMode{&sides[0].plan}, ComparedMode{&sides[1].plan}};
+  run_sides({}, runs, 1, may_rerun);
   const Conclusion conclusion = conclusion_of(runs[0], runs[1]);
   const std::array behind{bytes_behind(runs[0]), bytes_behind(runs[1])};
   BothOutcomes outcomes{std::move(runs[0].first), std::move(runs[1].first)};

@@ -5,10 +5,10 @@
 #include <numeric>
 
 #include "reports/page/overview.h"
+#include "reports/run/check_words.h"
 #include "reports/run/closing.h"
 #include "reports/run/invariants.h"
 #include "reports/run/settings.h"
-#include "reports/run/text_run.h"
 #include "reports/run/verdict.h"
 #include "reports/story/fault_words.h"
 #include "reports/story/narrate.h"

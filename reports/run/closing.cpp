@@ -7,10 +7,8 @@
 #include "reports/run/client_summary.h"
 #include "reports/run/impact_words.h"
 #include "reports/run/limits.h"
-#include "reports/run/log_words.h"
 #include "reports/story/lost_disks.h"
 #include "reports/story/outage_words.h"
-#include "reports/story/waits.h"
 #include "reports/text/words.h"
 
 namespace reports {
@@ -34,22 +32,15 @@ std::string groups_line(const sim::Plan& plan, const sim::Outcome& outcome) {
 
 }  // namespace
 
-std::vector<std::string> answer_lines(const sim::Plan& plan, const sim::Outcome& outcome) {
-  const std::vector<sim::Episode>& episodes = outcome.impact.episodes;
+std::vector<std::string> figure_lines(const sim::Plan& plan, const sim::Outcome& outcome, bool with_details,
+                                      std::size_t chart_columns) {
   std::vector<std::string> lines;
-  const auto worst = std::ranges::min_element(episodes, sim::is_worse);
-  if (worst != episodes.end() && worst->kind < sim::EpisodeKind::writes_stopped)
-    lines.push_back(episode_sentence(plan, outcome, *worst));
-  if (const auto wait = worst_wait(outcome.impact)) {
-    lines.push_back(episode_sentence(plan, outcome, *wait));
-    std::vector<sim::Episode> stops = joint_episodes(episodes);
-    std::erase_if(stops, [&](const sim::Episode& one) {
-      return !sim::is_stop(one.kind) || model::is_among(wait->clients, one.clients.front());
-    });
-    if (!stops.empty()) lines.push_back(episode_sentence(plan, outcome, std::ranges::min(stops, sim::is_worse)));
-  }
-  for (std::string& line : server_wait_lines(plan.config, outcome.impact)) lines.push_back(std::move(line));
-  lines.push_back(clients_sentence(plan, outcome));
+  const auto add = [&](const std::vector<std::string>& more) { lines.insert(lines.end(), more.begin(), more.end()); };
+  if (with_details || !plan.config.has_application()) add(chart_lines(plan, outcome.impact, chart_columns));
+  if (with_details) add(outage_lines(plan, outcome));
+  add({new_disk_line(plan, outcome), groups_line(plan, outcome)});
+  add(client_summaries(plan, outcome, with_details));
+  add({with_details ? redundancy_line(outcome.impact) : "", recovery_line(plan, outcome)});
   std::erase(lines, "");
   return lines;
 }
@@ -58,14 +49,8 @@ std::vector<std::string> closing_lines(const sim::Plan& plan, const sim::Outcome
                                        std::size_t chart_columns) {
   if (!outcome.has_figures) return {};
   std::vector<std::string> lines = impact_lines(plan, outcome, with_details);
-  const auto add = [&](const std::vector<std::string>& more) { lines.insert(lines.end(), more.begin(), more.end()); };
-  if (with_details || !plan.config.has_application()) add(chart_lines(plan, outcome.impact, chart_columns));
-  if (with_details) add(outage_lines(plan, outcome));
-  add({new_disk_line(plan, outcome), groups_line(plan, outcome)});
-  add(client_summaries(plan, outcome, with_details));
-  add({with_details ? redundancy_line(outcome.impact) : "", recovery_line(plan, outcome)});
-  add(caveat_lines(plan, outcome));
-  std::erase(lines, "");
+  std::ranges::move(figure_lines(plan, outcome, with_details, chart_columns), std::back_inserter(lines));
+  std::ranges::move(caveat_lines(plan, outcome), std::back_inserter(lines));
   return lines;
 }
 

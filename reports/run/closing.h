@@ -16,8 +16,8 @@ namespace reports {
 std::vector<std::string> closing_lines(const sim::Plan& plan, const sim::Outcome& outcome, bool with_details,
                                        std::size_t chart_columns = 0);
 
-// Only the worst harm to records, the worst wait, the longest stop of other clients, the brokers that were stuck, and
-// the state of the clients.
-std::vector<std::string> answer_lines(const sim::Plan& plan, const sim::Outcome& outcome);
+// The same without the episodes and the caveats, which an answer has.
+std::vector<std::string> figure_lines(const sim::Plan& plan, const sim::Outcome& outcome, bool with_details,
+                                      std::size_t chart_columns);
 
 }  // namespace reports

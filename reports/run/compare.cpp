@@ -7,13 +7,12 @@
 #include <set>
 #include <utility>
 
-#include "reports/run/closing.h"
+#include "reports/run/answer.h"
 #include "reports/run/conclusion.h"
 #include "reports/run/harm_table.h"
 #include "reports/run/harm_totals.h"
 #include "reports/run/impact_json.h"
 #include "reports/run/limits.h"
-#include "reports/run/moments.h"
 #include "reports/run/settings.h"
 #include "reports/story/outage_words.h"
 #include "reports/text/escape.h"
@@ -25,20 +24,12 @@
 namespace reports {
 namespace {
 
-constexpr std::size_t kColumns = 100;
-
 struct Row {
   std::string name;
   std::vector<std::string> values;  // by mode
 };
 
 std::string figure_text(std::int64_t n) { return grouped(static_cast<std::uint64_t>(n)); }
-
-// Returns the position of the first seed with the largest value.
-std::size_t worst_run(const ComparedMode& mode, std::size_t harm) {
-  const auto worst = std::ranges::max_element(mode.harms, {}, [&](const sim::Harms& run) { return run[harm].value; });
-  return static_cast<std::size_t>(worst - mode.harms.begin());
-}
 
 // A harm that no run suffers has no row. The worst seed gets a row if the median would hide it.
 std::vector<Row> rows_of(const Comparison& comparison) {
@@ -52,33 +43,36 @@ std::vector<Row> rows_of(const Comparison& comparison) {
   const bool has_acks_0 = any([](const ComparedMode& mode) {
     return std::ranges::count(mode.plan->config.producers, model::Acks::none, &model::ProducerConfig::acks) > 0;
   });
-  if (any([](const ComparedMode& mode) { return !mode.broken.empty(); }))
-    add("invariants broken", [](const ComparedMode& mode) { return grouped(mode.broken.size()); });
+  if (any([](const ComparedMode& mode) { return !broken_in(mode).empty(); }))
+    add("invariants broken", [](const ComparedMode& mode) { return grouped(broken_in(mode).size()); });
   if (has_records)
     add(has_acks_0 ? "records acknowledged, or sent with acks=0" : "records acknowledged",
-        [](const ComparedMode& mode) { return figure_text(mode.tally.acknowledged); });
+        [](const ComparedMode& mode) { return figure_text(median_tally(mode).acknowledged); });
+  std::map<const ComparedMode*, sim::Harms> medians;
+  for (const ComparedMode& mode : comparison.modes) medians[&mode] = medians_of(mode.shown);
   for (std::size_t i = 0; i < sim::kHarmMeasures.size(); ++i) {
     const bool hides_worst = any([&](const ComparedMode& mode) {
-      const sim::Harms& worst = mode.harms[worst_run(mode, i)];
-      return !adds_nothing(worst, i) && worst[i].value > 2 * mode.tally.harms[i].value;
+      const sim::Harms& worst = worst_run_for(mode.shown, i).harms;
+      return !adds_nothing(worst, i) && worst[i].value > 2 * medians[&mode][i].value;
     });
     const bool is_always_shown = has_records && i == static_cast<std::size_t>(sim::EpisodeKind::records_lost);
     if (!hides_worst && !is_always_shown &&
-        !any([&](const ComparedMode& mode) { return !adds_nothing(mode.tally.harms, i); }))
+        !any([&](const ComparedMode& mode) { return !adds_nothing(medians[&mode], i); }))
       continue;
-    add(sim::kHarmMeasures[i].label, [&](const ComparedMode& mode) { return harm_text(i, mode.tally.harms[i]); });
+    add(sim::kHarmMeasures[i].label, [&](const ComparedMode& mode) { return harm_text(i, medians[&mode][i]); });
     if (!hides_worst) continue;
     add("  the worst seed", [&](const ComparedMode& mode) {
-      const std::size_t worst = worst_run(mode, i);
-      return fmt::format("{} (seed {})", harm_text(i, mode.harms[worst][i]), comparison.first_seed + worst);
+      const sim::RunResult& worst = worst_run_for(mode.shown, i);
+      return harm_text(i, worst.harms[i]) +
+             (worst.moment.race == sim::Race::none ? fmt::format(" (seed {})", worst.moment.seed) : " (a race)");
     });
   }
   if (comparison.is_of_sides) return rows;
   for (std::size_t i = 0; i < sim::kMessageGroups; ++i) {
     add(fmt::format("messages, {}", sim::name_of(static_cast<sim::MessageGroup>(i))),
-        [i](const ComparedMode& mode) { return figure_text(mode.tally.messages[i]); });
+        [i](const ComparedMode& mode) { return figure_text(median_tally(mode).messages[i]); });
   }
-  add("events", [](const ComparedMode& mode) { return grouped(mode.tally.events); });
+  add("events", [](const ComparedMode& mode) { return grouped(median_tally(mode).events); });
   return rows;
 }
 
@@ -101,7 +95,7 @@ std::vector<Conclusion> conclusions_of(const Comparison& comparison) {
 }
 
 // Says what each letter stands for, and how the inputs differ.
-std::string sides_text(const Comparison& comparison, const std::vector<Conclusion>& conclusions) {
+std::string sides_text(const Comparison& comparison, const std::vector<Conclusion>& conclusions, std::size_t columns) {
   std::string text;
   for (std::size_t i = 0; i < comparison.modes.size(); ++i) {
     const std::string& changes = comparison.modes[i].changes;
@@ -110,7 +104,7 @@ std::string sides_text(const Comparison& comparison, const std::vector<Conclusio
                           changes.empty() ? "as the file says" : one_line(changes.substr(1)));
     if (i == 0) continue;
     const Conclusion& conclusion = conclusions[i - 1];
-    for (const std::string& clause : conclusion.inputs) append_wrapped(text += "   ", one_line(clause), 5, kColumns);
+    for (const std::string& clause : conclusion.inputs) append_wrapped(text += "   ", one_line(clause), 5, columns);
     if (conclusion.inputs.empty() && comparison.modes[0].first.fingerprint == comparison.modes[i].first.fingerprint)
       text += fmt::format("{} and {} are the same\n", conclusion.names.a, conclusion.names.b);
   }
@@ -119,14 +113,14 @@ std::string sides_text(const Comparison& comparison, const std::vector<Conclusio
 
 // The ranges of a side with windows, and the worst episodes of its first seed with their causes and reasons.
 std::string headline_of_side(const ComparedMode& side) {
-  const bool has_ranges = side.harms.size() > 1 && sim::has_windows(*side.plan);
+  const bool has_ranges = side.shown.moments > 1 && sim::has_windows(*side.plan);
   const bool has_reasons =
       std::ranges::any_of(side.first.impact.episodes, [](const sim::Episode& one) { return !one.reasons.empty(); });
   std::vector<std::string> sentences;
-  if (!has_ranges || has_reasons) sentences = answer_lines(*side.plan, side.first);
-  if (!sentences.empty() && side.harms.size() > 1)
-    sentences.insert(sentences.begin(), fmt::format("With seed {}:", side.first_seed));
-  if (has_ranges) sentences.insert(sentences.begin(), range_sentences(side.harms));
+  if (!has_ranges || has_reasons) sentences = worst_episode_lines(*side.plan, side.first);
+  if (!sentences.empty() && side.shown.moments > 1)
+    sentences.insert(sentences.begin(), fmt::format("With seed {}:", side.first.seed));
+  if (has_ranges) sentences.insert(sentences.begin(), range_sentences(*side.plan, side.shown));
   return joined(sentences, " ");
 }
 
@@ -163,14 +157,14 @@ std::string comparison_notes(const Comparison& comparison) {
     }
     for (const std::string& line : note_lines(*mode.plan)) caveats.insert("note: " + one_line(line));
     if (const std::string unplaced = unplaced_text(*mode.plan); !unplaced.empty()) caveats.insert("note: " + unplaced);
-    for (std::string& line : caveat_lines(*mode.plan, mode.first)) caveats.insert(std::move(line));
+    caveats.insert(mode.shown.caveats.begin(), mode.shown.caveats.end());
   }
   std::string text;
   for (const auto& [ending, names] : endings)
     text +=
         fmt::format("{} did not recover within the run (seed {}); {}\n", listed(names), comparison.first_seed, ending);
   for (const std::string& line : caveats) text += line + "\n";
-  return text.empty() ? "" : "\n" + with_broken_lines(text, kColumns);
+  return text.empty() ? "" : "\n" + text;
 }
 
 void write_outage(JsonWriter& json, std::string_view key, const sim::Outage& outage) {
@@ -181,18 +175,22 @@ void write_outage(JsonWriter& json, std::string_view key, const sim::Outage& out
   json.end_object();
 }
 
-void write_worst(JsonWriter& json, std::string_view key, std::string_view what, const WorstSeed& worst) {
+template <typename Figure>
+void write_worst(JsonWriter& json, std::string_view key, std::string_view what, const ComparedMode& mode,
+                 Figure figure) {
+  const auto of_run = [&](const sim::RunResult& run) { return figure(run.tally.value()); };
+  const sim::RunResult& worst = *std::ranges::max_element(mode.shown.runs, {}, of_run);
   json.key(key);
   json.begin_object();
-  json.member(what, worst.value);
-  json.member("seed", worst.seed);
+  json.member(what, of_run(worst));
+  json.member("seed", worst.moment.seed);
   json.end_object();
 }
 
 void write_mode(JsonWriter& json, const Comparison& comparison, std::size_t column) {
   const ComparedMode& mode = comparison.modes[column];
   const model::ClusterConfig& config = mode.plan->config;
-  const sim::Tally& tally = mode.tally;
+  const sim::Tally tally = median_tally(mode);
   json.begin_object();
   if (comparison.is_of_sides) {
     json.member("side", std::string(1, static_cast<char>('a' + column)));
@@ -220,19 +218,19 @@ void write_mode(JsonWriter& json, const Comparison& comparison, std::size_t colu
   json.member("records_lost", tally.lost);
   json.key("broken_invariants");
   json.begin_array();
-  for (const auto& [name, seed] : mode.broken) json.value(name);
+  for (const auto& [name, where] : broken_in(mode)) json.value(name);
   json.end_array();
   json.list("notes", note_lines(*mode.plan));
   json.member("headline", headline_of_side(mode));
-  write_harms(json, tally.harms);
+  write_harms(json, medians_of(mode.shown));
   write_limits(json, limits_of(*mode.plan, mode.first));
   json.key("worst_seed");
   json.begin_object();
-  write_worst(json, "records_lost", "records", mode.lost);
+  write_worst(json, "records_lost", "records", mode, [](const sim::Tally& one) { return one.lost; });
   json.key("without_acknowledged_write");
   json.begin_object();
-  for (std::size_t i = 0; i < mode.silences.size(); ++i)
-    write_worst(json, config.producers[i].name, "us", mode.silences[i]);
+  for (std::size_t i = 0; i < tally.silences.size(); ++i)
+    write_worst(json, config.producers[i].name, "us", mode, [i](const sim::Tally& one) { return one.silences[i].us; });
   json.end_object();
   json.end_object();
   json.key("messages");
@@ -244,22 +242,42 @@ void write_mode(JsonWriter& json, const Comparison& comparison, std::size_t colu
   json.end_object();
 }
 
-}  // namespace
-
-std::string text_of_comparison(const Comparison& comparison) {
-  const std::vector<Row> rows = rows_of(comparison);
-  std::vector<std::size_t> widths;
+// The sides that do not fit beside the others get a further table.
+std::string table_of_sides(const Comparison& comparison, std::size_t columns) {
+  std::vector<Row> rows = rows_of(comparison);
+  rows.insert(rows.begin(), Row{});
   std::size_t names = 0;
   for (const Row& row : rows) names = std::max(names, width_of(row.name));
+  std::string text;
+  std::vector<std::string> lines;
   for (std::size_t i = 0; i < comparison.modes.size(); ++i) {
-    widths.push_back(width_of(name_of_column(comparison, i)));
-    for (const Row& row : rows) widths[i] = std::max(widths[i], width_of(row.values[i]));
+    rows.front().values.push_back(name_of_column(comparison, i));
+    std::size_t width = 0;
+    for (const Row& row : rows) width = std::max(width, width_of(row.values[i]));
+    if (i > 0 && lines.front().size() + 2 + width > columns) text += joined(std::exchange(lines, {}), "\n") + "\n\n";
+    for (std::size_t row = 0; row < rows.size(); ++row) {
+      if (row == lines.size()) lines.push_back(padded(rows[row].name, names));
+      lines[row] += fmt::format("  {:>{}}", rows[row].values[i], width);
+    }
   }
-  const auto line = [&](const std::string& name, const auto& value_of) {
-    std::string text = name + std::string(names - std::min(names, width_of(name)), ' ');
-    for (std::size_t i = 0; i < widths.size(); ++i) text += fmt::format("  {:>{}}", value_of(i), widths[i]);
-    return text + "\n";
-  };
+  return text + joined(lines, "\n") + "\n";
+}
+
+std::string findings_of_sides(const Comparison& comparison, std::size_t columns) {
+  std::string text;
+  for (std::size_t i = 0; i < comparison.modes.size(); ++i) {
+    const std::string name = name_of_column(comparison, i) + ": ", headline = headline_of_side(comparison.modes[i]);
+    if (!headline.empty()) append_wrapped(text += name, headline, name.size(), columns);
+  }
+  text += with_broken_lines(comparison_notes(comparison), columns);
+  for (const Conclusion& conclusion : conclusions_of(comparison))
+    text += "\n" + with_broken_lines(joined(brief_lines_of(conclusion), "\n") + "\n", columns);
+  return text.starts_with('\n') ? text.substr(1) : text;
+}
+
+}  // namespace
+
+std::string text_of_comparison(const Comparison& comparison, std::size_t columns) {
   const sim::Plan& plan = *comparison.modes.front().plan;
   const bool has_one_version = std::ranges::all_of(
       comparison.modes, [&](const ComparedMode& mode) { return mode.plan->version == plan.version; });
@@ -269,22 +287,21 @@ std::string text_of_comparison(const Comparison& comparison) {
   for (const LeftOutMode& mode : comparison.left_out) text += fmt::format("without {}: {}\n", mode.mode, mode.why);
   const std::vector<Conclusion> conclusions = conclusions_of(comparison);
   if (!conclusions.empty())
-    text += (comparison.is_of_sides ? "\n" : "\nThe inputs differ:\n") + sides_text(comparison, conclusions);
-  text += "\n" + line("", [&](std::size_t i) { return name_of_column(comparison, i); });
-  for (const Row& row : rows) text += line(row.name, [&](std::size_t i) { return row.values[i]; });
-  return text + "\n" + answer_of_comparison(comparison);
+    text += (comparison.is_of_sides ? "\n" : "\nThe inputs differ:\n") + sides_text(comparison, conclusions, columns);
+  text = with_broken_lines(text, columns) + "\n" + table_of_sides(comparison, columns) + "\n";
+  for (const ComparedMode& mode : comparison.modes) text += mode.race_commands;
+  return text + (text.ends_with("\n\n") ? "" : "\n") + findings_of_sides(comparison, columns);
 }
 
-std::string answer_of_comparison(const Comparison& comparison) {
-  std::string text;
-  for (std::size_t i = 0; i < comparison.modes.size(); ++i) {
-    const std::string name = name_of_column(comparison, i) + ": ", headline = headline_of_side(comparison.modes[i]);
-    if (!headline.empty()) append_wrapped(text += name, headline, name.size(), kColumns);
+std::string answer_of_comparison(const Comparison& comparison, std::size_t columns) {
+  std::string text =
+      name_of_column(comparison, 0) + " is " + assumptions_sentence(*comparison.modes.front().plan) + "\n";
+  for (const Conclusion& conclusion : conclusions_of(comparison)) {
+    if (comparison.is_of_sides && !conclusion.inputs.empty())
+      text += one_line(conclusion.names.b + " against " + conclusion.names.a + ": " + joined(conclusion.inputs, "; ")) +
+              ".\n";
   }
-  text += comparison_notes(comparison);
-  for (const Conclusion& conclusion : conclusions_of(comparison))
-    text += "\n" + with_broken_lines(joined(brief_lines_of(conclusion), "\n") + "\n", kColumns);
-  return text.starts_with('\n') ? text.substr(1) : text;
+  return with_broken_lines(text, columns) + findings_of_sides(comparison, columns);
 }
 
 std::string json_of_comparisons(const std::vector<Comparison>& comparisons) {

@@ -3,51 +3,46 @@
 #include <fmt/format.h>
 
 #include <array>
-#include <cstdlib>
 #include <map>
+#include <set>
 #include <utility>
 
 #include "model/data/sizes.h"
 #include "reports/run/harm_table.h"
-#include "reports/run/limits.h"
 #include "reports/text/words.h"
-#include "sim/kernel/dice.h"
 
 namespace reports {
 namespace {
 
-constexpr std::size_t kFewMoments = 8, kManyMoments = 20;
-
-// The moments cover a period evenly, so the differences between neighbouring moments estimate the error of the average
-// (Wolter, Introduction to Variance Estimation, on systematic sampling).
-bool exceeds_two_errors(const std::vector<std::int64_t>& gains) {
-  std::map<std::uint64_t, std::int64_t> by_time;
-  for (std::size_t i = 0; i < gains.size(); ++i) by_time[i * sim::kGoldenGamma] = gains[i];
-  const auto square = [](std::int64_t value) {
-    return static_cast<sim::Wide>(std::abs(value)) * static_cast<sim::Wide>(std::abs(value));
+// A race has no part in an average. But it decides if only one side can lose or duplicate records at all.
+void add_race_difference(const ComparedMode& a, const ComparedMode& b, std::size_t harm, Conclusion& conclusion) {
+  if (harm != sim::harm_index("records_lost") && harm != sim::harm_index("records_duplicated")) return;
+  const auto only_race_harms = [&](const sim::Summary& side, const sim::Summary& other) {
+    return worst_run_for(side, harm).harms[harm].value > 0 &&
+           worst_of(measures_of(other.runs, harm)) == sim::exactly(0);
   };
-  sim::Wide steps = 0;
-  std::int64_t sum = 0, previous = by_time.rbegin()->second;
-  for (const auto& [time, gain] : by_time) {
-    steps += square(gain - std::exchange(previous, gain));
-    sum += gain;
-  }
-  return square(sum) >= 2 * steps;
+  const bool is_better = only_race_harms(a.paired, b.paired);
+  if (!is_better && !only_race_harms(b.paired, a.paired)) return;
+  conclusion.differences.push_back({is_better ? sim::Ranking::better : sim::Ranking::worse,
+                                    sim::kHarmMeasures[harm].key,
+                                    fmt::format("{} in a race", sim::kHarmMeasures[harm].label)});
 }
 
 void add_harm_difference(const ComparedMode& a, const ComparedMode& b, std::size_t harm, Conclusion& conclusion) {
-  using enum HarmDifference::Kind;
-  const std::vector<sim::Harms> of_a = harms_by_moment(a), of_b = harms_by_moment(b);
-  const auto is_spare = [&](const sim::Harms& run) { return adds_nothing(run, harm); };
-  if (std::ranges::all_of(of_a, is_spare) && std::ranges::all_of(of_b, is_spare)) return;
+  using enum sim::Ranking;
+  const auto is_spare = [&](const sim::RunResult& run) { return adds_nothing(run.harms, harm); };
+  if (std::ranges::all_of(a.paired.typical(), is_spare) && std::ranges::all_of(b.paired.typical(), is_spare))
+    return add_race_difference(a, b, harm, conclusion);
   const sim::HarmMeasure& measure = sim::kHarmMeasures[harm];
-  const AverageDifference average = average_difference(of_a, of_b, harm);
-  const sim::Measure before = a.tally.harms[harm], after = b.tally.harms[harm];
-  const HarmDifference::Kind shown = is_better(measure.is_time(), after, before)   ? better
-                                     : is_better(measure.is_time(), before, after) ? worse
-                                                                                   : chance;
-  const HarmDifference::Kind kind = average.kind;
-  if (kind == chance ? shown == chance : !(kind == better ? after : before).is_exact()) return;
+  const sim::PairedResult average =
+      compare_paired(measure.is_time(), measures_of(a.paired.typical(), harm), measures_of(b.paired.typical(), harm));
+  const sim::Measure before = median_of(measures_of(a.shown.typical(), harm)),
+                     after = median_of(measures_of(b.shown.typical(), harm));
+  const sim::Ranking shown = is_better(measure.is_time(), after, before)   ? better
+                             : is_better(measure.is_time(), before, after) ? worse
+                                                                           : chance;
+  const sim::Ranking kind = average.ranking;
+  if (kind == chance ? shown == chance : !is_comparable(kind == better ? after : before)) return;
   const auto both = [&](sim::Measure in_a, sim::Measure in_b) {
     const auto text = [&](sim::Measure value) { return value == sim::exactly(0) ? "none" : harm_text(harm, value); };
     return fmt::format("{} in {}, {} in {}", text(in_b), conclusion.names.b, text(in_a), conclusion.names.a);
@@ -69,13 +64,13 @@ void add_harm_difference(const ComparedMode& a, const ComparedMode& b, std::size
 // If neither side recovers within the run, only this figure tells their recoveries apart.
 void add_copy_difference(const ComparedMode& a, const ComparedMode& b, Conclusion& conclusion) {
   const std::int64_t before = bytes_behind(a), after = bytes_behind(b);
-  if (!is_noticeable(true, before, after)) return;
+  if (!sim::is_noticeable(true, before, after)) return;
   // A dead broker, or a partition without a leader, copies nothing.
   const sim::Ending &less = (after < before ? b : a).first.impact.ending,
                     &more = (after < before ? a : b).first.impact.ending;
   if (less.down.size() > more.down.size() || less.leaderless.size() > more.leaderless.size()) return;
   conclusion.differences.push_back(
-      {after < before ? HarmDifference::Kind::better : HarmDifference::Kind::worse, "bytes_behind",
+      {after < before ? sim::Ranking::better : sim::Ranking::worse, "bytes_behind",
        fmt::format("data left to copy at the end: {} in {}, {} in {}", model::bytes_text(after), conclusion.names.b,
                    model::bytes_text(before), conclusion.names.a)});
 }
@@ -84,8 +79,7 @@ void add_client_difference(const ComparedMode& a, const ComparedMode& b, Conclus
   const std::size_t before = a.first.impact.ending.dead_clients.size(),
                     after = b.first.impact.ending.dead_clients.size();
   if (before == after) return;
-  conclusion.differences.push_back({after < before ? HarmDifference::Kind::better : HarmDifference::Kind::worse,
-                                    "dead_clients",
+  conclusion.differences.push_back({after < before ? sim::Ranking::better : sim::Ranking::worse, "dead_clients",
                                     fmt::format("dead clients at the end: {} in {}, {} in {}", after,
                                                 conclusion.names.b, before, conclusion.names.a)});
 }
@@ -93,18 +87,28 @@ void add_client_difference(const ComparedMode& a, const ComparedMode& b, Conclus
 void add_broken(const std::string& subject, const ComparedMode& side, const ComparedMode& other, bool is_shared,
                 Conclusion& conclusion) {
   std::vector<std::string> names;
-  for (const auto& [name, seed] : side.broken) {
-    if (other.broken.contains(name) == is_shared)
-      names.push_back(seed == side.first_seed  ? name
-                      : seed == kAtOtherMoment ? name + " (at another moment)"
-                                               : fmt::format("{} (seed {})", name, seed));
+  const std::map<std::string, std::string> of_other = broken_in(other);
+  for (const auto& [name, where] : broken_in(side)) {
+    if (of_other.contains(name) == is_shared) names.push_back(name + where);
   }
   if (!names.empty())
     conclusion.invariants.push_back(
         fmt::format("{} the invariant{} {}.", subject, names.size() > 1 ? "s" : "", listed(names)));
 }
 
-// By HarmDifference::Kind.
+// Returns the keys, or "".
+std::string ignored_differences(const sim::Plan& a, const sim::Plan& b) {
+  const auto values_in = [](const sim::Plan& plan) {
+    return std::set(plan.origins.ignored.begin(), plan.origins.ignored.end());
+  };
+  std::vector<sim::IgnoredSetting> differing;
+  std::ranges::set_symmetric_difference(values_in(a), values_in(b), std::back_inserter(differing));
+  std::set<std::string> keys;
+  for (const sim::IgnoredSetting& setting : differing) keys.insert(setting.key);
+  return first_few({keys.begin(), keys.end()}, "settings");
+}
+
+// By sim::Ranking.
 std::array<std::string, 3> headings_of(const Conclusion& conclusion) {
   return {"Better in " + conclusion.names.b + ":", "Worse in " + conclusion.names.b + ":",
           fmt::format("Within chance, judging by {} moments:", conclusion.seeds)};
@@ -112,51 +116,10 @@ std::array<std::string, 3> headings_of(const Conclusion& conclusion) {
 
 }  // namespace
 
-bool is_better(bool is_time, sim::Measure a, sim::Measure b) {
-  if (!a.is_exact() || !b.is_measured()) return false;
-  if (b.doubt == sim::Doubt::never_succeeded) return true;
-  if (b.value < a.value) return false;
-  // A harm that has not ended will exceed an equal one that has.
-  const bool lasts = b.doubt == sim::Doubt::not_recovered || (is_time && b.doubt == sim::Doubt::ongoing && b.value > 0);
-  return lasts || is_noticeable(is_time, a.value, b.value);
-}
-
-AverageDifference average_difference(const std::vector<sim::Harms>& a, const std::vector<sim::Harms>& b,
-                                     std::size_t harm) {
-  const bool is_time = sim::kHarmMeasures[harm].is_time();
-  AverageDifference found;
-  sim::Measure sum_a = sim::exactly(0), sum_b = sum_a;
-  std::vector<std::int64_t> gains;
-  for (std::size_t i = 0; i < a.size(); ++i) {
-    const sim::Measure in_a = a[i][harm], in_b = b[i][harm];
-    sum_a = {sum_a.value + in_a.value, first_doubt(sum_a.doubt, in_a.doubt)};
-    sum_b = {sum_b.value + in_b.value, first_doubt(sum_b.doubt, in_b.doubt)};
-    gains.push_back(in_a.value - in_b.value);
-    found.better += is_better(is_time, in_b, in_a) ? 1 : 0;
-    found.worse += is_better(is_time, in_a, in_b) ? 1 : 0;
-  }
-  const std::int64_t moments = std::ssize(a), gain = sum_a.value - sum_b.value;
-  found.in_a = {(sum_a.value + moments - 1) / moments, sum_a.doubt};
-  found.in_b = {(sum_b.value + moments - 1) / moments, sum_b.doubt};
-  const std::int64_t lead = found.better - found.worse, cast = found.better + found.worse;
-  const bool is_agreed = cast > 0 && std::abs(lead) == cast && (!is_time || 2 * cast > moments);
-  const bool has_one_sign = (lead > 0) == (gain > 0);
-  std::int64_t direction = 0;
-  if (!sum_a.is_exact() || !sum_b.is_exact() || moments == 1) {
-    if (is_agreed || (lead * lead >= 4 * cast && has_one_sign)) direction = lead;
-  } else {
-    const std::int64_t apart = std::abs(gain), more = std::max(sum_a.value, sum_b.value);
-    const bool is_large = is_time ? apart >= 1'000 * moments && apart * 20 >= more : apart * 100 >= more;
-    if (is_large &&
-        ((is_agreed && has_one_sign) || (std::cmp_greater_equal(moments, kFewMoments) && exceeds_two_errors(gains))))
-      direction = gain;
-  }
-  if (direction != 0) found.kind = direction > 0 ? HarmDifference::Kind::better : HarmDifference::Kind::worse;
-  return found;
-}
-
 Conclusion conclusion_of(const ComparedMode& a, const ComparedMode& b, const SideNames& names) {
-  Conclusion conclusion{names, input_differences(*a.plan, *b.plan, names), {}, {}, harms_by_moment(a).size(), ""};
+  Conclusion conclusion{names, input_differences(*a.plan, *b.plan, names), {}, {}, a.paired.moments, ""};
+  const std::string ignored = ignored_differences(*a.plan, *b.plan);
+  if (!ignored.empty()) conclusion.inputs.push_back("the model ignores the difference in " + ignored);
   add_broken("Only " + names.b + " breaks", b, a, false, conclusion);
   add_broken("Only " + names.a + " breaks", a, b, false, conclusion);
   add_broken("Both " + names.a + " and " + names.b + " break", b, a, true, conclusion);
@@ -164,24 +127,27 @@ Conclusion conclusion_of(const ComparedMode& a, const ComparedMode& b, const Sid
   add_copy_difference(a, b, conclusion);
   add_client_difference(a, b, conclusion);
   const auto& all = conclusion.differences;
-  if (std::ranges::count(all, HarmDifference::Kind::chance, &HarmDifference::kind) < std::ssize(all)) return conclusion;
-  const bool is_limited = !limits_of(*a.plan, a.first).empty() || !limits_of(*b.plan, b.first).empty();
-  if (a.harms != b.harms || a.further_harms != b.further_harms) {
+  if (std::ranges::count(all, sim::Ranking::chance, &HarmDifference::kind) < std::ssize(all)) return conclusion;
+  const bool is_limited = !a.shown.caveats.empty() || !b.shown.caveats.empty();
+  const auto harms = &sim::RunResult::harms;
+  if (!std::ranges::equal(a.shown.runs, b.shown.runs, {}, harms, harms) ||
+      !std::ranges::equal(a.paired.runs, b.paired.runs, {}, harms, harms)) {
     conclusion.otherwise = fmt::format("No harm is clearly smaller or larger in {} than in {}.", names.b, names.a);
+  } else if (!ignored.empty()) {
+    conclusion.otherwise = fmt::format("No conclusion: {} and {} differ in {}, which the model does not simulate.",
+                                       names.a, names.b, ignored);
+    conclusion.is_open = true;
+  } else if (std::ranges::any_of(a.shown.runs, [](const sim::RunResult& run) { return run.unended.any(); })) {
+    conclusion.otherwise = fmt::format(
+        "No conclusion: {} and {} are equal so far, but the harm lasts to the end; choose a later --until, or let the "
+        "fault end.",
+        names.a, names.b);
+    conclusion.is_open = true;
   } else {
     conclusion.otherwise = is_limited ? "The model shows no difference, but a real cluster may"
                                       : names.b + " changes nothing that users notice";
   }
   return conclusion;
-}
-
-void test_differences(std::span<ComparedMode> sides, int jobs) {
-  if (sides.size() < 2) return;
-  try_further_moments(sides, kFewMoments, jobs);
-  for (const ComparedMode& side : sides.subspan(1)) {
-    if (std::ranges::any_of(conclusion_of(sides.front(), side).differences, &HarmDifference::is_contested))
-      try_further_moments(sides, kManyMoments, jobs);
-  }
 }
 
 std::vector<std::string> lines_of(const Conclusion& conclusion) {
@@ -211,6 +177,7 @@ std::vector<std::string> brief_lines_of(const Conclusion& conclusion) {
     }
     if (!items.empty()) lines.push_back(headings[kind] + " " + joined(items, "; "));
   }
+  if (conclusion.is_open) return lines;
   lines.push_back(fmt::format("This conclusion rests on the average of {}.",
                               counted(static_cast<std::int64_t>(conclusion.seeds), "moment")));
   return lines;

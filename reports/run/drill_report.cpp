@@ -6,14 +6,12 @@
 
 #include "reports/run/check_words.h"
 #include "reports/run/invariants.h"
-#include "reports/run/text_run.h"
 #include "reports/run/verdict.h"
 #include "reports/text/escape.h"
 #include "reports/text/junit_xml.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
 #include "sim/kernel/session.h"
-#include "sim/run/checks.h"
 
 namespace reports {
 namespace {
@@ -57,13 +55,13 @@ void judge_row(const sim::Plan& plan, const sim::Outcome& outcome, std::int64_t 
   const bool has_passed = outcome.verdict == sim::Verdict::passed;
   row.verdict = outcome.verdict;
   std::vector<std::string> parts;
-  for (const sim::ApplicationCheck& check : sim::application_checks(plan, outcome)) {
+  for (const sim::Check& check : checks_of_application(outcome)) {
     if (check.state == sim::CheckState::broken)
-      parts.push_back(check_text(plan, outcome, check) + (check.is_allowed ? " (allowed)" : ""));
+      parts.push_back(check_text(check) + (check.is_allowed ? " (allowed)" : ""));
     if (check.state != sim::CheckState::undecided) continue;
-    row.invisible.emplace_back(claim_of(check.kind));
-    row.needs_check |= has_passed && check.kind == sim::ApplicationCheck::Kind::skipped &&
-                       !session.application_faults.empty() && !session.has_check;
+    row.invisible.emplace_back(claim_of(check));
+    row.needs_check |=
+        has_passed && check.name == "skipped" && !session.application_faults.empty() && !session.has_check;
   }
   if (sim::ends_with_breach(plan, outcome)) parts.push_back(invariants_in_brief(outcome));
   for (std::string& more :
@@ -77,7 +75,7 @@ void judge_row(const sim::Plan& plan, const sim::Outcome& outcome, std::int64_t 
                             grouped(static_cast<std::uint64_t>(row.acknowledged)), counted(usual, "record"));
   row.checks.clear();
   JsonWriter json(row.checks);
-  write_checks(json, plan, outcome);
+  write_checks(json, outcome);
   for (const sim::Fault& fault : plan.faults)
     row.fault_duration = std::max(row.fault_duration, fault.lasts.value_or(model::Duration{}));
   for (const sim::ApplicationFault& fault : session.application_faults) row.fault_duration = fault.lasts;

@@ -30,37 +30,35 @@ bool adds_nothing(const sim::Harms& harms, std::size_t harm) {
          measure.doubt != sim::Doubt::not_recovered;
 }
 
-std::string text_of_spread(const sim::HarmSpread& spread) {
+std::string text_of_spread(const sim::Summary& summary) {
   const auto line = [](std::string_view name, const std::string& median, const std::string& worst,
                        const std::string& seed) {
     return fmt::format("  {:<22}  {:>18}  {:>18}  {:>10}\n", name, median, worst, seed);
   };
-  sim::Harms medians, worst;
-  for (std::size_t i = 0; i < worst.size(); ++i) {
-    medians[i] = spread.median(i);
-    worst[i] = spread.worst(i);
-  }
+  const sim::Harms medians = medians_of(summary), worst = worst_harms_of(summary);
   std::string rows;
   for (std::size_t i = 0; i < worst.size(); ++i) {
     if (adds_nothing(medians, i) && adds_nothing(worst, i)) continue;
+    const sim::Moment& moment = worst_run_for(summary, i).moment;
     rows += line(sim::kHarmMeasures[i].name(), harm_text(i, medians[i]), harm_text(i, worst[i]),
-                 std::to_string(spread.worst_seed(i)));
+                 moment.race == sim::Race::none ? std::to_string(moment.seed) : "a race");
   }
   return rows.empty() ? "" : line("harm", "median", "worst", "worst seed") + rows;
 }
 
-void write_spread(JsonWriter& json, const sim::HarmSpread& spread) {
+void write_spread(JsonWriter& json, const sim::Summary& summary) {
   json.key("harms");
   json.begin_object();
   for (std::size_t i = 0; i < sim::kHarmMeasures.size(); ++i) {
     json.key(sim::kHarmMeasures[i].key);
     json.begin_object();
-    const sim::Measure median = spread.median(i), worst = spread.worst(i);
+    const sim::Measure median = median_of(measures_of(summary.typical(), i)),
+                       worst = worst_of(measures_of(summary.runs, i));
     json.member("median", median.value);
     json.member("median_kind", name_of(median.kind()));
     json.member("worst", worst.value);
     json.member("worst_kind", name_of(worst.kind()));
-    json.member("worst_seed", spread.worst_seed(i));
+    json.member("worst_seed", worst_run_for(summary, i).moment.seed);
     json.end_object();
   }
   json.end_object();

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "reports/text/json_writer.h"
-#include "sim/run/impact/harm_spread.h"
+#include "sim/run/experiment/summary.h"
 
 namespace reports {
 
@@ -16,8 +16,8 @@ std::string harm_text(std::size_t harm, sim::Measure measure);
 bool adds_nothing(const sim::Harms& harms, std::size_t harm);
 
 // Returns a table with the median, the worst value and the worst seed of each harm that some run had. May be empty.
-std::string text_of_spread(const sim::HarmSpread& spread);
+std::string text_of_spread(const sim::Summary& summary);
 // Writes the member "harms", with the median, the worst value, their kinds and the worst seed of every harm.
-void write_spread(JsonWriter& json, const sim::HarmSpread& spread);
+void write_spread(JsonWriter& json, const sim::Summary& summary);
 
 }  // namespace reports

@@ -1,6 +1,7 @@
 #include "reports/run/harm_totals.h"
 
-#include <array>
+#include <fmt/format.h>
+
 #include <utility>
 
 #include "reports/run/harm_table.h"
@@ -19,20 +20,11 @@ std::string larger_total(sim::Measure total, model::Duration shown) {
 }  // namespace
 
 std::string totals_sentence(const sim::Impact& impact) {
-  using sim::harm_index;
-  constexpr auto kTotals = std::to_array<std::pair<std::size_t, const char*>>({
-      {harm_index("writes_stopped_us"), "writes stopped for "},
-      {harm_index("reads_stopped_us"), "reads stopped for "},
-      {harm_index("writes_slow_us"), "writes were slow or stopped for "},
-      {harm_index("reads_slow_us"), "reads were slow or stopped for "},
-      {harm_index("no_leader_us"), "a leader was missing for "},
-      {harm_index("below_min_isr_us"), "an ISR was below its minimum for "},
-      {harm_index("no_controller_us"), "there was no controller for "},
-  });
   std::vector<std::string> parts;
-  for (const auto& [harm, words] : kTotals) {
+  for (std::size_t harm = sim::harm_index("writes_stopped_us"); harm < sim::kEpisodeKinds; ++harm) {
     const std::string total = larger_total(impact.harms[harm], longest_episode(impact.episodes, harm));
-    if (!total.empty() && !adds_nothing(impact.harms, harm)) parts.push_back(words + total);
+    if (!total.empty() && !adds_nothing(impact.harms, harm) && harm != sim::harm_index("lag_growing_us"))
+      parts.push_back(fmt::format(fmt::runtime(sim::kHarmMeasures[harm].clause), total));
   }
   return parts.empty() ? "" : "In total, " + joined(parts, "; ") + ".";
 }

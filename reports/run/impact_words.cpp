@@ -18,6 +18,7 @@
 #include "reports/text/escape.h"
 #include "reports/text/words.h"
 #include "sim/kernel/session.h"
+#include "sim/run/impact/client_reach.h"
 #include "sim/run/impact/episodes.h"
 #include "sim/run/impact/impact.h"
 #include "sim/run/impact/mechanisms.h"
@@ -45,17 +46,6 @@ std::string client_names(const model::ClusterConfig& config, const Episode& epis
 std::size_t partitions_at_stake(const model::ClusterConfig& config) {
   const auto offsets = std::ranges::find(config.topics, model::kOffsetsTopic, &model::TopicConfig::name);
   return config.partitions.size() - (offsets == config.topics.end() ? 0 : offsets->assignment.size());
-}
-
-std::string harmed_partitions(const model::ClusterConfig& config, const Episode& episode) {
-  if (episode.partitions.size() <= 3) return partitions_text(episode.partitions, config);
-  const std::int64_t internal = std::ranges::count_if(
-      episode.partitions, [&](model::PartitionId one) { return config.topic_of(one).name == model::kOffsetsTopic; });
-  std::vector<std::string> parts;
-  if (const std::size_t others = episode.partitions.size() - static_cast<std::size_t>(internal); others > 0)
-    parts.push_back(fmt::format("{} of {} partitions", grouped(others), grouped(partitions_at_stake(config))));
-  if (internal > 0) parts.push_back(counted(internal, "partition") + " of __consumer_offsets");
-  return joined(parts, " and ");
 }
 
 // "Writes of p2 to t-0 stopped". What all clients or all partitions share needs no names.
@@ -106,7 +96,8 @@ std::string harm_clause(const model::ClusterConfig& config, const Episode& episo
       return records("record", "written out of order");
     case EpisodeKind::writes_stopped:
     case EpisodeKind::reads_stopped:
-      return fmt::format("{} {}", traffic(config, episode, " stopped"), period);
+      return traffic(config, episode, " stopped") + " " +
+             (episode.ended ? period : "at " + rounded(episode.from) + " and never resumed");
     case EpisodeKind::lag_growing:
       return fmt::format("The lag of {} keeps growing from {} on and reaches {}", client_names(config, episode),
                          rounded(episode.from), rounded(episode.longest_wait));
@@ -188,6 +179,21 @@ bool has_episode(const sim::Impact& impact, std::initializer_list<EpisodeKind> k
 }
 
 }  // namespace
+
+std::string harmed_partitions(const model::ClusterConfig& config, const Episode& episode) {
+  if (episode.partitions.size() <= 3) return partitions_text(episode.partitions, config);
+  const std::int64_t internal = std::ranges::count_if(
+      episode.partitions, [&](model::PartitionId one) { return config.topic_of(one).name == model::kOffsetsTopic; });
+  const auto written = static_cast<std::size_t>(std::ranges::count(sim::written_partitions(config), true));
+  const bool is_sample = !episode.clients.empty() && written < partitions_at_stake(config);
+  std::vector<std::string> parts;
+  if (const std::size_t others = episode.partitions.size() - static_cast<std::size_t>(internal); others > 0)
+    parts.push_back(is_sample && others <= written
+                        ? fmt::format("{} of the {} partitions with traffic", grouped(others), grouped(written))
+                        : fmt::format("{} of {} partitions", grouped(others), grouped(partitions_at_stake(config))));
+  if (internal > 0) parts.push_back(counted(internal, "partition") + " of __consumer_offsets");
+  return joined(parts, " and ");
+}
 
 std::string account_name(const model::ClusterConfig& config, model::NodeId client) {
   const bool is_member = config.is_consumer(client) && config.consumer(client).subscribes;
@@ -288,7 +294,7 @@ std::string harm_in_brief(const model::ClusterConfig& config, const Episode& epi
   if (sim::counts_records(episode.kind)) return counted(episode.records, "record") + text;
   if (text.starts_with(' ')) text = traffic_of(config, episode) + text;
   text += " for " + rounded(episode.length());
-  return episode.ended ? text : text + (sim::is_stop(episode.kind) ? " and did not resume" : ", until the end");
+  return episode.ended ? text : text + (sim::is_stop(episode.kind) ? " and never resumed" : ", until the end");
 }
 
 // A producer that is down has no records that could be late.

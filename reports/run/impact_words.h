@@ -20,7 +20,7 @@ std::string cause_clause(const sim::Plan& plan, const sim::Outcome& outcome, con
 std::optional<sim::Episode> worst_wait(const sim::Impact& impact);
 // Returns the worst kind of harmed records with their total, and the worst wait. Either may be missing.
 std::vector<sim::Episode> worst_harms(const sim::Impact& impact);
-// "12 records duplicated", "writes stopped for 71.9 s and did not resume"
+// "12 records duplicated", "writes stopped for 71.9 s and never resumed"
 std::string harm_in_brief(const model::ClusterConfig& config, const sim::Episode& episode);
 // Names the dead clients and the producers that were down. Otherwise it says that no client was held up, if proven.
 std::string clients_sentence(const sim::Plan& plan, const sim::Outcome& outcome);
@@ -36,6 +36,8 @@ std::string redundancy_line(const sim::Impact& impact);
 // "The cluster is healthy again at 43.3 s.", or what is still wrong at the end.
 std::string recovery_line(const sim::Plan& plan, const sim::Outcome& outcome);
 
+// "t-0 and t-1", "8 of the 80 partitions with traffic"
+std::string harmed_partitions(const model::ClusterConfig& config, const sim::Episode& episode);
 // "p1", or "group billing" for a subscriber, because records are counted for its whole group.
 std::string account_name(const model::ClusterConfig& config, model::NodeId client);
 

@@ -78,7 +78,7 @@ void write_expectations(JsonWriter& json, const sim::Plan& plan, const sim::Outc
     json.member("met", result.met);
     json.member("decided", result.decided);
     if (result.decided) json.member("t_us", result.at.us);
-    json.member("found", result.found);
+    json.member("found", result.found + (result.cure.empty() ? "" : "; ") + result.cure);
     json.end_object();
   }
   json.end_array();
@@ -125,6 +125,8 @@ void write_run(JsonWriter& json, const JsonRun& run) {
   for (const std::string& defect : plan.defects) json.value(defect);
   json.end_array();
   json.member("seed", outcome.seed);
+  if (run.race != sim::Race::none) json.member("race", name_of(run.race));
+  if (!run.options.empty() && !plan.config.has_application()) json.list("repeat_options", run.options);
   json.member("fingerprint", hex16(outcome.fingerprint));
   json.member("events", outcome.events);
   json.member("simulated_us", outcome.simulated.us);
@@ -154,12 +156,14 @@ void write_spreads(JsonWriter& json, const std::vector<JsonRun>& runs) {
   json.begin_array();
   for (auto run = runs.begin(); run != runs.end();) {
     const JsonRun& first = *run;
-    sim::HarmSpread spread;
-    for (; run != runs.end() && run->plan == first.plan; ++run)
-      spread.add(run->outcome->seed, run->outcome->impact.harms);
+    auto worst = run;
+    for (; run != runs.end() && run->summary == first.summary; ++run) {
+      if (is_worse_run(*run->outcome, *worst->outcome)) worst = run;
+    }
     json.begin_object();
     json.member("file", first.path.empty() ? first.plan->file : first.path);
-    write_spread(json, spread);
+    json.member("worst_run", worst - runs.begin());
+    write_spread(json, *first.summary);
     json.end_object();
   }
   json.end_array();

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "sim/kernel/plan.h"
-#include "sim/run/run.h"
+#include "sim/run/experiment/summary.h"
 
 namespace reports {
 
@@ -14,6 +14,9 @@ struct JsonRun {
   const sim::Outcome* outcome = nullptr;
   std::string path = {};      // of the scenario, as given; empty: its name alone
   std::optional<int> exit{};  // empty: that of the verdict
+  sim::Race race = sim::Race::none;
+  std::vector<std::string> options{};     // that repeat the run, if they are added to the user's own
+  const sim::Summary* summary = nullptr;  // of the plan; json_of_runs() needs it
 };
 
 // {"version": 1, "scenario", "file", "kafka", "defects", "seed", "fingerprint", "events", "simulated_us", "verdict",

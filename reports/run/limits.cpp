@@ -6,6 +6,7 @@
 #include "reports/fidelity/deviations.h"
 #include "reports/run/session_words.h"
 #include "reports/text/words.h"
+#include "sim/run/blind_spots.h"
 
 namespace reports {
 
@@ -23,6 +24,10 @@ std::vector<std::string> caveat_lines(const sim::Plan& plan, const sim::Outcome&
   std::vector<std::string> lines = session_caveats(plan, outcome);
   for (const ModelLimit& limit : limits_of(plan, outcome))
     lines.push_back(fmt::format("Model limit ({}): {}", limit.name, limit.text));
+  for (const sim::BlindSpot& spot : blind_spots(plan, outcome)) {
+    if (std::ranges::count(outcome.checks, spot.reason, &sim::Check::reason) == 0)
+      lines.push_back("note: " + spot.reason);
+  }
   if (!outcome.impact.imbalances.empty())
     lines.push_back("Warning: the counts of records do not add up, which is a bug in Fencepost: " +
                     joined(outcome.impact.imbalances, "; ") + ".");

@@ -17,7 +17,8 @@ struct ModelLimit {
 
 // Returns the limits that the run touches. The outcome has its figures.
 std::vector<ModelLimit> limits_of(const sim::Plan& plan, const sim::Outcome& outcome);
-// Returns a line for each of them, and a warning if the totals of the run do not add up.
+// Returns a line for each of them and for each blind spot that no check names, and a warning if the totals of the run
+// do not add up.
 std::vector<std::string> caveat_lines(const sim::Plan& plan, const sim::Outcome& outcome);
 void write_limits(JsonWriter& json, const std::vector<ModelLimit>& limits);  // the member "limits"
 

@@ -41,6 +41,12 @@ std::string server_wait_sentence(const model::ClusterConfig& config, const sim::
   return text + " It then exited" + (wait.setting.empty() ? "." : fmt::format(" ({}={}).", wait.setting, wait.value));
 }
 
+// A library has its own spelling for what it raises, except that the Java client has a code for a lost connection.
+bool is_brokers_answer(const std::string& error) {
+  return error != "NETWORK_EXCEPTION" && !error.starts_with('_') &&
+         std::ranges::none_of(error, [](char c) { return c >= 'a'; });
+}
+
 }  // namespace
 
 std::span<const NeedWords> need_words() { return kNeedWords; }
@@ -49,7 +55,7 @@ std::string errors_sentence(const model::ClusterConfig& config, const std::vecto
   std::vector<std::string> sentences;
   for (const bool of_producers : {true, false}) {
     std::set<std::string> clients;
-    std::vector<std::string> errors;
+    std::vector<std::string> answered, raised;
     for (const sim::Episode& episode : episodes) {
       if (episode.errors.empty() || config.is_producer(episode.clients.front()) != of_producers) continue;
       for (const model::NodeId client : episode.clients) {
@@ -57,12 +63,17 @@ std::string errors_sentence(const model::ClusterConfig& config, const std::vecto
       }
       for (const std::string& error : episode.errors) {
         const std::string name = error.find(' ') == std::string::npos ? error : '"' + error + '"';
+        std::vector<std::string>& errors = is_brokers_answer(error) ? answered : raised;
         if (!model::is_among(errors, name)) errors.push_back(name);
       }
     }
-    if (!errors.empty())
-      sentences.push_back(fmt::format("The log{} of {} would show {}.", clients.size() > 1 ? "s" : "",
-                                      first_few({clients.begin(), clients.end()}, "clients"), listed(errors)));
+    std::vector<std::string> clauses;
+    if (!answered.empty())
+      clauses.push_back((clients.size() > 1 ? "were answered with " : "was answered with ") + listed(answered));
+    if (!raised.empty()) clauses.push_back("raised " + listed(raised));
+    if (!clauses.empty())
+      sentences.push_back(first_few({clients.begin(), clients.end()}, "clients") + " " + joined(clauses, ", and ") +
+                          ".");
   }
   return joined(sentences, " ");
 }

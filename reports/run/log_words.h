@@ -1,4 +1,4 @@
-// Says what the logs of clients and brokers would show.
+// The errors that clients got, and the stages in which brokers were stuck.
 #pragma once
 
 #include <span>
@@ -10,7 +10,7 @@
 
 namespace reports {
 
-// "The log of p1 would show NOT_ENOUGH_REPLICAS." May be empty.
+// "p1 was answered with NOT_ENOUGH_REPLICAS, and raised TimeoutException." May be empty.
 std::string errors_sentence(const model::ClusterConfig& config, const std::vector<sim::Episode>& episodes);
 
 // "b1 could not start for 60.0 s from 65.0 s on, because no controller accepted its registration." Each reason gets one

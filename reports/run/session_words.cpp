@@ -9,7 +9,6 @@
 #include "reports/text/escape.h"
 #include "reports/text/words.h"
 #include "sim/kernel/session.h"
-#include "sim/run/session_verdict.h"
 
 namespace reports {
 namespace {
@@ -36,47 +35,6 @@ void append_created_topics(const sim::Plan& plan, std::vector<std::string>& line
   }
   for (const auto& [shape, names] : by_shape)
     lines.push_back(fmt::format("The application created {} with {}.", first_few(names, "topics"), shape));
-}
-
-std::string untested_fault_text(const sim::Plan& plan, const sim::Outcome& outcome, const sim::Untested& untested) {
-  const sim::AppliedFault& applied = outcome.faults[untested.fault].applied;
-  const std::string fault = fmt::format(R"("{}" at {} s)", plan.faults[applied.row].text, seconds_text(applied.at.us));
-  if (untested.kind == sim::Untested::Kind::unrelated_fault)
-    return fault + " hit no broker that holds a partition of the application; name a role, such as leader(t-0)";
-  const sim::Time end = outcome.impact.application_end.value_or(plan.until);
-  return "the application neither wrote nor read during " + fault +
-         (end <= applied.at ? fmt::format(", because it had ended at {} s", seconds_text(end.us)) : "");
-}
-
-std::string untested_text(const sim::Plan& plan, const sim::Outcome& outcome, const sim::Untested& untested) {
-  using enum sim::Untested::Kind;
-  const sim::Session& session = *plan.session;
-  switch (untested.kind) {
-    case no_traffic:
-      return session.drill.empty() ? "the application neither wrote nor read"
-                                   : "the application neither wrote nor read; let it connect to "
-                                     "KAFKA_BOOTSTRAP_SERVERS, and give a reader --feed TOPIC";
-    case no_records:
-      return "the application found no record to read; add --feed TOPIC";
-    case feed_unread:
-      return "the application fetched no record of the feed; give --feed a topic that it reads";
-    case check_unfinished:
-      return "--check did not run to its end";
-    case row_not_struck:
-    case unfelt_fault:
-      return "the program never felt the failure; let it write or read for some seconds longer";
-    case not_struck:
-      return fmt::format(R"("{}" never happened; let the application work and commit for longer)",
-                         session.application_faults[untested.fault].text);
-    case not_resumed:
-      return fmt::format(
-          R"(the application neither wrote nor read after "{}"; let it wait longer than its session.timeout.ms)",
-          session.application_faults[untested.fault].text);
-    case idle_fault:
-    case unrelated_fault:
-      break;
-  }
-  return untested_fault_text(plan, outcome, untested);
 }
 
 }  // namespace
@@ -138,7 +96,7 @@ std::vector<std::string> session_caveats(const sim::Plan& plan, const sim::Outco
   }
   const std::string sent_again = sent_again_text(outcome);
   if (!sent_again.empty()) lines.push_back("The wire shows " + sent_again + ".");
-  for (std::string& line : check_lines(plan, outcome)) lines.push_back(std::move(line));
+  for (std::string& line : check_lines(outcome)) lines.push_back(std::move(line));
   return lines;
 }
 
@@ -156,45 +114,6 @@ std::string real_loss_text(const sim::Plan& plan, const sim::Outcome& outcome) {
                                 writer.name, acks_word(writer.acks)));
   }
   return joined(parts, "; ");
-}
-
-std::vector<std::string> session_problems(const sim::Plan& plan, const sim::Outcome& outcome) {
-  std::vector<std::string> texts;
-  if (!plan.config.has_application()) return texts;
-  const sim::Session& session = *plan.session;
-  if (session.fingerprint != outcome.fingerprint)
-    return {
-        fmt::format("this replay differs from the session, whose fingerprint was {}, so its figures are not valid; "
-                    "the file was edited, or another version of Fencepost saved it{}",
-                    hex16(session.fingerprint.value_or(0)),
-                    session.stored.verdict.empty() ? "" : "; `run` shows the stored result")};
-  if (session.command_stop == sim::CommandStop::interrupted && session.command_exit) {
-    texts.emplace_back("--check was interrupted before it had ended");
-  } else if (session.command_stop == sim::CommandStop::interrupted && session.has_check) {
-    // A command that was stopped at --until has no exit code either, so the signal may have reached either process.
-    texts.emplace_back("the session was interrupted before --check had ended; --check runs after the command");
-  } else if (session.command_stop == sim::CommandStop::interrupted) {
-    texts.push_back(one_line(session.name) +
-                    " was interrupted before it had ended; let it end, or stop it with --until");
-  } else if (session.command_stop == sim::CommandStop::killed) {
-    texts.push_back(one_line(session.name) + " did not end on SIGTERM, and needed SIGKILL");
-  } else if (session.command_exit > 0) {
-    texts.push_back(fmt::format("{} ended with exit code {}", one_line(session.name), *session.command_exit));
-  }
-  if (!session.limit.empty()) texts.push_back("the session reached its limit of " + one_line(session.limit));
-  const auto blocking = std::ranges::find(session.refusals, true, &sim::Refusal::blocks);
-  if (blocking != session.refusals.end() && session.limit.empty())
-    texts.push_back("a refusal kept the application from writing or reading: " + one_line(blocking->sentence));
-  if (!session.awaited_topics.empty())
-    texts.push_back("a fault or an expectation names " + first_few(session.awaited_topics, "topics") +
-                    ", which nobody created");
-  if (session.behind >= sim::kBehindMax)
-    texts.push_back(
-        fmt::format("the simulation fell {} behind the clock, so the clients' timeouts did not fit the cluster",
-                    short_seconds(session.behind)));
-  for (const sim::Untested& untested : sim::untested_in(plan, outcome))
-    texts.push_back(untested_text(plan, outcome, untested));
-  return texts;
 }
 
 std::string stored_result_text(const sim::Plan& plan, const sim::Outcome& outcome) {
@@ -217,7 +136,10 @@ std::string command_stop_text(const sim::Plan& plan) {
 
 void write_session(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome) {
   const sim::Session& session = *plan.session;
-  std::vector<std::string> problems = session_problems(plan, outcome), ambiguous;
+  std::vector<std::string> problems, ambiguous;
+  for (const sim::Check& check : outcome.checks) {
+    if (check.subject == sim::Check::Subject::run) problems.push_back(check_text(check));
+  }
   if (outcome.failing_loss > 0) problems.insert(problems.begin(), "the cluster lost " + real_loss_text(plan, outcome));
   json.key("session");
   json.begin_object();
@@ -241,7 +163,7 @@ void write_session(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& 
   json.member("strict", session.is_strict);
   json.member("sent_again", outcome.impact.application.sent_again);
   json.key("checks");
-  write_checks(json, plan, outcome);
+  write_checks(json, outcome);
   json.end_object();
 }
 

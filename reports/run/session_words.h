@@ -18,8 +18,6 @@ std::string real_client_summary(const sim::Plan& plan, const sim::Outcome& outco
 std::vector<std::string> session_caveats(const sim::Plan& plan, const sim::Outcome& outcome);
 // "143 records that b1 had acknowledged to my-service, which writes with acks=1"
 std::string real_loss_text(const sim::Plan& plan, const sim::Outcome& outcome);
-// Why the session fails or is vacuous, apart from losses and from the reasons that any run can have.
-std::vector<std::string> session_problems(const sim::Plan& plan, const sim::Outcome& outcome);
 // Says that the command did not end by itself, for the line of the verdict. May be empty.
 std::string command_stop_text(const sim::Plan& plan);
 // Writes the member "session".

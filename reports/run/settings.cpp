@@ -288,6 +288,9 @@ std::vector<std::string> note_lines(const sim::Plan& plan) {
   std::vector<std::string> lines;
   lines.reserve(plan.origins.not_understood.size());
   for (const std::string& sentence : plan.origins.not_understood) lines.push_back("Not understood: " + sentence);
+  // The title of a sample says which partitions have no clients, or do not exist. An answer has no title.
+  if (plan.origins.samples_clients && !plan.title.empty() && !plan.title.ends_with("every topic"))
+    lines.push_back(plan.title);
   lines.insert(lines.end(), plan.notes.sentences.begin(), plan.notes.sentences.end());
   if (const auto& dropped = plan.notes.dropped_expectations; !dropped.empty())
     lines.push_back(fmt::format("{} dropped in {} mode: {}", counted(std::ssize(dropped), "expectation"), plan.mode,

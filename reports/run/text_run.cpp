@@ -7,11 +7,11 @@
 #include <span>
 #include <utility>
 
+#include "reports/run/answer.h"
 #include "reports/run/check_words.h"
 #include "reports/run/closing.h"
 #include "reports/run/gaps.h"
 #include "reports/run/invariants.h"
-#include "reports/run/limits.h"
 #include "reports/run/session_words.h"
 #include "reports/run/settings.h"
 #include "reports/run/verdict.h"
@@ -53,11 +53,11 @@ std::vector<std::string> topic_texts(const std::vector<model::TopicConfig>& topi
 }
 
 // Parts that stay whole, on a line that is `used` columns long and on further ones.
-void append_parts(std::string& text, const std::vector<std::string>& parts, std::size_t used, std::size_t columns) {
+void append_row_parts(std::string& text, const std::vector<std::string>& parts, std::size_t used, std::size_t columns) {
   for (std::size_t i = 0; i < parts.size(); ++i) {
     const std::string part = parts[i] + (i + 1 < parts.size() ? "," : "");
-    const bool breaks = i > 0 && used + 1 + width_of(part) > columns;
-    if (i > 0) text += breaks ? "\n" + std::string(kRowIndent, ' ') : " ";
+    const bool breaks = used > kRowIndent && used + 1 + width_of(part) > columns;
+    if (i > 0 || breaks) text += breaks ? "\n" + std::string(kRowIndent, ' ') : " ";
     used = (breaks ? kRowIndent : used + (i > 0 ? 1 : 0)) + width_of(part);
     text += part;
   }
@@ -93,6 +93,9 @@ std::string racks_text(const sim::Plan& plan) {
   return joined(names, ", ") + (unplaced.empty() ? "" : "; " + unplaced);
 }
 
+// A session has shown its timeline while it ran.
+bool answers_first(const sim::Plan& plan) { return plan.origins.has_typed_faults && !plan.config.has_application(); }
+
 std::string header(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options) {
   const model::ClusterConfig& config = plan.config;
   std::string rules = fmt::format("Kafka {} rules", plan.version);
@@ -109,13 +112,13 @@ std::string header(const sim::Plan& plan, const sim::Outcome& outcome, const Tex
   const std::string file = one_line(plan.file);
   std::string text = paint(file, Ink::bold, options.colour);
   const std::string seed = fmt::format("  seed {}  ", outcome.seed);
-  append_parts(text += seed, parts, width_of(file) + seed.size(), options.columns);
+  append_row_parts(text += seed, parts, width_of(file) + seed.size(), options.columns);
   const auto row = [&](std::string_view name, const std::string& value) {
     if (value.empty()) return;
     text += paint(padded(name, kRowIndent), Ink::dim, options.colour);
     append_wrapped(text, value, kRowIndent, options.columns);
   };
-  row("about", plan.title);
+  if (!model::is_among(note_lines(plan), plan.title)) row("about", plan.title);
   row("racks", racks_text(plan));
   std::vector<std::string> clients;
   for (const model::ProducerConfig& producer : config.producers) clients.push_back(producer_text(plan, producer));
@@ -128,8 +131,9 @@ std::string header(const sim::Plan& plan, const sim::Outcome& outcome, const Tex
                                      std::pair{"planted", plan.defects}}) {
     if (values.empty()) continue;
     text += paint(padded(name, kRowIndent), Ink::dim, options.colour);
-    append_parts(text, values, kRowIndent, options.columns);
+    append_row_parts(text, values, kRowIndent, options.columns);
   }
+  if (answers_first(plan)) return text;
   for (const std::string& line : note_lines(plan)) row("note", one_line(line));
   return text;
 }
@@ -181,95 +185,77 @@ std::vector<std::string> effects(const sim::Plan& plan, const sim::Outcome& outc
   return texts;
 }
 
-std::string indented(const std::string& lines) {
-  std::string text;
-  for (std::size_t at = 0; at < lines.size();) {
-    const std::size_t end = lines.find('\n', at) + 1;
-    text += "  " + lines.substr(at, end - at);
-    at = end;
-  }
-  return text;
-}
-
-std::string place(const sim::Plan& plan, const std::string& path, std::int32_t line) {
-  const std::string& file = path.empty() ? plan.file : path;
-  return line > 0 ? fmt::format("{}:{}", file, line) : file;
-}
-
-std::string described(const sim::Plan& plan, std::size_t row) {
-  return plan.faults[row].text.empty() ? std::string(sim::name_of(plan.faults[row].kind)) : plan.faults[row].text;
-}
-
 std::string story_of_run(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options) {
-  std::string text = options.shown_until ? "" : header(plan, outcome, options) + "\n";
+  const bool has_answer = answers_first(plan);
+  std::string text = has_answer ? text_of_answer(plan, outcome, options) + "\n" : "";
+  if (!options.shown_until) text += header(plan, outcome, options) + "\n";
   text += text_of_timeline(plan, outcome, options) + "\n";
-  for (const std::string& line : closing_lines(plan, outcome, options.is_verbose, options.columns))
+  for (const std::string& line :
+       (has_answer ? figure_lines : closing_lines)(plan, outcome, options.is_verbose, options.columns))
     text += with_broken_lines(one_line(line) + "\n", options.columns);
-  return outcome.has_figures ? text + "\n" : text;
+  return text + (outcome.has_figures ? "\n" : "") + (has_answer ? "" : text_of_checks(plan, outcome, options));
 }
 
-std::string answer_of_run(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options) {
+std::vector<std::string> verdict_parts(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options) {
+  std::vector<std::string> parts = findings_of(outcome);
+  if (outcome.failing_loss > 0) parts.front() = real_loss_text(plan, outcome);
+  if (outcome.expectations.empty()) parts.pop_back();
+  if (options.range != nullptr) {
+    const std::vector<sim::RunResult>& runs = options.range->runs;
+    if (!outcome.expectations.empty()) parts.back() = score_text(*options.range);
+    const auto losing = std::ranges::count_if(runs, [](const sim::RunResult& run) { return run.lost() > 0; });
+    parts.push_back(word_of(*options.range) == "LOST" ? fmt::format("{} of {} runs lost records", losing, runs.size())
+                                                      : passed_text(*options.range));
+    return parts;
+  }
+  parts.push_back(command_stop_text(plan));
+  if (plan.config.has_application() && !plan.session->refusals.empty())
+    parts.push_back(counted(std::ssize(plan.session->refusals), "refusal"));
+  if (const auto& dropped = plan.notes.dropped_expectations; !dropped.empty())
+    parts.push_back(counted(std::ssize(dropped), "expectation") + " dropped");
+  const std::vector<std::string> checks = checks_in_brief(outcome);
+  parts.insert(parts.end(), checks.begin(), checks.end());
+  if (checks.empty() || options.is_verbose || sim::ends_with_breach(plan, outcome))
+    parts.push_back(options.is_verbose ? invariants_text(plan, outcome) : invariants_in_brief(outcome));
+  const std::int64_t named_loss =
+      outcome.verdict == sim::Verdict::passed ? lost_with_reason(outcome) : outcome.failing_loss;
+  for (std::string& harm : harms_in_brief(plan, outcome, named_loss)) parts.push_back(std::move(harm));
+  std::erase(parts, "");
+  return parts;
+}
+
+std::string after_verdict(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options) {
+  std::string rest;
+  for (const std::string& proof : proofs_of(plan, outcome, options.whys, !options.is_verbose))
+    rest += indented(options.is_quiet ? proof.substr(0, proof.find('\n') + 1) : proof);
+  for (const std::string& defect : options.idle) {
+    rest += "planted " + defect + ": it had no effect, and the run is the same without it\n";
+  }
+  if (options.is_quiet) return rest;
+  if (const std::string losses = losses_text(plan, outcome); !losses.empty()) {
+    rest += losses + "\n";
+    if (!options.why_lost.empty()) rest += "why: " + options.why_lost + "\n";
+  }
+  if (options.is_verbose) rest += gaps_in_detail(plan, outcome);
+  if (const std::string unjudged = unjudged_text(plan, outcome); !unjudged.empty()) rest += unjudged + "\n";
+  if (const std::string unexposed = unexposed_text(plan, outcome); options.is_verbose && !unexposed.empty()) {
+    rest += unexposed + "\n";
+  }
+  rest += fmt::format("fingerprint {} · {} events · {} s simulated\n", hex16(outcome.fingerprint),
+                      grouped(outcome.events), seconds_text(outcome.simulated.us));
+  return options.repeat.empty() ? rest : rest + "again: " + options.repeat + "\n";
+}
+
+std::string commands_of_range(const sim::Plan& plan, const sim::Outcome& worst, const TextOptions& options) {
   std::string text;
-  for (const std::string& line : answer_lines(plan, outcome)) text += one_line(line) + "\n";
-  for (const std::string& line : note_lines(plan)) text += "note: " + one_line(line) + "\n";
-  for (const std::string& line : caveat_lines(plan, outcome)) text += one_line(line) + "\n";
-  return with_broken_lines(text, options.columns);
+  if (worst.verdict != sim::Verdict::passed) text += "again: " + one_line(options.repeat) + "\n";
+  const bool has_question =
+      !worst.impact.episodes.empty() || !worst.impact.server_waits.empty() || sim::ends_with_breach(plan, worst);
+  if (has_question) text += "the worst: " + one_line(options.why_lost) + "\n";
+  return text + options.race_commands;
 }
 
 }  // namespace
-
-std::vector<std::string> complaints_of(const sim::Plan& plan, const sim::Outcome& outcome, const std::string& path) {
-  std::vector<std::string> texts = session_problems(plan, outcome);
-  for (std::size_t i = 0; i < outcome.expectations.size() && i < plan.expectations.size(); ++i) {
-    const sim::ExpectationResult& result = outcome.expectations[i];
-    const sim::Expectation& wanted = plan.expectations[i];
-    const std::string expected = fmt::format("{}: expected {}", place(plan, path, wanted.line), wanted.text);
-    if (!result.decided) {
-      texts.push_back(expected + "; " + undecided_text(plan, outcome, i));
-    } else if (!result.met) {
-      texts.push_back(fmt::format("{}; found: {}", expected, result.found.empty() ? "none" : result.found));
-    }
-  }
-  for (const model::InvariantId id : plan.exposes) {
-    if (outcome.invariants[static_cast<std::size_t>(id)].exposures > 0) continue;
-    texts.push_back(fmt::format("{}: {} was never exercised; needed: {}", place(plan, path, 0), model::row_of(id).name,
-                                need_of(model::row_of(id), plan, outcome)));
-  }
-  for (std::size_t row = 0; row < plan.faults.size(); ++row) {
-    const sim::RecordedFault* last = nullptr;
-    bool acted = false;
-    for (const sim::RecordedFault& fault : outcome.faults) {
-      if (fault.applied.row != row || fault.applied.undo) continue;
-      last = &fault;
-      acted = acted || fault.effect.any();
-    }
-    const std::string where = place(plan, path, plan.faults[row].line);
-    if (last == nullptr) {
-      texts.push_back(
-          fmt::format("{}: \"{}\" never happened: {}", where, described(plan, row), absence_text(plan.faults[row])));
-    } else if (!acted) {
-      texts.push_back(
-          fmt::format("{}: \"{}\" had no effect: {}", where, described(plan, row), idle_text(plan, last->applied)));
-    }
-  }
-  return texts;
-}
-
-void SeedTally::Losses::add(std::int64_t lost, std::uint64_t seed) {
-  if (lost > 0) ++runs;
-  if (lost <= most) return;
-  most = lost;
-  worst_seed = seed;
-}
-
-void SeedTally::add(const sim::Outcome& outcome) {
-  ++by_verdict[static_cast<std::size_t>(outcome.verdict)];
-  const std::int64_t lost = lost_with_reason(outcome), bug_part = lost_to_bugs(outcome);
-  to_bugs.add(bug_part, outcome.seed);
-  by_design.add(lost - bug_part, outcome.seed);
-  if (lost > 0) ++losing;
-  worst_seed = to_bugs.runs > 0 ? to_bugs.worst_seed : by_design.worst_seed;
-}
 
 std::string text_of_timeline(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options,
                              sim::Time until) {
@@ -291,85 +277,67 @@ std::string text_of_timeline(const sim::Plan& plan, const sim::Outcome& outcome,
 std::string text_of_run(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options) {
   const std::string stored = stored_result_text(plan, outcome);
   if (!stored.empty())
-    return stored +
-           with_broken_lines(fmt::format("{}  {}\n", word_of(outcome), session_problems(plan, outcome).front()),
-                             options.columns);
-  const bool is_verbose = options.is_verbose;
-  std::string text = options.is_quiet ? answer_of_run(plan, outcome, options) : story_of_run(plan, outcome, options);
-  std::vector<std::string> parts = findings_of(outcome);
-  if (outcome.failing_loss > 0) parts.front() = real_loss_text(plan, outcome);
-  if (outcome.expectations.empty()) parts.pop_back();
-  const std::string stop = command_stop_text(plan);
-  if (!stop.empty()) parts.push_back(stop);
-  if (plan.config.has_application() && !plan.session->refusals.empty())
-    parts.push_back(counted(std::ssize(plan.session->refusals), "refusal"));
-  if (const auto& dropped = plan.notes.dropped_expectations; !dropped.empty())
-    parts.push_back(counted(std::ssize(dropped), "expectation") + " dropped");
-  const std::vector<std::string> checks = checks_in_brief(plan, outcome);
-  parts.insert(parts.end(), checks.begin(), checks.end());
-  if (checks.empty() || is_verbose || sim::ends_with_breach(plan, outcome))
-    parts.push_back(is_verbose ? invariants_text(plan, outcome) : invariants_in_brief(outcome));
-  const std::int64_t named_loss =
-      outcome.verdict == sim::Verdict::passed ? lost_with_reason(outcome) : outcome.failing_loss;
-  for (std::string& harm : harms_in_brief(plan, outcome, named_loss)) parts.push_back(std::move(harm));
-  // One effect ends the line of the verdict; several have lines of their own.
-  std::vector<std::string> did = is_verbose ? effects(plan, outcome) : std::vector<std::string>();
-  if (did.size() == 1) parts.push_back(std::move(did.front()));
-  const std::string_view word = word_of(outcome);
-  text += paint(word, ink_of_word(word), options.colour) + "  ";
-  append_wrapped(text, joined(parts, " · "), word.size() + 2, options.columns);
+    return stored + with_broken_lines(fmt::format("{}  {}\n", word_of(outcome), check_text(outcome.checks.front())),
+                                      options.columns);
+  const bool is_range = options.range != nullptr;
+  std::string text =
+      options.is_quiet || is_range ? text_of_answer(plan, outcome, options) : story_of_run(plan, outcome, options);
+  std::vector<std::string> parts = verdict_parts(plan, outcome, options);
   std::string rest;
-  for (std::size_t i = 0; did.size() > 1 && i < did.size(); ++i) rest += "  " + one_line(did[i]) + "\n";
-  for (const std::string& proof : proofs_of(plan, outcome, options.whys, !is_verbose))
-    rest += indented(options.is_quiet ? proof.substr(0, proof.find('\n') + 1) : proof);
-  for (const std::string& complaint : complaints_of(plan, outcome, options.path)) {
-    rest += "  " + one_line(complaint) + "\n";
+  if (!is_range) {
+    // One effect ends the line of the verdict; several have lines of their own.
+    const std::vector<std::string> did = options.is_verbose ? effects(plan, outcome) : std::vector<std::string>();
+    if (did.size() == 1) parts.push_back(did.front());
+    for (std::size_t i = 0; did.size() > 1 && i < did.size(); ++i) rest += "  " + one_line(did[i]) + "\n";
+    rest = with_broken_lines(rest + after_verdict(plan, outcome, options), options.columns);
+  } else if (!options.is_quiet) {
+    rest = commands_of_range(plan, outcome, options);
   }
-  for (const std::string& defect : options.idle) {
-    rest += "planted " + defect + ": it had no effect, and the run is the same without it\n";
-  }
-  if (options.is_quiet) return text + with_broken_lines(rest, options.columns);
-  if (const std::string losses = losses_text(plan, outcome); !losses.empty()) {
-    rest += losses + "\n";
-    if (!options.why_lost.empty()) rest += "why: " + options.why_lost + "\n";
-  }
-  if (is_verbose) rest += gaps_in_detail(plan, outcome);
-  if (const std::string unjudged = unjudged_text(plan, outcome); !unjudged.empty()) rest += unjudged + "\n";
-  if (const std::string unexposed = unexposed_text(plan, outcome); options.is_verbose && !unexposed.empty()) {
-    rest += unexposed + "\n";
-  }
-  rest += fmt::format("fingerprint {} · {} events · {} s simulated\n", hex16(outcome.fingerprint),
-                      grouped(outcome.events), seconds_text(outcome.simulated.us));
-  if (!options.repeat.empty()) rest += "again: " + options.repeat + "\n";
-  return text + with_broken_lines(rest, options.columns);
+  const std::string last = outcome.verdict == sim::Verdict::passed ? text_without_limit(plan, options.columns) : "";
+  if (!last.empty() && rest.empty()) parts.emplace_back(kOnlyInvariants);
+  if (!rest.empty()) rest += last;
+  const std::string_view word = is_range ? word_of(*options.range) : word_of(outcome);
+  text += paint(word, ink_of_word(word), options.colour) + "  ";
+  append_parts(text, joined(parts, " · "), " · ", word.size() + 2, options.columns, word.size() + 2);
+  return text + rest;
+}
+
+std::string text_without_limit(const sim::Plan& plan, std::size_t columns) {
+  std::string text;
+  if (plan.expectations.empty() && !plan.config.has_application())
+    append_parts(text, fmt::format("No limit was given (--expect), so {}.", kOnlyInvariants), ", ", 0, columns, 0);
+  return text;
 }
 
 std::string text_of_seed(const sim::Outcome& outcome, const TextOptions& options) {
   const std::string_view word = word_of(outcome);
-  return fmt::format("seed {}  {}  {} · {} events · fingerprint {}\n", outcome.seed,
-                     paint(word, ink_of_word(word), options.colour), joined(findings_of(outcome), " · "),
-                     grouped(outcome.events), hex16(outcome.fingerprint));
+  const std::string seed = fmt::format("seed {}  ", outcome.seed);
+  std::string text = seed + paint(word, ink_of_word(word), options.colour) + "  ";
+  append_parts(text,
+               fmt::format("{} · {} events · fingerprint {}", joined(findings_of(outcome), " · "),
+                           grouped(outcome.events), hex16(outcome.fingerprint)),
+               " · ", seed.size(), options.columns, seed.size() + word.size() + 2);
+  return text;
 }
 
-std::string text_of_tally(const SeedTally& tally) {
+std::string text_of_tally(const sim::Summary& summary) {
+  const std::vector<sim::RunResult>& runs = summary.runs;
   std::vector<std::string> parts;
-  std::int64_t all = 0;
-  for (std::size_t i = 0; i < tally.by_verdict.size(); ++i) {
-    const std::int64_t count = tally.by_verdict[i];
-    all += count;
-    if (count == 0 && i != 0) continue;
-    parts.push_back(
-        fmt::format("{} {}", grouped(static_cast<std::uint64_t>(count)), sim::name_of(static_cast<sim::Verdict>(i))));
+  for (std::size_t i = 0; i < sim::kVerdicts; ++i) {
+    const auto verdict = static_cast<sim::Verdict>(i);
+    const auto count = static_cast<std::uint64_t>(std::ranges::count(runs, verdict, &sim::RunResult::verdict));
+    if (count > 0 || i == 0) parts.push_back(fmt::format("{} {}", grouped(count), name_of(verdict)));
   }
-  std::string text = fmt::format("{}: {}", counted(all, "seed"), joined(parts, ", "));
-  const auto append = [&](const SeedTally::Losses& losses, std::string_view cause) {
-    if (losses.runs == 0) return;
+  std::string text = fmt::format("{}: {}", counted(std::ssize(runs), "seed"), joined(parts, ", "));
+  const auto append = [&](std::int64_t sim::RunResult::*lost, std::string_view cause) {
+    const sim::RunResult& worst = *std::ranges::max_element(runs, {}, lost);
+    if (worst.*lost == 0) return;
     text += fmt::format("; {} lost acknowledged records {}, at most {} (seed {})",
-                        grouped(static_cast<std::uint64_t>(losses.runs)), cause,
-                        grouped(static_cast<std::uint64_t>(losses.most)), losses.worst_seed);
+                        grouped(static_cast<std::uint64_t>(std::ssize(runs) - std::ranges::count(runs, 0, lost))),
+                        cause, grouped(static_cast<std::uint64_t>(worst.*lost)), worst.moment.seed);
   };
-  append(tally.to_bugs, "to a Kafka bug");
-  append(tally.by_design, "by design");
+  append(&sim::RunResult::lost_to_bugs, "to a Kafka bug");
+  append(&sim::RunResult::lost_by_design, "by design");
   return text + "\n";
 }
 

@@ -13,61 +13,9 @@
 #include "reports/run/impact_words.h"
 #include "reports/story/lost_disks.h"
 #include "reports/text/words.h"
+#include "sim/run/checks.h"
 
 namespace reports {
-namespace {
-
-bool has_reason(const sim::RecordedFact& told) {
-  return std::get<model::RecordLost>(told.fact).reason != model::LossReason::none;
-}
-
-bool had_faults(const sim::Plan& plan, const sim::Outcome& outcome) {
-  return std::any_of(outcome.faults.begin(), outcome.faults.end(), [&](const sim::RecordedFault& fault) {
-    return plan.faults[fault.applied.row].kind != sim::FaultKind::create_topic;
-  });
-}
-
-// "12 s after the last fault", "60 s of this run".
-std::string quiet_text(const sim::Plan& plan, const sim::Outcome& outcome) {
-  return short_seconds(outcome.quiet) + (had_faults(plan, outcome) ? " after the last fault" : " of this run");
-}
-
-// The earliest end of the run, in whole seconds, that leaves `needed` after the last fault.
-std::string until_text(const sim::Plan& plan, const sim::Outcome& outcome, model::Duration needed) {
-  const std::int64_t end = (plan.until - outcome.quiet + needed).us;
-  return fmt::format("{}s", (end + 999'999) / 1'000'000);
-}
-
-// No later end would let it be judged.
-bool is_left_to_data(const model::Invariant& row, const sim::Plan& plan) {
-  return plan.config.data_takes_time && row.was_tested != nullptr;
-}
-
-}  // namespace
-
-std::int64_t lost_with_reason(const sim::Outcome& outcome) {
-  std::int64_t lost = 0;
-  for (const sim::RecordedFact& told : outcome.impact.losses) {
-    if (has_reason(told)) lost += std::get<model::RecordLost>(told.fact).count;
-  }
-  return lost;
-}
-
-std::int64_t lost_to_bugs(const sim::Outcome& outcome) {
-  std::int64_t lost = 0;
-  for (const sim::RecordedFact& told : outcome.impact.losses) {
-    const auto& fact = std::get<model::RecordLost>(told.fact);
-    if (model::is_kafka_bug(fact)) lost += fact.count;
-  }
-  return lost;
-}
-
-bool settings_allow_losses(const sim::Outcome& outcome) {
-  return std::all_of(outcome.impact.losses.begin(), outcome.impact.losses.end(), [](const sim::RecordedFact& told) {
-    const model::LossReason reason = std::get<model::RecordLost>(told.fact).reason;
-    return reason == model::LossReason::acks || reason == model::LossReason::unclean_election;
-  });
-}
 
 std::string_view loss_standing(bool is_expected, bool settings_allow_it) {
   if (is_expected) return "as the scenario expects";
@@ -89,19 +37,18 @@ std::string_view word_of(const sim::Outcome& outcome) {
   return word_of(outcome.verdict, lost_with_reason(outcome), outcome.losses_are_expected);
 }
 
+std::string_view word_of(const sim::Summary& summary) {
+  return word_of(summary.worst.verdict, worst_loss_of(summary).lost(), losses_are_expected(summary));
+}
+
+bool losses_are_expected(const sim::Summary& summary) {
+  return std::ranges::all_of(summary.runs,
+                             [](const sim::RunResult& run) { return run.lost() == 0 || run.losses_are_expected; });
+}
+
 Ink ink_of_word(std::string_view word) {
   if (word == "PASS") return Ink::green;
   return word == "FAIL" || word == "BAD" ? Ink::red : Ink::yellow;
-}
-
-std::string undecided_text(const sim::Plan& plan, const sim::Outcome& outcome, std::size_t expectation) {
-  const sim::Expectation& row = plan.expectations[expectation];
-  if (!row.why_vacuous.empty()) return "never checked: " + row.why_vacuous;
-  if (row.form == sim::Expectation::Form::catches) return outcome.expectations[expectation].found;
-  if (row.form == sim::Expectation::Form::harm ||
-      (row.form == sim::Expectation::Form::never && !outcome.expectations[expectation].found.empty()))
-    return "never decided: " + outcome.expectations[expectation].found;
-  return fmt::format("never decided: the run ends at {} s; choose a later --until", seconds_text(plan.until.us));
 }
 
 std::string score_text(const sim::Outcome& outcome) {
@@ -109,6 +56,27 @@ std::string score_text(const sim::Outcome& outcome) {
   const auto met = std::count_if(outcome.expectations.begin(), outcome.expectations.end(),
                                  [](const sim::ExpectationResult& result) { return result.met; });
   return fmt::format("{} of {}", met, counted(static_cast<std::int64_t>(outcome.expectations.size()), "expectation"));
+}
+
+std::string score_text(const sim::Summary& summary) {
+  std::int64_t all = 0, held = 0;
+  for (const sim::Check& check : summary.checks) {
+    if (check.subject != sim::Check::Subject::expectation) continue;
+    ++all;
+    if (check.state == sim::CheckState::held) ++held;
+  }
+  return all == 0 ? std::string(kOnlyInvariants) : fmt::format("{} of {}", held, counted(all, "expectation"));
+}
+
+std::string passed_text(const sim::Summary& summary) {
+  const auto passed = std::ranges::count(summary.runs, sim::Verdict::passed, &sim::RunResult::verdict);
+  return fmt::format("{} of {} passed", grouped(static_cast<std::uint64_t>(passed)),
+                     counted(std::ssize(summary.runs), summary.worst_moment.times.empty() ? "seed" : "run"));
+}
+
+const sim::RunResult& worst_loss_of(const sim::Summary& summary) {
+  return *std::ranges::max_element(
+      summary.runs, {}, [](const sim::RunResult& run) { return std::pair(run.lost_to_bugs, run.lost_by_design); });
 }
 
 std::vector<std::string> findings_of(const sim::Outcome& outcome) {
@@ -147,7 +115,7 @@ std::string losses_text(const sim::Plan& plan, const sim::Outcome& outcome) {
   std::map<std::tuple<model::LossReason, model::NodeId, std::string, bool>, std::int64_t> lost;
   for (const sim::RecordedFact& told : outcome.impact.losses) {
     const auto& fact = std::get<model::RecordLost>(told.fact);
-    if (has_reason(told))
+    if (fact.reason != model::LossReason::none)
       lost[{fact.reason, fact.producer, loss_text_of(plan, outcome.faults, told), model::is_kafka_bug(fact)}] +=
           fact.count;
   }
@@ -165,30 +133,19 @@ std::string losses_text(const sim::Plan& plan, const sim::Outcome& outcome) {
 
 std::string unjudged_text(const sim::Plan& plan, const sim::Outcome& outcome) {
   std::int64_t unjudged = 0;
-  model::Duration longest;
+  sim::Time latest;
   for (std::size_t i = 0; i < outcome.invariants.size(); ++i) {
-    const model::Invariant& row = model::invariants()[i];
-    if (!outcome.invariants[i].is_undecided || is_left_to_data(row, plan)) continue;
+    if (!outcome.invariants[i].is_undecided) continue;
+    const std::optional<sim::Time> end = end_for_liveness(model::invariants()[i], plan, outcome);
+    if (!end) continue;
     ++unjudged;
-    longest = std::max(longest, model::quiet_needed(row, plan.config, had_faults(plan, outcome)));
+    latest = std::max(latest, *end);
   }
   if (unjudged == 0) return "";
   const std::string text = "not checked: " + counted(unjudged, "liveness invariant");
   if (sim::ends_with_breach(plan, outcome)) return text + ", because another invariant was broken first";
   if (outcome.quiet.us < 0) return text + ", because a fault was still active at the end";
-  return fmt::format(R"({}; they need "until": "{}")", text, until_text(plan, outcome, longest));
-}
-
-std::string need_of(const model::Invariant& row, const sim::Plan& plan, const sim::Outcome& outcome) {
-  if (!model::applies_to(row, plan.config)) return plan.config.is_kraft() ? "ZooKeeper mode" : "KRaft mode";
-  if (row.kind == model::InvariantKind::safety) return std::string(row.precondition);
-  const bool is_undecided = outcome.invariants[static_cast<std::size_t>(model::id_of(row))].is_undecided;
-  if (is_undecided && outcome.quiet.us < 0) return "all faults to end";
-  const model::Duration needed = model::quiet_needed(row, plan.config, had_faults(plan, outcome));
-  if (is_left_to_data(row, plan)) return "a cluster whose data takes no time";
-  if (outcome.quiet.us < 0 || outcome.quiet >= needed) return std::string(row.precondition);
-  return fmt::format(R"({}, not the {}; "until": "{}" gives it)", short_seconds(needed), quiet_text(plan, outcome),
-                     until_text(plan, outcome, needed));
+  return fmt::format(R"({}; they need "until": "{}s")", text, latest.us / 1'000'000);
 }
 
 }  // namespace reports

@@ -9,16 +9,10 @@
 
 #include "reports/text/colour.h"
 #include "sim/kernel/plan.h"
-#include "sim/run/run.h"
+#include "sim/run/experiment/summary.h"
+#include "sim/run/losses.h"
 
 namespace reports {
-
-// How many acknowledged records a later leader lacked although no invariant was broken.
-std::int64_t lost_with_reason(const sim::Outcome& outcome);
-// How many of those records were lost to a Kafka bug. The rest were lost by design.
-std::int64_t lost_to_bugs(const sim::Outcome& outcome);
-// Whether only settings of the scenario allowed the losses, and no power failure or the like.
-bool settings_allow_losses(const sim::Outcome& outcome);
 
 // How a loss stands that breaks no invariant: "as the scenario expects", "as these settings allow", "by design".
 std::string_view loss_standing(bool is_expected, bool settings_allow_it);
@@ -29,13 +23,17 @@ std::string bug_loss_text(std::int64_t lost, std::int64_t to_bugs);
 // the scenario expects each loss, else LOST.
 std::string_view word_of(sim::Verdict verdict, std::int64_t lost, bool is_expected);
 std::string_view word_of(const sim::Outcome& outcome);
+std::string_view word_of(const sim::Summary& summary);
+bool losses_are_expected(const sim::Summary& summary);  // in each run that has any
 Ink ink_of_word(std::string_view word);
-
-// Says why the run could not judge the expectation with this index.
-std::string undecided_text(const sim::Plan& plan, const sim::Outcome& outcome, std::size_t expectation);
 
 // "4 of 4 expectations", "no expectations"
 std::string score_text(const sim::Outcome& outcome);
+std::string score_text(const sim::Summary& summary);  // counts those that every run has met
+inline constexpr std::string_view kOnlyInvariants = "only invariants were checked";
+std::string passed_text(const sim::Summary& summary);  // "19 of 20 seeds passed"
+// Returns the run whose loss is worth explaining: a loss to a bug ranks above any loss by design.
+const sim::RunResult& worst_loss_of(const sim::Summary& summary);
 // What the word leaves open, and the score: "not met", "3 of 4 expectations".
 std::vector<std::string> findings_of(const sim::Outcome& outcome);
 // Words the worst harms. A loss is left out if its size is `named_loss`, which the caller has reported.
@@ -48,7 +46,5 @@ std::string losses_text(const sim::Plan& plan, const sim::Outcome& outcome);
 // How many liveness invariants were not judged, since the run ends too early after its last fault, and which "until"
 // would do. Empty: all were judged.
 std::string unjudged_text(const sim::Plan& plan, const sim::Outcome& outcome);
-// What `row` takes to be put to the test: its precondition, and the time if that is what was missing.
-std::string need_of(const model::Invariant& row, const sim::Plan& plan, const sim::Outcome& outcome);
 
 }  // namespace reports

@@ -236,18 +236,4 @@ std::string effect_text(const sim::Plan& plan, const sim::RecordedFault& recorde
   return parts.empty() ? "" : cause_text(plan, recorded.applied) + " " + listed(parts);
 }
 
-std::string idle_text(const sim::Plan& plan, const sim::AppliedFault& applied) {
-  const bool is_asked = plan.config.is_kraft() && sim::traits_of(plan.faults[applied.row].kind).is_asked;
-  if (plan.faults[applied.row].kind == FaultKind::throttle)
-    return "no topic and no reassignment names throttled replicas";
-  if (is_asked) return "no active controller answered";
-  if (!is_the_same(applied.from, applied.to)) return "nobody noticed it";
-  return names_of(applied.from, plan.config) + " is on both sides";
-}
-
-std::string_view absence_text(const sim::Fault& fault) {
-  if (fault.when) return "the fact it waits for was not emitted";
-  return fault.when_state ? "the state it waits for never became true" : "the run ends before it";
-}
-
 }  // namespace reports

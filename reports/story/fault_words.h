@@ -25,9 +25,4 @@ std::string cause_text(const sim::Plan& plan, const sim::AppliedFault& applied);
 // messages". Empty if it had no such effect.
 std::string effect_text(const sim::Plan& plan, const sim::RecordedFault& recorded);
 
-// Why a fault that came had no effect: "nobody noticed it", "b1 is on both sides".
-std::string idle_text(const sim::Plan& plan, const sim::AppliedFault& applied);
-// Why one never came.
-std::string_view absence_text(const sim::Fault& fault);
-
 }  // namespace reports

@@ -24,17 +24,13 @@ std::string text_of(const std::string& file, const Annotation& annotation) {
   return text + fmt::format(",title={}::{}\n", github_property(annotation.title), github_message(annotation.message));
 }
 
-std::string title_of(const TestedScenario& scenario, const Check& check) {
-  if (check.kind == Check::Kind::fault) return scenario.name + ": a fault had no effect";
-  if (check.kind == Check::Kind::invariant) {
-    return scenario.name + ": " + check.text + (check.standing == Standing::idle ? " not exercised" : " broken");
+std::string title_of(const TestedScenario& scenario, const sim::WorstCheck& check) {
+  if (check.subject == sim::Check::Subject::fault) return scenario.name + ": a fault had no effect";
+  if (check.subject == sim::Check::Subject::invariant) {
+    return scenario.name + ": " + check.name +
+           (check.state == sim::CheckState::undecided ? " not exercised" : " broken");
   }
-  return scenario.name + (check.standing == Standing::idle ? ": never decided" : ": expectation not met");
-}
-
-bool has_failed_check(const TestedScenario& scenario) {
-  return std::any_of(scenario.checks.begin(), scenario.checks.end(),
-                     [](const Check& check) { return !is_good(check); });
+  return scenario.name + (check.state == sim::CheckState::undecided ? ": never decided" : ": expectation not met");
 }
 
 std::vector<Annotation> annotations_of(const TestedScenario& scenario) {
@@ -48,13 +44,13 @@ std::vector<Annotation> annotations_of(const TestedScenario& scenario) {
     annotations.push_back({true, 1, 1, scenario.name + ": records lost", loss + why});
   }
   const std::string again = scenario.repeat.empty() ? "" : "\nagain: " + scenario.repeat;
-  for (const Check& check : scenario.checks) {
-    if (is_good(check)) continue;
+  for (const sim::WorstCheck& check : scenario.summary.checks) {
+    if (!prevents_pass(check)) continue;
     // An invariant has no line of its own; without one GitHub would not show the annotation in the file.
-    annotations.push_back({false, std::max(check.line, 1), std::max(check.column, 1), title_of(scenario, check),
-                           sentence_of(scenario, check) + again});
+    annotations.push_back({false, std::max(check.line, 1), std::max(column_of(scenario, check), 1),
+                           title_of(scenario, check), sentence_of(scenario, check) + again});
   }
-  if (!scenario.is_bad && !is_good(scenario) && !has_failed_check(scenario)) {
+  if (!scenario.is_bad() && !is_good(scenario) && std::ranges::none_of(scenario.summary.checks, sim::prevents_pass)) {
     annotations.push_back({false, 1, 1, scenario.name, std::string(verdict_of(scenario)) + again});
   }
   return annotations;

@@ -4,7 +4,6 @@
 
 #include <algorithm>
 
-#include "model/invariants/invariant.h"
 #include "reports/text/junit_xml.h"
 
 namespace reports {
@@ -20,30 +19,14 @@ std::string place(const TestedScenario& scenario, std::int32_t line) {
   return line > 0 ? fmt::format("{}:{}", scenario.file, line) : scenario.file;
 }
 
-std::string_view prefix_of(Check::Kind kind) {
-  switch (kind) {
-    case Check::Kind::expectation:
-      return "";
-    case Check::Kind::fault:
-      return "fault: ";
-    case Check::Kind::invariant:
-      return "invariant: ";
-  }
-  return "";
+std::string prefix_of(sim::Check::Subject subject) {
+  if (subject == sim::Check::Subject::fault) return "fault: ";
+  return subject == sim::Check::Subject::invariant ? "invariant: " : "";
 }
 
-std::string_view failure_type(const Check& check) {
-  if (check.standing == Standing::idle) return "vacuous";
-  return check.kind == Check::Kind::invariant ? "invariant" : "expectation";
-}
-
-// As the exit codes rank what can fail: 10, 11, 12.
-int severity(const Check& check) {
-  if (is_good(check)) return 0;
-  if (check.standing == Standing::idle) return 1;
-  const bool is_safety =
-      check.kind == Check::Kind::invariant && model::find_invariant(check.text)->kind == model::InvariantKind::safety;
-  return is_safety ? 3 : 2;
+std::string_view failure_type(const sim::Check& check) {
+  if (check.state == sim::CheckState::undecided) return "vacuous";
+  return check.subject == sim::Check::Subject::invariant ? "invariant" : "expectation";
 }
 
 JunitCase plain_case(const TestedScenario& scenario) { return {class_of(scenario), "run", scenario.file}; }
@@ -71,17 +54,18 @@ JunitCase case_of_failed(const TestedScenario& scenario) {
   result.result = JunitResult::failure;
   result.type = "verdict";
   result.message = verdict_of(scenario);
-  const auto worst = std::max_element(scenario.checks.begin(), scenario.checks.end(),
-                                      [](const Check& a, const Check& b) { return severity(a) < severity(b); });
-  if (worst != scenario.checks.end() && !is_good(*worst)) {
-    result.name = std::string(prefix_of(worst->kind)) + worst->text;
+  const std::vector<sim::WorstCheck>& checks = scenario.summary.checks;
+  const auto worst =
+      std::ranges::max_element(checks, {}, [](const sim::Check& one) { return severity_of(verdict_of(one)); });
+  if (worst != checks.end() && prevents_pass(*worst)) {
+    result.name = prefix_of(worst->subject) + worst->name;
     result.line = worst->line;
     result.type = failure_type(*worst);
     result.message = sentence_of(scenario, *worst);
   }
   result.details = fmt::format("{}: {}", place(scenario, result.line), result.message);
-  for (auto check = scenario.checks.begin(); check != scenario.checks.end(); ++check) {
-    if (check == worst || is_good(*check)) continue;
+  for (auto check = checks.begin(); check != checks.end(); ++check) {
+    if (check == worst || !prevents_pass(*check)) continue;
     result.details += fmt::format("\n{}: {}", place(scenario, check->line), sentence_of(scenario, *check));
   }
   if (!scenario.repeat.empty()) result.details += "\nagain: " + scenario.repeat;
@@ -94,26 +78,28 @@ std::string output_of(const TestedScenario& scenario) {
   if (const std::string loss = loss_text(scenario); !loss.empty()) {
     text += "\n" + loss + (scenario.why_lost.empty() ? "" : "\nwhy: " + scenario.why_lost);
   }
+  for (const std::string& caveat : scenario.summary.caveats) text += "\n" + caveat;
   return text;
 }
 
 // Every scenario is one test and every finding a skipped one, so that the counts are those of the text.
 JunitSuite suite_of(const TestedScenario& scenario) {
-  JunitCase own = is_good(scenario) ? plain_case(scenario)
-                  : scenario.is_bad ? case_of_bad(scenario)
-                                    : case_of_failed(scenario);
+  JunitCase own = is_good(scenario)   ? plain_case(scenario)
+                  : scenario.is_bad() ? case_of_bad(scenario)
+                                      : case_of_failed(scenario);
   own.output = output_of(scenario);
   JunitSuite suite{scenario.file, {own}};
   for (const GateFinding& finding : scenario.findings)
     suite.cases.push_back({"findings", finding.file, finding.file, 1, JunitResult::skipped, "", finding.sentence});
   suite.properties.emplace_back("title", scenario.title);
   suite.properties.emplace_back("verdict", verdict_of(scenario));
-  if (scenario.is_bad) return suite;
-  suite.properties.emplace_back("seed", scenario.first_seed == scenario.last_seed
-                                            ? std::to_string(scenario.first_seed)
-                                            : fmt::format("{}:{}", scenario.first_seed, scenario.last_seed));
-  suite.properties.emplace_back("events", std::to_string(scenario.events));
-  suite.properties.emplace_back("lost by design", std::to_string(scenario.most_lost));
+  if (scenario.is_bad()) return suite;
+  const sim::Summary& summary = scenario.summary;
+  const std::uint64_t first = summary.typical().front().moment.seed, last = summary.typical().back().moment.seed;
+  suite.properties.emplace_back("seed", first == last ? std::to_string(first) : fmt::format("{}:{}", first, last));
+  suite.properties.emplace_back("events", std::to_string(summary.events));
+  suite.properties.emplace_back(
+      "lost by design", std::to_string(std::ranges::max_element(summary.runs, {}, &sim::RunResult::lost)->lost()));
   return suite;
 }
 

@@ -1,40 +1,16 @@
-// What `test` found out: for each scenario the results of its runs folded into one list of checks, and that list in
-// the formats that people and CI read. No format depends on a clock or on the order in which runs ended.
+// What `test` found out, in the formats that people and CI read. No format depends on a clock or on the number of
+// threads.
 #pragma once
 
-#include <array>
 #include <cstdint>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "reports/text/file_problem.h"
 #include "sim/kernel/plan.h"
-#include "sim/run/impact/harm_spread.h"
-#include "sim/run/run.h"
+#include "sim/run/experiment/summary.h"
 
 namespace reports {
-
-// In the order of severity.
-enum class Standing : std::uint8_t {
-  skipped,  // an invariant that no run put to the test, and that none had to
-  held,     // an expectation was met, a fault had an effect, an invariant held or may break
-  idle,     // it had to be put to the test and was not: vacuous
-  failed,
-};
-
-// One thing that a scenario is tested for.
-struct Check {
-  enum class Kind : std::uint8_t { expectation, fault, invariant };
-  Kind kind{};
-  std::string text;                       // as in the scenario, one line; the name of an invariant
-  std::int32_t line = 0, column = 0;      // in the scenario's file, from 1; 0 unknown
-  Standing standing = Standing::skipped;  // the worst of all seeds...
-  std::uint64_t seed = 0;                 // ...the first seed that came to it...
-  std::string found;                      // ...and what was there: a sentence without its first capital; may be empty.
-                                          // Of an invariant that was not put to the test: what is needed for that
-  bool is_suspended = false;              // a gap has suspended the invariant with some seed
-};
 
 // A hit of a search of `test --protocol` that does not fail the gate.
 struct GateFinding {
@@ -44,52 +20,34 @@ struct GateFinding {
   std::int64_t runs = 1;  // of its cluster that broke this invariant first
 };
 
-struct TestedScenario {
-  std::string file;  // as given or found
-  std::string name;  // the file without folders and extension
-  std::string title;
-  std::vector<FileProblem> problems;
-  bool is_bad = false;  // no run was possible: there are errors among the problems
-  std::uint64_t first_seed = 0, last_seed = 0;
-  std::vector<Check> checks;  // expectations and faults in the order of the file, then all invariants
-  std::array<std::int64_t, sim::kVerdicts> by_verdict{};  // runs, by sim::Verdict
-  std::uint64_t events = 0;                               // of all runs
-  sim::Verdict verdict = sim::Verdict::vacuous;           // the worst of all runs...
-  std::uint64_t verdict_seed = 0;                         // ...and the first seed that came to it
-  std::string repeat;                                     // a command that repeats the run of that seed
-  // Acknowledged records that were lost although no invariant was broken.
-  std::int64_t most_lost = 0;   // in one run...
-  std::uint64_t lost_seed = 0;  // ...the first seed that lost that many...
-  bool settings_allow_it = true;
-  bool losses_are_expected = true;  // by the scenario, in each run that lost any
-  std::string why_lost;             // ...and a command that tells why
-  std::int64_t lost_to_bugs = 0;    // the part of most_lost that was lost to a Kafka bug
-  // The largest loss of each kind in one run. The two may come from different seeds.
-  std::int64_t most_to_bugs = 0, most_by_design = 0;
-  // These describe the first seed that harmed users most.
-  std::vector<sim::Episode> harms;
-  std::uint64_t harm_seed = UINT64_MAX;
-  std::string harm_text;
-  std::set<std::string> caveats;                  // of all seeds
-  std::vector<std::string> dropped_expectations;  // by --mode
-  sim::HarmSpread spread;
-  bool expects_harms = false;  // only then does the text show the spread
-  std::vector<GateFinding> findings;
-  bool has_windows = false;
-  std::vector<sim::Harms> moments;  // of all runs, if the scenario has windows
-};
-
 // Where the entries of the lists "expect", "faults" and "exposes" stand, in the order of the file.
 struct EntryPlaces {
   std::vector<std::pair<std::int32_t, std::int32_t>> expectations, faults, exposes;  // line, column
 };
 
-// The checks of a plan, before anything was run. Faults of the boot are none.
-TestedScenario scenario_of(const sim::Plan& plan, std::string file, const EntryPlaces& places);
-// Folds one run in. The order of the calls does not matter.
-void add_outcome(TestedScenario& scenario, const sim::Plan& plan, const sim::Outcome& outcome);
+// A file, and the summary of its runs.
+struct TestedScenario {
+  std::string file{};  // as given or found
+  std::string name{};  // the file without folders and extension
+  std::vector<FileProblem> problems{};
+  sim::Summary summary{};
+  std::vector<std::int32_t> columns{};  // by Summary::checks, from 1; 0 or missing: unknown
+  std::string title{};
+  std::vector<std::string> dropped_expectations{};  // by --mode
+  std::string harm_text{};                          // of the worst run
+  bool expects_harms = false;                       // only then does the text show the spread
+  std::string answer{};              // whole lines, of a scenario with windows or --fault (reports/run/answer.h)
+  std::string repeat{}, why_lost{};  // commands for the worst run and for the worst loss
+  std::string race_commands{};       // whole lines
+  std::vector<GateFinding> findings{};
 
-bool is_good(const Check& check);
+  bool is_bad() const { return summary.runs.empty(); }  // there are errors among the problems
+};
+// Adds the summary, and what the reports need of its plan.
+void add_summary(TestedScenario& scenario, const sim::Plan& plan, sim::Summary summary, const EntryPlaces& places);
+// Returns the column of one of the scenario's checks.
+std::int32_t column_of(const TestedScenario& scenario, const sim::WorstCheck& check);
+
 bool is_good(const TestedScenario& scenario);
 int exit_of(const TestedScenario& scenario);  // 0, 10, 11, 12; 65 if it is bad
 // "PASS", "PASS WITH LOSS", "LOST", "FAIL", "VACUOUS", "BAD"
@@ -102,12 +60,13 @@ std::string figures_of(const TestedScenario& scenario);
 // expects them, or none were lost.
 std::string loss_text(const TestedScenario& scenario);
 // A check that did not hold, as one sentence without a place: "expected controller_elected ...; found: ...".
-std::string sentence_of(const TestedScenario& scenario, const Check& check);
+std::string sentence_of(const TestedScenario& scenario, const sim::WorstCheck& check);
 // "8 passed, 0 failed", and ", 2 findings" if there are any; what is vacuous or bad has failed.
 std::string text_of_totals(const std::vector<TestedScenario>& scenarios);
 
 // One line for each scenario, below it what failed with its place and how to repeat it, then the totals.
-std::string text_of_test(const std::vector<TestedScenario>& scenarios, bool colour, bool omits_passes = false);
+std::string text_of_test(const std::vector<TestedScenario>& scenarios, bool colour, std::size_t columns = 100,
+                         bool omits_passes = false);
 // {"version": 1, "scenarios": [{"name", "file", "title", "verdict", "exit", "seeds": [first, last], "seed", "events",
 //  "expectations": [{"text", "line", "column", "met", "decided", "found", "seed"}],
 //  "faults": [{"text", "line", "column", "effect", "found", "seed"}],

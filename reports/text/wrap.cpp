@@ -67,6 +67,24 @@ void append_wrapped(std::string& out, std::string_view words, std::size_t indent
   out += '\n';
 }
 
+void append_parts(std::string& out, std::string_view text, std::string_view separator, std::size_t indent,
+                  std::size_t columns, std::size_t used) {
+  while (used + width_of(text) > columns) {
+    // The separator ends with a blank, which the line break replaces.
+    std::size_t length = 0;
+    for (std::size_t at = text.find(separator); at != std::string_view::npos; at = text.find(separator, at + 1)) {
+      if (length > 0 && used + width_of(text.substr(0, at + separator.size() - 1)) > columns) break;
+      length = at + separator.size() - 1;
+    }
+    if (length == 0) break;
+    append_wrapped(out, text.substr(0, length), indent, columns, used);
+    out.append(indent, ' ');
+    used = indent;
+    text.remove_prefix(length + 1);
+  }
+  append_wrapped(out, text, indent, columns, used);
+}
+
 std::string with_broken_lines(std::string_view text, std::size_t columns) {
   std::string out;
   while (!text.empty()) {
@@ -83,6 +101,16 @@ std::string with_broken_lines(std::string_view text, std::size_t columns) {
     }
   }
   return out;
+}
+
+std::string indented(const std::string& lines) {
+  std::string text;
+  for (std::size_t at = 0; at < lines.size();) {
+    const std::size_t end = lines.find('\n', at) + 1;
+    text += "  " + lines.substr(at, end - at);
+    at = end;
+  }
+  return text;
 }
 
 std::string padded(std::string_view text, std::size_t width) {

@@ -107,7 +107,7 @@ class EpisodeHistory {
           steps.emplace(told.at, fmt::format("The ISR changes from [{}] to [{}].", model::text_of(was->isr, config_),
                                              model::text_of(now.isr, config_)));
       } else if (now.leader == model::kNoNode) {
-        steps.emplace(told.at, "The partition has no leader, because no replica that may lead is available.");
+        steps.emplace(told.at, "The partition has no leader.");
       } else {
         steps.emplace(told.at, fmt::format("{} is elected leader{}.", name(now.leader),
                                            was->isr.contains(now.leader) ? "" : ", although it was not in the ISR"));

@@ -221,6 +221,30 @@ std::vector<std::string> sentences_of_breach(const sim::Plan& plan, const sim::C
   return sentences;
 }
 
+// Says why the preferred replica does not lead, although it is in the ISR
+// (KafkaController.checkAndTriggerAutoLeaderRebalance).
+std::string preferred_leader_sentence(const model::ClusterConfig& config, const sim::World& world,
+                                      model::PartitionId p) {
+  const model::PartitionState* state = world.partition_state(p);
+  const model::NodeId preferred = world.assignment(p).front(), controller = world.controller();
+  if (state == nullptr || state->leader == preferred || state->leader == model::kNoNode ||
+      !state->isr.contains(preferred) || config.is_kraft() || controller == model::kNoNode)
+    return "";
+  std::int64_t all = 0, away = 0;
+  for (std::size_t i = 0; i < config.partitions.size(); ++i) {
+    const model::PartitionState* other = world.partition_state(model::partition_id(i));
+    if (other == nullptr || world.assignment(model::partition_id(i)).front() != preferred) continue;
+    ++all;
+    if (other->leader != preferred) ++away;
+  }
+  const std::int64_t percentage = config.broker(controller).leader_imbalance_per_broker_percentage;
+  if (away * 100 > percentage * all) return "";
+  return fmt::format(
+      "The preferred replica {} is in the ISR, but lacks only {} of its {} leaderships. That is within "
+      "leader.imbalance.per.broker.percentage={}, so the controller moves none back.",
+      config.name_of(preferred), away, all, percentage);
+}
+
 // Says why the followers that a fault impairs are still in the ISR.
 std::vector<std::string> sentences_of_isr(const sim::Plan& plan, const sim::CausalRun& run, const sim::World& world,
                                           model::PartitionId p) {
@@ -262,6 +286,7 @@ std::vector<std::string> standstill_sentences(const sim::Plan& plan, const sim::
     sim::World world(plan);
     world.run_until(finding.at);
     sentences.push_back(election_obstacle(plan, world, run, finding.condition.partition));
+    sentences.push_back(preferred_leader_sentence(plan.config, world, finding.condition.partition));
   } else if (finding.kind == sim::Finding::Kind::state && finding.condition.word == sim::Condition::Word::isr) {
     sim::World world(plan);
     world.run_until(finding.at);

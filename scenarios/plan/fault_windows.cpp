@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 
 #include "scenarios/json/text_parts.h"
 #include "scenarios/json/value_tree.h"
@@ -48,16 +49,6 @@ sim::Time end_of_recovery(const sim::Plan& plan, model::Duration period, sim::Ti
   return std::min(end, sim::Time{kUntilMax.us});
 }
 
-std::string with_exact_time(std::string words, const Value* window, const std::string& time) {
-  if (trimmed(words).starts_with('{') || (window != nullptr && words.find(window->text) == std::string::npos)) {
-    Value fault = tree_of_json(json_of_timed_fault(words));
-    put_typed(fault, "at", time);
-    return json_of(fault);
-  }
-  if (window == nullptr) return words.insert(std::min(words.find(" for "), words.size()), " at " + time);
-  return words.replace(words.find(window->text), window->text.size(), time);
-}
-
 }  // namespace
 
 std::optional<sim::FaultWindow> read_fault_time(const Value& at, DurationRange range, Problems& problems) {
@@ -101,7 +92,7 @@ void add_windows(const LoadOptions& options, Value& root, Problems& problems) {
   if (root.find("clients") == nullptr) erase_member(draft, "clients");
   sim::Plan plan = read_plan(draft, "", ignored, options);
   if (!ignored.has_errors()) apply_settings(plan, options.settings);
-  const model::Duration period = sim::longest_period(plan);
+  const model::Duration period = options.edits.period.us > 0 ? options.edits.period : sim::longest_period(plan);
   const std::optional<model::Duration> until = root.find("until") == nullptr
                                                    ? model::Duration{sim::Plan{}.until.us}
                                                    : read_duration(*root.find("until"), "", {{1}, kUntilMax}, ignored);
@@ -118,29 +109,32 @@ void add_windows(const LoadOptions& options, Value& root, Problems& problems) {
   give_window(root, last);
 }
 
-ScenarioEdits with_window(ScenarioEdits typed, model::Duration period) {
-  const std::string window = fmt::format("{}..{}", spelled_time(kWindowStart), spelled_time(kWindowStart + period));
-  for (std::string& words : typed.faults) {
-    if (lacks_time(tree_of_json(json_of_timed_fault(words)))) words = with_exact_time(words, nullptr, window);
+void fix_moment(const std::string& times, Value& root, Problems& problems) {
+  if (times.empty()) return;
+  std::map<std::pair<sim::Time, sim::Time>, std::vector<Value*>> by_window;
+  if (root.find("faults") != nullptr) {
+    for (Value& fault : member_in(root, "faults").items) {
+      if (!is_window(fault.find("at"))) continue;
+      Problems ignored(problems.source());
+      const std::optional<sim::FaultWindow> window = read_fault_time(*fault.find("at"), {{}, kUntilMax}, ignored);
+      if (!window) return;  // the real load reports the mistake
+      if (window->first < window->last) by_window[{window->first, window->last}].push_back(&fault);
+    }
   }
-  return typed;
-}
-
-ScenarioEdits with_drawn_times(const ScenarioEdits& typed, const sim::Plan& plan) {
-  ScenarioEdits edits = typed;
-  auto fault = plan.faults.begin();
-  for (std::string& words : edits.faults) {
-    const Value entry = tree_of_json(json_of_timed_fault(words));
-    if (!is_drawn(entry)) continue;
-    fault = std::find_if(fault, plan.faults.end(), [](const sim::Fault& one) {
-      return one.line == 0 && one.window && one.window->offset.us == 0;
-    });
-    if (fault == plan.faults.end()) return typed;  // a window without length has become an exact time
-    words = with_exact_time(words, entry.find("at"), spelled_time(fault->at));
-    edits.until = spelled_time(plan.until);
-    ++fault;
+  const std::vector<std::string> each = comma_separated(times);
+  if (each.size() != by_window.size()) {
+    Value nowhere;
+    nowhere.at.line = nowhere.at.column = 0;
+    return problems.error(
+        "conflict", nowhere,
+        fmt::format("--moment takes one time for each window, and the faults have {}", by_window.size()),
+        by_window.empty() ? "leave out --moment" : "separate the times by commas, the earliest window first");
   }
-  return edits;
+  auto time = each.begin();
+  for (const auto& [window, faults] : by_window) {
+    for (Value* fault : faults) put_typed(*fault, "at", *time);
+    ++time;
+  }
 }
 
 }  // namespace scenarios

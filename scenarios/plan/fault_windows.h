@@ -15,10 +15,8 @@ std::optional<sim::FaultWindow> read_fault_time(const Value& at, DurationRange r
 // run is extended so that the cluster can recover from any typed fault with a window.
 void add_windows(const LoadOptions& options, Value& root, Problems& problems);
 
-// Returns edits in which the faults without a time have the window that covers this period.
-ScenarioEdits with_window(ScenarioEdits typed, model::Duration period);
-
-// Returns edits that give the same run as `plan`, which was loaded with them, but whose faults have exact times.
-ScenarioEdits with_drawn_times(const ScenarioEdits& typed, const sim::Plan& plan);
+// Applies --moment, which has one exact time for each window, in the order of sim::windows_of(). The end of the run
+// stays as add_windows() has set it.
+void fix_moment(const std::string& times, Value& root, Problems& problems);
 
 }  // namespace scenarios

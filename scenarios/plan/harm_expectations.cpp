@@ -71,6 +71,8 @@ bool read_harm(const Value& object, sim::Expectation& expectation, Problems& pro
                    measure.is_time() ? R"(add "at_most": "15s")" : R"(add "at_most": 0)");
     return false;
   }
+  if (expectation.least == expectation.most && object.find("at_least") != nullptr && object.find("at_most") != nullptr)
+    expectation.text = fmt::format("{} =={}", measure.name(), expectation.text.substr(expectation.text.rfind('=') + 1));
   if (expectation.least <= expectation.most) return true;
   problems.error("conflict", object, "no run can have " + expectation.text);
   return false;

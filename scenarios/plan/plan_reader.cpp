@@ -128,11 +128,15 @@ void read_plan_origins(const Value& value, sim::Plan::Origins& origins, Problems
     return problems.error("wrong-type", value, "\"origins\" is an object, not " + describe(value));
   if (const Value* samples = value.find("samples_clients"))
     origins.samples_clients = read_boolean(*samples, "\"samples_clients\"", problems).value_or(false);
-  const Value* list = value.find("not_understood");
-  if (list == nullptr) return;
-  if (!list->is_array()) problems.error("wrong-type", *list, "\"not_understood\" is a list, not " + describe(*list));
-  for (const Value& item : list->items)
-    origins.not_understood.push_back(read_text(item, "an entry", problems).value_or(""));
+  for (const std::string key : {"not_understood", "ignored_settings"}) {
+    const Value* list = value.find(key);
+    if (list == nullptr) continue;
+    if (!list->is_array()) problems.error("wrong-type", *list, '"' + key + "\" is a list, not " + describe(*list));
+    for (const Value& item : list->items) {
+      const std::string text = read_text(item, "an entry", problems).value_or("");
+      if (key == "not_understood") origins.not_understood.push_back(text);
+    }
+  }
 }
 
 void read_header(const Value& root, sim::Plan& plan, Problems& problems) {

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "model/time.h"
 #include "scenarios/json/json_value.h"
 
 namespace scenarios {
@@ -15,8 +16,10 @@ namespace scenarios {
 struct ScenarioEdits {
   std::string brokers{}, partitions{}, replicas{}, racks{}, rate{}, until{}, consumers{};
   std::vector<std::string> faults{};  // "crash leader(t-0) at 10s for 20s"
-  std::string controllers{}, latency{}, library{};
+  std::string controllers{}, latency{}, library{}, moment{};
   bool is_combined = false;  // the first brokers are the controllers
+  // The window of a fault without a time has this length, if several variants share it. 0: the settings decide.
+  model::Duration period{};
   bool operator==(const ScenarioEdits&) const = default;
   bool any() const { return *this != ScenarioEdits{}; }
 };
@@ -36,6 +39,7 @@ inline constexpr auto kEditOptions = std::to_array<EditOption>({
     {"--consumers", "N", "replace the first consumer by a group of N subscribers", &ScenarioEdits::consumers},
     {"--library", "NAME", "the library of all clients: java or librdkafka", &ScenarioEdits::library},
     {"--until", "TIME", "when the run ends, such as 5m", &ScenarioEdits::until},
+    {"--moment", "TIME,...", "replace each window of the faults by this exact time", &ScenarioEdits::moment},
 });
 
 // The values that these add have no place in the file, so their problems have line 0. An option that contradicts the

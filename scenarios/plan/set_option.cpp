@@ -8,6 +8,7 @@
 #include "scenarios/plan/apply_key.h"
 #include "scenarios/plan/client_partitions.h"
 #include "scenarios/plan/consistency.h"
+#include "scenarios/plan/ignored_settings.h"
 #include "scenarios/plan/key_tables.h"
 #include "scenarios/plan/release.h"
 
@@ -192,6 +193,8 @@ std::vector<Problem> apply_setting(sim::Plan& plan, std::string_view assignment)
       complaint = {true, true, "no-effect", "group.id has no effect without the topic __consumer_offsets",
                    "add that topic to the cluster"};
     if (complaint.message.empty() || complaint.is_applied) plan.config = std::move(config);
+    if (complaint.message.empty() || (complaint.is_warning && complaint.code != "no-effect"))
+      set_ignored_setting(scoped.key, text, plan);
     sim::note_data(plan);
     if (complaint.message.empty()) {
       complaint = {true, true, "no-effect", why_without_effect(scoped.key, plan), {}};

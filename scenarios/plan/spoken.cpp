@@ -275,7 +275,7 @@ std::string json_of_fault(std::string_view words) {
   std::string members;
   for (std::size_t i = 1; i < parts.size(); ++i) {
     const std::string_view word = parts[i];
-    const bool is_between = word == "from" || word == "and" || word == "to";
+    const bool is_between = word == "from" || (word == "and" && verb != "isolate") || word == "to";
     if (word == "to" && verb == "reassign") {
       std::vector<std::string_view> replicas;
       while (i + 1 < parts.size() && !is_in(kMembers, parts[i + 1])) replicas.push_back(parts[++i]);

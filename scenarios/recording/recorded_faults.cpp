@@ -307,8 +307,9 @@ void read_fault_rows(const Value& rows, sim::Recording& recording, RecordingRead
     const auto t = reader.need_millis(row, "t");
     const Value* what = reader.need(row, "what", Value::Kind::string);
     if (t && (*t < 0 || *t > recording.setup.end)) {
-      reader.problems().error("out-of-range", *row.find("t"),
-                              "a fault happens between 0 and the end, at " + sim::seconds_text(recording.setup.end));
+      reader.problems().error(
+          "out-of-range", *row.find("t"),
+          "a fault happens between 0 and the end, at " + sim::recorded_time_text(recording.setup.end));
     }
     if (what == nullptr) continue;
     const auto word =

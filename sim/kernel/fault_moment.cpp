@@ -75,9 +75,23 @@ bool has_windows(const Plan& plan) {
   return std::ranges::any_of(plan.faults, [](const Fault& fault) { return fault.window.has_value(); });
 }
 
+std::map<Window, Time> windows_of(const Plan& plan) {
+  std::map<Window, Time> times;
+  for (const Fault& fault : plan.faults) {
+    if (fault.window) times[{fault.window->first, fault.window->last}] = fault.at - fault.window->offset;
+  }
+  return times;
+}
+
+void set_time(Plan& plan, Window window, Time at) {
+  for (Fault& fault : plan.faults) {
+    if (fault.window && Window(fault.window->first, fault.window->last) == window) fault.at = at + fault.window->offset;
+  }
+}
+
 void set_seed(Plan& plan, std::uint64_t seed) {
   plan.seed = seed;
-  std::vector<std::pair<Time, Time>> seen;
+  std::vector<Window> seen;
   for (Fault& fault : plan.faults) {
     if (!fault.window) continue;
     const FaultWindow window = *fault.window;
@@ -117,7 +131,7 @@ model::Duration longest_period(const Plan& plan) {
 
 Plan at_moment(Plan plan, std::uint64_t nth, model::Duration period) {
   set_seed(plan, plan.seed + nth);
-  if (!has_windows(plan)) move_faults(plan, part_of_window(period, nth, 0));
+  if (period.us > 0 && !has_windows(plan)) move_faults(plan, part_of_window(period, nth, 0));
   return plan;
 }
 

@@ -3,7 +3,9 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
+#include <utility>
 
 #include "sim/kernel/plan.h"
 
@@ -13,6 +15,11 @@ namespace sim {
 std::string moment_words(const Fault& fault, std::string (*spell)(model::Duration));
 
 bool has_windows(const Plan& plan);
+// Returns the time that each window has got, by the window's first and last time.
+using Window = std::pair<Time, Time>;
+std::map<Window, Time> windows_of(const Plan& plan);
+// Lets the faults of that window strike at this time.
+void set_time(Plan& plan, Window window, Time at);
 
 // Sets the seed, and draws the time of each fault that has a window. Faults with the same window strike together, and
 // other windows are drawn independently. Any consecutive seeds cover a window evenly.
@@ -24,7 +31,7 @@ model::Duration longest_period(const Plan& plan);
 
 // Returns the plan with the nth seed after its own, so 0 changes nothing. If the plan has no window, all its faults
 // move later by the same part of `period`. The end of the run, the writes and the later starts of clients move with
-// them.
+// them. A period of 0 moves nothing.
 Plan at_moment(Plan plan, std::uint64_t nth, model::Duration period);
 
 }  // namespace sim

@@ -3,6 +3,7 @@
 
 #include <compare>
 #include <cstdint>
+#include <string>
 #include <string_view>
 #include <vector>
 
@@ -21,6 +22,7 @@ enum class Doubt : std::uint8_t {
   other_seeds,      // a summary includes runs that did not measure it exactly
   unreached,        // a fault hit partitions of a real cluster that no client stands for
   unreached_offsets,
+  sampled,         // a count comes from only some partitions of a real cluster
   unseen_waits,    // a real client was silent while it could not have been served
   new_timestamps,  // a library may have stamped its retries again
   // Likewise, but the value 0 says nothing at all.
@@ -39,8 +41,14 @@ enum class Doubt : std::uint8_t {
   no_commit,
   no_figures,
 };
-// Returns the reason and the step that would remove the doubt, as a clause. Empty for Doubt::none.
-std::string_view explanation_of(Doubt doubt);
+// Both are clauses, and empty for Doubt::none.
+struct DoubtWords {
+  std::string_view reason{};
+  std::string_view cure{};  // the step that would remove the doubt
+};
+DoubtWords words_of(Doubt doubt);
+std::string explanation_of(Doubt doubt);  // the reason and the cure
+constexpr bool needs_later_end(Doubt doubt) { return Doubt::not_recovered <= doubt && doubt <= Doubt::uncommitted; }
 constexpr Doubt first_doubt(Doubt a, Doubt b) { return a == Doubt::none ? b : a; }
 
 struct Measure {

@@ -31,6 +31,9 @@ sim_kernel_sources = files(
   'writeback.cpp',
 )
 
+# sim_impact compiles this file, so that fmt stays out of the kernel's one group.
+number_words_source = files('number_words.cpp')
+
 sim_kernel_lib = static_library(
   'sim_kernel',
   sim_kernel_sources,

@@ -217,6 +217,13 @@ struct ClientVersion {
   model::HeldRules rules;
 };
 
+// A real setting of Kafka that the model does not simulate.
+struct IgnoredSetting {
+  std::string key, value;
+  std::string topic{};  // empty: the setting concerns every topic
+  auto operator<=>(const IgnoredSetting&) const = default;
+};
+
 struct Session;
 
 struct Plan {
@@ -238,10 +245,13 @@ struct Plan {
     std::vector<std::string> dropped_expectations;  // they are about the scenario's own mode
     std::string carried_key;                        // the other mode's key has got the value of this setting
   } notes;
-  // Of a scenario that stands for a real cluster. The events do not depend on this, but the verdict does.
+  // Where the plan comes from, and what it leaves out. The events do not depend on this, but the verdict does.
   struct Origins {
     std::vector<std::string> not_understood;  // sentences; with any, no expectation counts as met
     bool samples_clients = false;             // the clients stand for the traffic of all partitions
+    bool has_typed_faults = false;            // the faults without a line come from --fault
+    bool has_written_end = false;             // the scenario's text sets `until`, and no option has changed it
+    std::vector<IgnoredSetting> ignored;
   } origins;
   std::string file;                  // name of the scenario, without folders
   std::string mode = "zookeeper";    // where the cluster keeps its metadata, as the scenario says

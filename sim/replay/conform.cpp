@@ -206,7 +206,8 @@ std::string race_text(const std::vector<Judgement>& judgements, const Recording&
   for (const Judgement& judgement : judgements) {
     if (judgement.reproduces()) continue;
     const Miss& miss = first_miss(judgement);
-    SeedCounts& tally = tallies[name_of(miss, config) + seconds_text(miss.kind == Miss::Kind::extra ? 0 : miss.t)];
+    SeedCounts& tally =
+        tallies[name_of(miss, config) + recorded_time_text(miss.kind == Miss::Kind::extra ? 0 : miss.t)];
     if (tally.seeds++ == 0) tally.like = miss;
     if (!miss.simulated) continue;
     tally.earliest = std::min(tally.earliest.value_or(miss.simulated->t), miss.simulated->t);
@@ -218,9 +219,10 @@ std::string race_text(const std::vector<Judgement>& judgements, const Recording&
   const SeedCounts& tally = top->second;
   std::string text = cause_of(tally.like, recording) + ": " + std::to_string(tally.seeds * 100 / judgements.size()) +
                      " % of the seeds first diverge from the recording at " + name_of(tally.like, config) + " at " +
-                     seconds_text(tally.like.t);
+                     recorded_time_text(tally.like.t);
   if (tally.earliest) {
-    text += ", where their times are between " + seconds_text(*tally.earliest) + " and " + seconds_text(*tally.latest);
+    text += ", where their times are between " + recorded_time_text(*tally.earliest) + " and " +
+            recorded_time_text(*tally.latest);
   }
   return text;
 }

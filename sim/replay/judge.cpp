@@ -303,17 +303,17 @@ std::string misplaced_text(const Miss& miss) {
 }
 
 std::string window_text(const SilentWindow& window) {
-  return "from " + seconds_text(window.from) + " to " + seconds_text(window.to);
+  return "from " + recorded_time_text(window.from) + " to " + recorded_time_text(window.to);
 }
 
 std::string story_text(const Miss& miss, const model::ClusterConfig& config, const std::string& run) {
   const StoryFact& about = miss.recorded ? *miss.recorded : *miss.simulated;
-  std::string text = subject_text(about, config) + ": at " + seconds_text(about.t) + " ";
+  std::string text = subject_text(about, config) + ": at " + recorded_time_text(about.t) + " ";
   if (!miss.recorded) return text + run + " has " + state_text(about, config) + "; the recording has nothing more";
   text += "the recording has " + state_text(about, config) + "; " + run + " has ";
   if (!miss.simulated) return text + "nothing more";
-  if (miss.kind == Miss::Kind::late) return text + "it at " + seconds_text(miss.simulated->t);
-  return text + state_text(*miss.simulated, config) + " at " + seconds_text(miss.simulated->t);
+  if (miss.kind == Miss::Kind::late) return text + "it at " + recorded_time_text(miss.simulated->t);
+  return text + state_text(*miss.simulated, config) + " at " + recorded_time_text(miss.simulated->t);
 }
 
 }  // namespace
@@ -391,7 +391,7 @@ std::string text_of(const Miss& miss, const model::ClusterConfig& config, const 
       return config.name_of(miss.partition) + ": in " + who + " the log of " + config.name_of(miss.node) + " has " +
              misplaced_text(miss) + " of " + config.producers[miss.producer].name + ", in " + other + " it does not";
     case Miss::Kind::reader_stay:
-      return config.consumers[miss.consumer].name + ": at " + seconds_text(miss.t) + " " +
+      return config.consumers[miss.consumer].name + ": at " + recorded_time_text(miss.t) + " " +
              (miss.node == model::kNoNode
                   ? "the recording stays with the same replica of " + config.name_of(miss.partition)
                   : "the recording reads " + config.name_of(miss.partition) + " from " + config.name_of(miss.node)) +

@@ -36,7 +36,7 @@ constexpr Millis millis_of(Time t) {
   const std::int64_t shifted = t.us + 500;
   return shifted >= 0 ? shifted / 1000 : -((999 - shifted) / 1000);
 }
-std::string seconds_text(Millis t);  // as a decimal number: "16.582", "-3.3", "10.0"
+std::string recorded_time_text(Millis t);  // as a decimal number: "16.582", "-3.3", "10.0"
 
 // --- what a replay may be told -------------------------------------------------------------------
 

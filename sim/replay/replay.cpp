@@ -323,7 +323,7 @@ class ReplayObserver final : public Observer {
 
 }  // namespace
 
-std::string seconds_text(Millis t) {
+std::string recorded_time_text(Millis t) {
   const Millis magnitude = t < 0 ? -t : t;
   std::string digits = std::to_string(1000 + magnitude % 1000).substr(1);
   while (digits.size() > 1 && digits.back() == '0') digits.pop_back();

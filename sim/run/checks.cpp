@@ -1,23 +1,129 @@
 #include "sim/run/checks.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 
-namespace sim {
+#include "sim/kernel/number_words.h"
+#include "sim/run/record_guards.h"
 
-std::vector<RunCheck> checks_of(const Plan& plan, const Outcome& outcome, const std::vector<FaultEffect>& effects) {
-  std::vector<RunCheck> checks;
-  if (outcome.has_figures) checks.push_back(broken_if(!outcome.impact.imbalances.empty(), Verdict::internal_error));
-  for (std::size_t i = 0; i < outcome.invariants.size(); ++i) {
-    if (!is_checked(outcome, i) || !outcome.invariants[i].promised || is_expected(plan, i)) continue;
-    const bool is_safety = model::invariants()[i].kind == model::InvariantKind::safety;
-    checks.push_back(broken_if(outcome.invariants[i].broken, is_safety ? Verdict::safety_violated : Verdict::not_met));
+namespace sim {
+namespace {
+
+Check check_expectation(const Plan& plan, const Outcome& outcome, std::size_t i) {
+  const Expectation& row = plan.expectations[i];
+  const ExpectationResult& result = outcome.expectations[i];
+  Check check{Check::Subject::expectation, i, row.text, CheckState::undecided, result.found, result.cure};
+  check.line = row.line;
+  check.needs_later_end = result.needs_later_end;
+  if (result.decided) check.state = result.met ? CheckState::held : CheckState::broken;
+  if (check.state == CheckState::broken && check.reason.empty()) check.reason = "none";
+  const std::optional<std::size_t> harm = limited_harm(row);
+  if (!harm) return check;
+  const std::int64_t value = outcome.impact.harms[*harm].value,
+                     most = row.form == Expectation::Form::never ? 0 : row.most;
+  check.amount = most == INT64_MAX || value < row.least ? row.least - value : value - most;
+  return check;
+}
+
+DoubtWords why_absent(const Fault& fault) {
+  constexpr std::string_view kCure = "change the trigger, or give the fault a time";
+  if (fault.when) return {"the fact it waits for was not emitted", kCure};
+  if (fault.when_state) return {"the state it waits for never became true", kCure};
+  return {"the run ends before it", "choose a later --until"};
+}
+
+std::string why_idle(const Plan& plan, const AppliedFault& applied) {
+  const FaultKind kind = plan.faults[applied.row].kind;
+  if (kind == FaultKind::throttle) return "no topic and no reassignment names throttled replicas";
+  if (plan.config.is_kraft() && traits_of(kind).is_asked) return "no active controller answered";
+  if (applied.from.size() != 1 || applied.from != applied.to) return "nobody noticed it";
+  return plan.config.name_of(applied.from.front()) + " is on both sides";
+}
+
+void add_fault_checks(const Plan& plan, const Outcome& outcome, std::vector<Check>& checks) {
+  std::vector<const RecordedFault*> last(plan.faults.size());
+  for (const RecordedFault& fault : outcome.faults) {
+    if (!fault.applied.undo) last[fault.applied.row] = &fault;
   }
-  for (const ExpectationResult& result : outcome.expectations)
-    checks.push_back(result.decided ? broken_if(!result.met) : RunCheck{});
-  for (const FaultEffect& effect : effects) checks.push_back(undecided_unless(effect.any()));
-  for (const model::InvariantId id : plan.exposes)
-    checks.push_back(undecided_unless(outcome.invariants[static_cast<std::size_t>(id)].exposures > 0));
+  for (std::size_t i = 0; i < last.size(); ++i) {
+    const Fault& fault = plan.faults[i];
+    const bool has_effect = last[i] != nullptr && last[i]->effect.any();
+    if (has_effect && fault.line == 0 && fault.at < Time{0}) continue;
+    Check check{Check::Subject::fault, i, fault.text.empty() ? std::string(name_of(fault.kind)) : fault.text};
+    check.line = fault.line;
+    if (has_effect) {
+      check.state = CheckState::held;
+    } else if (last[i] != nullptr) {
+      check.reason = "had no effect: " + why_idle(plan, last[i]->applied);
+      check.cure = "change its target or its time";
+    } else {
+      check.reason = fmt::format("never happened: {}", why_absent(fault).reason);
+      check.cure = why_absent(fault).cure;
+    }
+    checks.push_back(std::move(check));
+  }
+}
+
+std::string need_of(const model::Invariant& row, const Plan& plan, const Outcome& outcome) {
+  if (!model::applies_to(row, plan.config)) return plan.config.is_kraft() ? "ZooKeeper mode" : "KRaft mode";
+  if (row.kind == model::InvariantKind::safety) return std::string(row.precondition);
+  const bool is_undecided = outcome.invariants[static_cast<std::size_t>(model::id_of(row))].is_undecided;
+  if (is_undecided && outcome.quiet.us < 0) return "all faults to end";
+  const std::optional<Time> end = end_for_liveness(row, plan, outcome);
+  if (!end) return "a cluster whose data takes no time";
+  if (outcome.quiet.us < 0 || *end <= plan.until) return std::string(row.precondition);
+  return fmt::format(R"(more than {} without a fault; "until": "{}s" gives it)", short_seconds(outcome.quiet),
+                     end->us / 1'000'000);
+}
+
+Check check_invariant(const Plan& plan, const Outcome& outcome, std::size_t i) {
+  const model::Invariant& row = model::invariants()[i];
+  const InvariantResult& result = outcome.invariants[i];
+  Check check{Check::Subject::invariant, i, std::string(row.name)};
+  check.is_suspended = result.suspended && !result.broken;
+  if (row.kind == model::InvariantKind::safety) check.if_broken = Verdict::safety_violated;
+  if (result.broken) {
+    const std::string where = result.breach.has_partition ? ", " + plan.config.name_of(result.breach.partition) : "";
+    check.state = CheckState::broken;
+    check.reason = fmt::format("at {} s{}: {}", seconds_text(result.at.us), where, result.breach.what);
+    check.is_allowed = !result.promised || is_expected(plan, i);
+  } else if (result.exposures > 0) {
+    check.state = CheckState::held;
+  } else if (model::is_among(plan.exposes, model::id_of(row))) {
+    check.reason = "was never exercised";
+    check.cure = "needed: " + need_of(row, plan, outcome);
+  } else {
+    check.is_required = false;
+  }
+  return check;
+}
+
+}  // namespace
+
+std::optional<Time> end_for_liveness(const model::Invariant& row, const Plan& plan, const Outcome& outcome) {
+  if (plan.config.data_takes_time && row.was_tested != nullptr) return std::nullopt;
+  const bool had_faults = std::ranges::any_of(outcome.faults, [&](const RecordedFault& fault) {
+    return plan.faults[fault.applied.row].kind != FaultKind::create_topic;
+  });
+  const Time end = plan.until - outcome.quiet + model::quiet_needed(row, plan.config, had_faults);
+  return Time{(end.us + 999'999) / 1'000'000 * 1'000'000};
+}
+
+std::vector<Check> checks_of(const Plan& plan, const Outcome& outcome) {
+  std::vector<Check> checks;
+  checks.reserve(outcome.expectations.size() + outcome.invariants.size());
+  if (!outcome.impact.imbalances.empty())
+    checks.push_back({Check::Subject::run, 0, "ledger", CheckState::broken, "the counts of records do not add up", "",
+                      Verdict::internal_error});
+  for (std::size_t i = 0; i < outcome.expectations.size(); ++i) checks.push_back(check_expectation(plan, outcome, i));
+  add_fault_checks(plan, outcome, checks);
+  for (std::size_t i = 0; i < outcome.invariants.size(); ++i) {
+    Check check = check_invariant(plan, outcome, i);
+    if (prevents_pass(check) || model::applies_to(model::invariants()[i], plan.config))
+      checks.push_back(std::move(check));
+  }
   return checks;
 }
 
@@ -27,12 +133,16 @@ int severity_of(Verdict verdict) {
   return static_cast<int>(std::ranges::find(kOrder, verdict) - kOrder.begin());
 }
 
-Verdict verdict_of(std::span<const RunCheck> checks) {
-  if (!checks.empty() && std::ranges::count(checks, CheckState::held, &RunCheck::state) == std::ssize(checks))
-    return Verdict::passed;
-  Verdict worst = Verdict::vacuous;
-  for (const RunCheck& check : checks) {
-    if (check.state == CheckState::broken && severity_of(check.if_broken) > severity_of(worst)) worst = check.if_broken;
+Verdict verdict_of(const Check& check) {
+  if (check.state == CheckState::held || !check.is_required) return Verdict::passed;
+  if (check.state == CheckState::undecided) return Verdict::vacuous;
+  return check.is_allowed ? Verdict::passed : check.if_broken;
+}
+
+Verdict verdict_of(std::span<const Check> checks) {
+  Verdict worst = checks.empty() ? Verdict::vacuous : Verdict::passed;
+  for (const Check& check : checks) {
+    if (prevents_pass(check)) worst = std::ranges::max(worst, verdict_of(check), {}, severity_of);
   }
   return worst;
 }

@@ -1,11 +1,11 @@
 #include "sim/run/expect.h"
 
 #include <algorithm>
-#include <cstdlib>
 #include <string>
 #include <utility>
 
 #include "model/text.h"
+#include "sim/kernel/number_words.h"
 #include "sim/run/impact/impact.h"
 #include "sim/run/record_guards.h"
 
@@ -28,15 +28,11 @@ bool accepts_leaderless_state(const Expectation& row, const model::ClusterConfig
 }
 
 // "14.250 s"; negative during the boot.
-std::string seconds_text(Time at) {
-  const std::int64_t ms = at.us / 1000;
-  const std::string digits = std::to_string(1000 + std::abs(ms) % 1000);
-  return (at.us < 0 ? "-" : "") + std::to_string(std::abs(ms) / 1000) + "." + digits.substr(1) + " s";
-}
+std::string time_text(Time at) { return seconds_text(at.us) + " s"; }
 
 std::string fact_text(const model::ClusterConfig& config, Time at, model::NodeId teller, const model::Fact& fact) {
   std::string text{model::name_of(fact)};
-  text += " by " + config.name_of(teller) + " at " + seconds_text(at);
+  text += " by " + config.name_of(teller) + " at " + time_text(at);
   const char* separator = ": ";
   for (const model::FieldText& field : model::fields_of(fact, config)) {
     text += separator + std::string(field.name) + " " + field.text;
@@ -51,13 +47,18 @@ std::string amount_text(std::size_t harm, const Impact& impact) {
   if (!measure.is_exact() && (measure.value == 0 || measure.doubt == Doubt::never_succeeded)) return "";
   std::string text = measure.is_exact() ? "" : "at least ";
   if (!kHarmMeasures[harm].is_time()) return text + std::to_string(measure.value);
-  text += measure.value > 0 && measure.value < 10'000 ? std::to_string(measure.value) + " µs"
-                                                      : seconds_text({measure.value});
-  if (measure.most != INT64_MAX) text += " and at most " + seconds_text({measure.most});
+  text +=
+      measure.value > 0 && measure.value < 10'000 ? std::to_string(measure.value) + " µs" : time_text({measure.value});
+  if (measure.most != INT64_MAX) text += " and at most " + time_text({measure.most});
   const model::Duration longest = longest_episode(impact.episodes, harm);
   if (longest.us > 0 && measure.value - longest.us >= kNoticed.us)
-    text += " in total (the longest episode took " + seconds_text({longest.us}) + ")";
+    text += " in total (the longest episode took " + time_text({longest.us}) + ")";
   return text;
+}
+
+void leave_open(Doubt doubt, ExpectationResult& result) {
+  result.cure = words_of(doubt).cure;
+  result.needs_later_end = needs_later_end(doubt);
 }
 
 }  // namespace
@@ -111,7 +112,7 @@ void Expectations::on_step_over(Time at, const World& world, bool is_calm) {
     if (!is_lasting_state(row)) continue;
     results_[i].is_exercised = true;
     judge_state(i, at, false, world);
-    if (results_[i].decided) results_[i].found += " at " + seconds_text(at);
+    if (results_[i].decided) results_[i].found += " at " + time_text(at);
   }
   calm_since_ = is_calm ? std::optional(calm_since_.value_or(at)) : std::nullopt;
 }
@@ -168,7 +169,7 @@ void Expectations::judge_relation(std::size_t i, Time at, model::NodeId teller, 
                     is = field_text(row.field, config, teller, fact);
   if (row.form == Expectation::Form::same ? is == was : std::stoll(is) >= std::stoll(was)) return;
   results_[i].found =
-      fact_text(config, at, teller, fact) + ", but " + row.field + " was " + was + " at " + seconds_text(earlier.at);
+      fact_text(config, at, teller, fact) + ", but " + row.field + " was " + was + " at " + time_text(earlier.at);
   decide(i, false, at);
 }
 
@@ -180,7 +181,7 @@ void Expectations::look_for_overdue(std::size_t i, Time now) {
   const Time due = deadline_of(plan_.expectations[i], told.at);
   if (now <= due) return;
   results_[i].found =
-      "nothing until " + seconds_text(due) + " after " + fact_text(plan_.config, told.at, told.node, told.fact);
+      "nothing until " + time_text(due) + " after " + fact_text(plan_.config, told.at, told.node, told.fact);
   results_[i].culprit = oldest->second.number;
   decide(i, false, due);
 }
@@ -289,12 +290,17 @@ void Expectations::judge_harm(std::size_t i, const Impact& impact) {
   const Measure measure = impact.harms[row.harm];
   const CheckState state = check_limit(measure, row.least, row.most);
   const std::string amount = amount_text(row.harm, impact);
-  std::string_view doubt = explanation_of(measure.doubt);
-  if (state != CheckState::undecided) {
+  const std::string_view doubt = words_of(measure.doubt).reason;
+  if (state == CheckState::undecided) {
+    leave_open(measure.doubt, results_[i]);
+  } else {
     decide(i, state == CheckState::held, plan_.until);
-    doubt = doubt.substr(0, doubt.find(';'));  // a decided check needs no cure
   }
   results_[i].found = amount + (amount.empty() || doubt.empty() ? "" : ", and ") + std::string(doubt);
+  const bool counts_late_records = row.harm == harm_index("longest_wait_us") ||
+                                   (row.harm < kEpisodeKinds && is_client_wait(static_cast<EpisodeKind>(row.harm)));
+  if (state == CheckState::held && counts_late_records && 0 < row.most && row.most < kLate.us - 1)
+    results_[i].found += ", but a wait below 1 s does not count; write_p99 and read_p99 show such waits";
 }
 
 std::vector<ExpectationResult> Expectations::conclude(const Impact& impact) {
@@ -317,11 +323,13 @@ std::vector<ExpectationResult> Expectations::conclude(const Impact& impact) {
     const Measure forbidden = count_for_guard(plan_, row, impact);
     if (forbidden.value > 0) {
       results_[i].found = std::to_string(forbidden.value) + " of the records that were sent with acks=0 are lost";
+      results_[i].culprit = 0;
       decide(i, false, std::min(row.to, plan_.until));
       continue;
     }
     if (!forbidden.is_exact()) {
-      results_[i].found = explanation_of(forbidden.doubt);
+      results_[i].found = words_of(forbidden.doubt).reason;
+      leave_open(forbidden.doubt, results_[i]);
       continue;
     }
     const bool met = row.form == Expectation::Form::never || row.is_relation() ||
@@ -329,10 +337,10 @@ std::vector<ExpectationResult> Expectations::conclude(const Impact& impact) {
     decide(i, met, std::min(row.to, plan_.until));
     if (!met && row.times != 0) results_[i].found = std::to_string(progress_[i].count) + " times";
   }
-  for (ExpectationResult& result : results_) {
-    if (!result.met || plan_.origins.not_understood.empty()) continue;
-    result.met = result.decided = false;
-    result.found = "it held, but a part of the cluster's files was not understood; settle or exclude that part";
+  for (std::size_t i = 0; i < results_.size(); ++i) {
+    if (results_[i].decided || !results_[i].cure.empty() || !plan_.expectations[i].why_vacuous.empty()) continue;
+    results_[i].found = "the run ends at " + time_text(plan_.until);
+    results_[i].cure = "choose a later --until";
   }
   return std::move(results_);
 }

@@ -21,19 +21,6 @@ constexpr auto kGuardedFacts = std::to_array<GuardedFact>({
     {model::kFactIndex<model::RecordReordered>, harm_index("records_reordered")},
 });
 
-// Returns the filters that choose producers and partitions, as a pattern of losses. Any other filter, such as the
-// error, may match a record whose fate is open.
-FactPattern stream_filters_of(const FactPattern& pattern) {
-  const bool is_told_by_producer = pattern.fact == model::kFactIndex<model::RecordsFailed>;
-  FactPattern filters{kLossFact, {}};
-  for (const auto& [field, wanted] : pattern.fields) {
-    if (wanted.starts_with(' ')) continue;  // it compares two fields
-    if (field == "producer" || field == "partition" || field == "acks") filters.fields.emplace_back(field, wanted);
-    if (is_told_by_producer && (field == "node" || field == "broker")) filters.fields.emplace_back("producer", wanted);
-  }
-  return filters;
-}
-
 struct GuardedStreams {
   std::vector<StreamEnd> streams;
   bool are_all = true, has_real_writer = false;
@@ -60,10 +47,6 @@ GuardedStreams streams_of_guard(const model::ClusterConfig& config, const Expect
   return guarded;
 }
 
-bool needs_later_end(Doubt doubt) {
-  return doubt == Doubt::ongoing || doubt == Doubt::records_waiting || doubt == Doubt::uncommitted;
-}
-
 // `of_all` is the doubt about the count of all records.
 Doubt doubt_of_streams(const GuardedStreams& guarded, bool is_about_losses, Doubt of_all) {
   const std::vector<StreamEnd>& streams = guarded.streams;
@@ -75,13 +58,36 @@ Doubt doubt_of_streams(const GuardedStreams& guarded, bool is_about_losses, Doub
 
 }  // namespace
 
+FactPattern stream_filters_of(const FactPattern& pattern) {
+  const bool is_told_by_producer = pattern.fact == model::kFactIndex<model::RecordsFailed>;
+  FactPattern filters{kLossFact, {}};
+  for (const auto& [field, wanted] : pattern.fields) {
+    if (wanted.starts_with(' ')) continue;  // it compares two fields
+    if (field == "producer" || field == "partition" || field == "acks") filters.fields.emplace_back(field, wanted);
+    if (is_told_by_producer && (field == "node" || field == "broker")) filters.fields.emplace_back("producer", wanted);
+  }
+  return filters;
+}
+
+std::optional<std::size_t> limited_harm(const Expectation& row) {
+  if (row.form == Expectation::Form::harm) return row.harm;
+  const auto guarded = std::ranges::find(kGuardedFacts, row.pattern.fact, &GuardedFact::fact);
+  if (row.form != Expectation::Form::never || guarded == kGuardedFacts.end()) return std::nullopt;
+  return guarded->harm;
+}
+
 Measure count_for_guard(const Plan& plan, const Expectation& guard, const Impact& impact) {
-  const auto row = std::ranges::find(kGuardedFacts, guard.pattern.fact, &GuardedFact::fact);
-  if (guard.form != Expectation::Form::never || guard.is_invariant() || row == kGuardedFacts.end()) return exactly(0);
-  const Doubt of_all = impact.harms[row->harm].doubt;
+  const std::optional<std::size_t> harm = limited_harm(guard);
+  if (guard.form != Expectation::Form::never || !harm) return exactly(0);
+  const Doubt of_all = impact.harms[*harm].doubt;
   if (of_all == Doubt::no_figures || of_all == Doubt::no_producer) return exactly(0);
   const GuardedStreams guarded = streams_of_guard(plan.config, guard, impact);
-  return {guarded.silently_lost, doubt_of_streams(guarded, row->fact == kLossFact, of_all)};
+  const bool loses_in_span = std::ranges::any_of(impact.episodes, [&](const Episode& episode) {
+    return episode.kind == EpisodeKind::records_lost && episode.until >= guard.from;
+  });
+  // The guard's own count is 0, so it does not matter that the count of the other records is a sample.
+  return {guard.from <= Time{0} || loses_in_span ? guarded.silently_lost : 0,
+          doubt_of_streams(guarded, guard.pattern.fact == kLossFact, of_all == Doubt::sampled ? Doubt::none : of_all)};
 }
 
 }  // namespace sim

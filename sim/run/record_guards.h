@@ -8,11 +8,18 @@
 
 namespace sim {
 
+// Returns the index in kHarmMeasures that a limit or a guard on records is about. Other expectations give nullopt.
+std::optional<std::size_t> limited_harm(const Expectation& row);
+
+// Returns the filters that choose producers and partitions, as a pattern of losses. Any other filter, such as the
+// error, may match a record whose fate is open.
+FactPattern stream_filters_of(const FactPattern& pattern);
+
 // Returns the count that the guard forbids, for a run that has not emitted a matching fact. The count is above 0 only
 // for lost records with acks=0, which have no fact.
 //
-// The result is exactly 0 for any other kind of expectation, and for a named invariant. So it is in a search, which
-// keeps no figures, and in a scenario without producers, because one guard may cover a whole folder.
+// The result is exactly 0 for any other kind of expectation. So it is in a search, which keeps no figures, and in a
+// scenario without producers, because one guard may cover a whole folder.
 Measure count_for_guard(const Plan& plan, const Expectation& guard, const Impact& impact);
 
 }  // namespace sim

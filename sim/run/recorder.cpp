@@ -174,7 +174,7 @@ void Recorder::on_fault(const AppliedFault& applied) {
   }
   quiet_.on_fault(plan_, applied);
   if (is_past_end_) return;
-  outcome_.faults.push_back({applied, {}, outcome_.facts.size(), world_->events()});
+  outcome_.faults.push_back({applied, {}, outcome_.facts.size(), world_->events(), world_->controller()});
   if (observer_ != nullptr) observer_->on_fault(applied);
 }
 

@@ -1,19 +1,15 @@
 #include "sim/run/run.h"
 
 #include <algorithm>
-#include <atomic>
 #include <utility>
 
-#include "model/base/ensure.h"
 #include "model/rules/defect.h"
-#include "sim/kernel/fault_moment.h"
-#include "sim/kernel/session.h"
+#include "sim/run/blind_spots.h"
 #include "sim/run/checks.h"
 #include "sim/run/exit_codes.h"
 #include "sim/run/recorder.h"
 #include "sim/run/session_verdict.h"
 #include "sim/run/story_facts.h"
-#include "sim/run/threads.h"
 
 namespace sim {
 namespace {
@@ -39,7 +35,8 @@ void judge_catches(const Plan& plan, Outcome& outcome) {
     ExpectationResult& result = outcome.expectations[i];
     result.at = plan.until;
     result.decided = result.met = ends_with_breach(planted, run(planted, {.decides_liveness = true}));
-    if (!result.met) result.found = "with this seed, the defect breaks no invariant, so the scenario is stale";
+    result.found = result.met ? "" : "with this seed, the defect breaks no invariant, so the scenario is stale";
+    result.cure = result.met ? "" : "try another seed";
   }
 }
 
@@ -48,11 +45,6 @@ void judge_catches(const Plan& plan, Outcome& outcome) {
 std::uint64_t cost_of(const Plan& plan, const Outcome& outcome) {
   return std::max<std::uint64_t>(outcome.events + plan.config.partitions.size() * outcome.impact.series.samples.size(),
                                  1);
-}
-
-std::uint64_t moments_for(std::uint64_t cost) {
-  constexpr std::uint64_t kEventsOfAllMoments = 6'000'000;
-  return std::clamp<std::uint64_t>(kEventsOfAllMoments / cost, 3, 20);
 }
 
 bool is_checked(const Outcome& outcome, std::size_t invariant) {
@@ -112,12 +104,7 @@ void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& out
     recorder.take_sample();
   }
   recorder.expectations().run(world);
-  std::vector<FaultEffect> effects = world.fault_effects();
-  // A drill asks whether the program felt its failure as a whole, of which a reset may have found no connection.
-  if (plan.config.has_application() && !plan.session->drill.empty()) {
-    for (FaultEffect& effect : effects) effect.acted = true;
-  }
-  for (RecordedFault& fault : outcome.faults) fault.effect = effects[fault.applied.row];
+  for (RecordedFault& fault : outcome.faults) fault.effect = world.fault_effects()[fault.applied.row];
   recorder.conclude();
 
   outcome.seed = plan.seed;
@@ -127,12 +114,13 @@ void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& out
   recorder.decide_liveness(world);
   outcome.expectations = recorder.expectations().conclude(outcome.impact);
   judge_catches(plan, outcome);
+  doubt_blind_limits(plan, outcome);
   outcome.losses_are_expected =
       !outcome.impact.losses.empty() && std::all_of(outcome.impact.losses.begin(), outcome.impact.losses.end(),
                                                     [&](const RecordedFact& loss) { return expects_loss(plan, loss); });
-  std::vector<RunCheck> checks = checks_of(plan, outcome, effects);
-  if (plan.config.has_application()) add_session_checks(plan, outcome, checks);
-  outcome.verdict = verdict_of(checks);
+  outcome.checks = checks_of(plan, outcome);
+  if (plan.config.has_application()) add_session_checks(plan, outcome);
+  outcome.verdict = verdict_of(outcome.checks);
 }
 
 namespace {
@@ -157,26 +145,6 @@ Outcome run_for_story(const Plan& plan, Observer* observer) {
   options.decides_liveness = true;
   StoryFacts story(plan);
   return carry_out(plan, options, &story);
-}
-
-std::vector<Outcome> run_seeds(const Plan& plan, std::uint64_t first, std::uint64_t last, int jobs,
-                               const RunOptions& options) {
-  if (last < first) return {};
-  const auto count = static_cast<std::size_t>(last - first + 1);
-  const std::size_t workers = std::min(count, static_cast<std::size_t>(std::max(jobs, 1)));
-  // One observer cannot follow several runs at once.
-  ENSURE(workers == 1 || options.observer == nullptr);
-  std::vector<Outcome> outcomes(count);
-  std::atomic<std::size_t> next{0};
-  const auto work = [&](std::size_t) {
-    Plan own = plan;
-    for (std::size_t i = next++; i < count; i = next++) {
-      set_seed(own, first + i);
-      outcomes[i] = run(own, options);
-    }
-  };
-  on_threads(workers, work);
-  return outcomes;
 }
 
 }  // namespace sim

@@ -9,6 +9,7 @@
 #include "sim/kernel/observer.h"
 #include "sim/kernel/plan.h"
 #include "sim/kernel/trace_ring.h"
+#include "sim/run/check.h"
 #include "sim/run/impact/impact.h"
 #include "sim/run/impairment_spans.h"
 
@@ -19,6 +20,7 @@ struct RecordedFault {
   FaultEffect effect;
   std::size_t facts_before = 0;  // of Outcome::facts, those that had been told when it happened
   std::uint64_t events_before = 0;
+  model::NodeId controller = model::kNoNode;  // when the fault struck
 };
 struct ExpectationResult {
   bool decided = false;  // false: the run could not judge it
@@ -27,6 +29,8 @@ struct ExpectationResult {
   std::string found;          // what was there instead, or the nearest fact of that name
   std::int64_t culprit = 0;   // of a broken invariant: which fact of its pattern's kind broke it, from 1
   bool is_exercised = false;  // of an invariant: the run had a fact that could have broken it
+  std::string cure{};         // if it is undecided, for the reason in `found`
+  bool needs_later_end = false;
 };
 
 struct InvariantResult {  // by model::InvariantId
@@ -41,12 +45,6 @@ struct InvariantResult {  // by model::InvariantId
   model::Breach breach;
   std::vector<PastEvent> before;  // the last events at the breach's broker
 };
-
-// `internal_error`: the ledger does not balance, which is a bug of this program.
-enum class Verdict : std::uint8_t { passed, safety_violated, not_met, vacuous, internal_error };
-inline constexpr std::size_t kVerdicts = 5;
-std::string_view name_of(Verdict verdict);
-int exit_code(Verdict verdict);  // of exit_codes.h
 
 struct Outcome {
   std::uint64_t seed = 0;
@@ -68,7 +66,8 @@ struct Outcome {
   // From the end of the last fault to the end of the run; negative: one was still at work. What must come back when the
   // faults are over is judged if that was long enough (Invariant::settles).
   model::Duration quiet{-1};
-  Verdict verdict = Verdict::vacuous;  // see checks.h
+  std::vector<Check> checks;           // ascending by subject
+  Verdict verdict = Verdict::vacuous;  // of the checks
 };
 
 struct RunOptions {
@@ -89,15 +88,9 @@ class World;
 // The rest of run(), for a world that the recorder watches. The world may have begun if the plan has no expectations.
 void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& outcome);
 
-// Many seeds of one plan, on `jobs` threads; results in the order of the seeds.
-std::vector<Outcome> run_seeds(const Plan& plan, std::uint64_t first, std::uint64_t last, int jobs,
-                               const RunOptions& options);
-
 // Returns what the run has cost, in events, and at least 1. Limits count this instead of time, so that an answer is the
 // same on every machine. The set-up and the samples cost about one event for each partition and sample.
 std::uint64_t cost_of(const Plan& plan, const Outcome& outcome);
-// Returns at how many moments to try a plan whose run has that cost: 20, or for large plans as few as 3.
-std::uint64_t moments_for(std::uint64_t cost);
 
 // False if a gap has suspended the invariant, or if the run gave no chance to check a liveness invariant.
 bool is_checked(const Outcome& outcome, std::size_t invariant);

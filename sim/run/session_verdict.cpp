@@ -1,7 +1,10 @@
 #include "sim/run/session_verdict.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
+#include "sim/kernel/number_words.h"
 #include "sim/kernel/session.h"
 #include "sim/run/application_checks.h"
 
@@ -61,72 +64,137 @@ bool is_felt(const Plan& plan, const Outcome& outcome, Time from) {
                              [&](const Episode& episode) { return !episode.clients.empty() && episode.until > from; });
 }
 
+Check open_check(std::string name, std::string reason, std::string cure = "") {
+  return {Check::Subject::run, 0, std::move(name), CheckState::undecided, std::move(reason), std::move(cure)};
+}
+
 // A lone fault must concern the application. Among several, one that does is enough, as in a rolling restart.
-void add_untested_faults(const Plan& plan, const Outcome& outcome, std::vector<Untested>& untested) {
-  using enum Untested::Kind;
+void add_untested_faults(const Plan& plan, const Outcome& outcome, std::vector<Check>& checks) {
   const Session& session = *plan.session;
-  std::optional<std::size_t> first;
+  const auto dated = [&](const AppliedFault& applied) {
+    return fmt::format(R"("{}" at {} s)", plan.faults[applied.row].text, seconds_text(applied.at.us));
+  };
+  const Time end = outcome.impact.application_end.value_or(plan.until);
+  const AppliedFault* first = nullptr;
   bool is_related = false;
-  for (std::size_t i = 0; i < outcome.faults.size(); ++i) {
-    const AppliedFault& applied = outcome.faults[i].applied;
+  for (const RecordedFault& recorded : outcome.faults) {
+    const AppliedFault& applied = recorded.applied;
     const Fault& fault = plan.faults[applied.row];
     if (applied.undo || applied.at < Time{0} || fault.kind == FaultKind::start || fault.kind == FaultKind::resume ||
         fault.kind == FaultKind::heal)
       continue;
-    first = first.value_or(i);
+    if (first == nullptr) first = &applied;
     is_related |= !is_unrelated(plan, outcome, applied);
-    if (session.drill.empty() &&
-        !has_traffic_during(plan, outcome, applied.at, fault.lasts ? applied.at + *fault.lasts : plan.until))
-      untested.push_back({idle_fault, i});
+    if (!session.drill.empty() ||
+        has_traffic_during(plan, outcome, applied.at, fault.lasts ? applied.at + *fault.lasts : plan.until))
+      continue;
+    const std::string cause =
+        end <= applied.at ? fmt::format(", because it had ended at {} s", seconds_text(end.us)) : "";
+    checks.push_back(open_check("fault", "the application neither wrote nor read during " + dated(applied) + cause,
+                                "move the fault, or let the application work for longer"));
   }
-  if (first && !is_related) untested.push_back({unrelated_fault, *first});
+  if (first != nullptr && !is_related)
+    checks.push_back(open_check("fault", dated(*first) + " hit no broker that holds a partition of the application",
+                                "name a role, such as leader(t-0)"));
   if (session.drill.empty() || session.drill == kHealthyRow || !session.application_faults.empty()) return;
-  if (!first) untested.push_back({row_not_struck});
-  if (first && !is_felt(plan, outcome, outcome.faults[*first].applied.at)) untested.push_back({unfelt_fault, *first});
+  if (first == nullptr || !is_felt(plan, outcome, first->at))
+    checks.push_back(
+        open_check("fault", "the program never felt the failure", "let it write or read for some seconds longer"));
+}
+
+void add_untested(const Plan& plan, const Outcome& outcome, std::vector<Check>& checks) {
+  const Session& session = *plan.session;
+  const auto last_traffic = std::find_if(session.inputs.rbegin(), session.inputs.rend(), is_traffic);
+  if (last_traffic == session.inputs.rend())
+    return checks.push_back(open_check(
+        "traffic", "the application neither wrote nor read",
+        session.drill.empty() ? "" : "let it connect to KAFKA_BOOTSTRAP_SERVERS, and give a reader --feed TOPIC"));
+  const std::int64_t read = outcome.impact.consumers[plan.config.consumer_index(plan.config.application)].read;
+  if (!session.drill.empty() && !session.has_feed && session.writers.empty() && read == 0)
+    return checks.push_back(open_check("traffic", "the application found no record to read", "add --feed TOPIC"));
+  if (session.has_feed && outcome.impact.application.fed_and_fetched == 0)
+    checks.push_back(
+        open_check("traffic", "the application fetched no record of the feed", "give --feed a topic that it reads"));
+  if (session.has_check && !session.check_exit) checks.push_back(open_check("check", "--check did not run to its end"));
+  add_untested_faults(plan, outcome, checks);
+  for (const ApplicationFault& fault : session.application_faults) {
+    const std::string quoted = '"' + fault.text + '"';
+    if (!fault.at)
+      checks.push_back(
+          open_check("fault", quoted + " never happened", "let the application work and commit for longer"));
+    if (fault.at && last_traffic->at < *fault.at + fault.lasts)
+      checks.push_back(open_check("fault", "the application neither wrote nor read after " + quoted,
+                                  "let it wait longer than its session.timeout.ms"));
+  }
+}
+
+void add_command_end(const Session& session, std::vector<Check>& checks) {
+  if (session.command_stop != CommandStop::interrupted) {
+    if (session.command_exit.value_or(0) == 0) return;
+    const std::string end = session.command_stop == CommandStop::killed
+                                ? " did not end on SIGTERM, and needed SIGKILL"
+                                : fmt::format(" ended with exit code {}", session.command_exit.value_or(0));
+    checks.push_back({Check::Subject::run, 0, "command", CheckState::broken, session.name + end});
+  } else if (session.command_exit) {
+    checks.push_back(open_check("command", "--check was interrupted before it had ended"));
+  } else if (session.has_check) {
+    // A command that was stopped at --until has no exit code either, so the signal may have reached either process.
+    checks.push_back(
+        open_check("command", "the session was interrupted before --check had ended; --check runs after the command"));
+  } else {
+    checks.push_back(open_check("command", session.name + " was interrupted before it had ended",
+                                "let it end, or stop it with --until"));
+  }
+}
+
+void add_simulator_limits(const Session& session, std::vector<Check>& checks) {
+  const auto add = [&](const std::string& reason) { checks.push_back(open_check("simulator", reason)); };
+  const auto blocking = std::ranges::find(session.refusals, true, &Refusal::blocks);
+  if (!session.limit.empty()) {
+    add("the session reached its limit of " + session.limit);
+  } else if (blocking != session.refusals.end()) {
+    add("a refusal kept the application from writing or reading: " + blocking->sentence);
+  }
+  if (!session.awaited_topics.empty())
+    add("a fault or an expectation names " + first_few(session.awaited_topics, "topics") + ", which nobody created");
+  if (session.behind >= kBehindMax)
+    add(fmt::format("the simulation fell {} behind the clock, so the clients' timeouts did not fit the cluster",
+                    short_seconds(session.behind)));
 }
 
 }  // namespace
 
-std::vector<Untested> untested_in(const Plan& plan, const Outcome& outcome) {
-  using enum Untested::Kind;
+void add_session_checks(const Plan& plan, Outcome& outcome) {
   const Session& session = *plan.session;
-  const auto last_traffic = std::find_if(session.inputs.rbegin(), session.inputs.rend(), is_traffic);
-  if (last_traffic == session.inputs.rend()) return {{no_traffic}};
-  std::vector<Untested> untested;
-  const std::int64_t read = outcome.impact.consumers[plan.config.consumer_index(plan.config.application)].read;
-  if (session.has_feed && outcome.impact.application.fed_and_fetched == 0) untested.push_back({feed_unread});
-  if (!session.drill.empty() && !session.has_feed && session.writers.empty() && read == 0) return {{no_records}};
-  if (session.has_check && !session.check_exit) untested.push_back({check_unfinished});
-  add_untested_faults(plan, outcome, untested);
-  for (std::size_t i = 0; i < session.application_faults.size(); ++i) {
-    const ApplicationFault& fault = session.application_faults[i];
-    if (!fault.at) untested.push_back({not_struck, i});
-    if (fault.at && last_traffic->at < *fault.at + fault.lasts) untested.push_back({not_resumed, i});
-  }
-  return untested;
-}
-
-void add_session_checks(const Plan& plan, Outcome& outcome, std::vector<RunCheck>& checks) {
-  const Session& session = *plan.session;
+  std::vector<Check>& checks = outcome.checks;
   outcome.losses_are_expected |= allows_harm(plan, outcome, "records_lost");
   if (session.fingerprint != outcome.fingerprint) {
-    checks.clear();  // they are about another run
+    // The other checks are about another run.
+    checks = {open_check(
+        "replay",
+        fmt::format("this replay differs from the session, whose fingerprint was {}, so its figures are not valid; "
+                    "the file was edited, or another version of Fencepost saved it",
+                    hex16(session.fingerprint.value_or(0))),
+        session.stored.verdict.empty() ? "" : "`run` shows the stored result")};
     return;
   }
-  if (severity_of(verdict_of(checks)) >= severity_of(Verdict::safety_violated)) return;
-  for (std::size_t i = plan.config.modelled_producers(); i < outcome.impact.producers.size(); ++i)
-    outcome.failing_loss += outcome.losses_are_expected ? 0 : outcome.impact.producers[i].lost;
-  if (session.command_exit) checks.push_back(broken_if(*session.command_exit != 0));
-  for (const ApplicationCheck& check : application_checks(plan, outcome)) {
-    if (session.is_strict || check.kind == ApplicationCheck::Kind::check) checks.push_back(broken_if(check.fails()));
-  }
-  checks.push_back(undecided_unless(untested_in(plan, outcome).empty()));
-  checks.push_back(undecided_unless(std::ranges::none_of(session.refusals, &Refusal::blocks)));
-  checks.push_back(undecided_unless(session.awaited_topics.empty()));
+  const bool is_model_wrong = severity_of(verdict_of(checks)) >= severity_of(Verdict::safety_violated);
+  add_command_end(session, checks);
+  add_simulator_limits(session, checks);
+  add_untested(plan, outcome, checks);
+  std::ranges::move(application_checks(plan, outcome), std::back_inserter(checks));
+  std::ranges::stable_sort(checks, {}, &Check::subject);
+  if (is_model_wrong) return;
   // A late, exhausted or interrupted simulator can make a command or an expectation fail, but it cannot invent a loss.
-  if (session.behind >= kBehindMax || !session.limit.empty() || session.command_stop == CommandStop::interrupted)
-    checks = {RunCheck{}};
-  checks.push_back(broken_if(outcome.failing_loss > 0));
+  const bool is_distorted =
+      session.behind >= kBehindMax || !session.limit.empty() || session.command_stop == CommandStop::interrupted;
+  for (Check& check : checks) {
+    const bool is_loss = check.subject == Check::Subject::application && check.name == "lost";
+    if (is_loss && prevents_pass(check)) outcome.failing_loss = check.amount;
+    if (!is_loss && is_distorted) check.if_broken = Verdict::vacuous;
+    // A drill asks whether the program felt its failure as a whole, of which a reset may have found no connection.
+    if (check.subject == Check::Subject::fault && !session.drill.empty()) check.is_required = false;
+  }
 }
 
 }  // namespace sim

@@ -1,13 +1,10 @@
 #include "sim/run/tally.h"
 
 #include <algorithm>
-#include <atomic>
 #include <string_view>
 
 #include "model/base/ensure.h"
-#include "sim/kernel/fault_moment.h"
 #include "sim/run/run.h"
-#include "sim/run/threads.h"
 
 namespace sim {
 
@@ -66,41 +63,8 @@ Tally tally_of(const Plan& plan, const Outcome& outcome) {
     tally.failed += producer.failed;
     tally.lost += producer.lost;
   }
-  for (std::size_t i = 0; i < outcome.invariants.size(); ++i) {
-    if (outcome.invariants[i].broken) tally.broken.emplace_back(model::invariants()[i].name);
-  }
-  for (std::size_t i = 0; i < outcome.expectations.size(); ++i) {
-    const ExpectationResult& result = outcome.expectations[i];
-    if (plan.expectations[i].is_invariant() && result.decided && !result.met)
-      tally.broken.push_back(plan.expectations[i].name);
-  }
   tally.events = outcome.events;
-  tally.harms = outcome.impact.harms;
   return tally;
-}
-
-Tally run_tallied(const Plan& plan) {
-  MessageCounter counter;
-  RunOptions options;
-  options.keep_figures = options.decides_liveness = true;
-  options.observer = &counter;
-  Tally tally = tally_of(plan, run(plan, options));
-  tally.messages = counter.messages();
-  return tally;
-}
-
-std::vector<Tally> run_tallied(const Plan& plan, std::uint64_t first, std::uint64_t last, int jobs) {
-  ENSURE(first <= last && jobs > 0);
-  std::vector<Tally> tallies(static_cast<std::size_t>(last - first + 1));
-  std::atomic<std::size_t> next{0};
-  on_threads(std::min(tallies.size(), static_cast<std::size_t>(jobs)), [&](std::size_t) {
-    Plan own = plan;
-    for (std::size_t i = next++; i < tallies.size(); i = next++) {
-      set_seed(own, first + i);
-      tallies[i] = run_tallied(own);
-    }
-  });
-  return tallies;
 }
 
 namespace {
@@ -139,11 +103,6 @@ Tally median_of(const std::vector<Tally>& tallies) {
   for (std::size_t i = 0; i < kMessageGroups; ++i)
     middle.messages[i] = median(tallies, [i](const Tally& tally) { return tally.messages[i]; });
   middle.events = median(tallies, [](const Tally& tally) { return tally.events; });
-  for (std::size_t i = 0; i < middle.harms.size(); ++i) {
-    std::vector<Measure> measures;
-    for (const Tally& tally : tallies) measures.push_back(tally.harms[i]);
-    middle.harms[i] = median_of(std::move(measures));
-  }
   return middle;
 }
 

@@ -1,6 +1,4 @@
-// What a run cost those who use the cluster: how long nobody controlled it, nobody led a partition, no write was
-// acknowledged; what was lost, and how many messages it took. For comparing runs, not for judging one.
-// The figures are those of Outcome, made dense.
+// The figures of one run that only `compare` shows: outages by partition, silences by producer, and messages.
 #pragma once
 
 #include <array>
@@ -37,8 +35,6 @@ struct Tally {
   std::int64_t lost = 0;                                // of those acknowledged, by design or not
   std::array<std::int64_t, kMessageGroups> messages{};  // that arrived
   std::uint64_t events = 0;
-  Harms harms{};
-  std::vector<std::string> broken{};  // the names of the broken invariants, including the user's; a median has none
   bool operator==(const Tally&) const = default;
 };
 
@@ -55,10 +51,6 @@ class MessageCounter final : public Observer {
 
 // What an outcome with figures says, but for the messages.
 Tally tally_of(const Plan& plan, const Outcome& outcome);
-
-Tally run_tallied(const Plan& plan);
-// Many seeds on `jobs` threads, in the order of the seeds.
-std::vector<Tally> run_tallied(const Plan& plan, std::uint64_t first, std::uint64_t last, int jobs);
 
 // Of each figure by itself the median, of an even number of runs the lower of the two in the middle. Not empty.
 Tally median_of(const std::vector<Tally>& tallies);

@@ -4,22 +4,35 @@
 #include <algorithm>
 #include <atomic>
 #include <cstddef>
+#include <exception>
 #include <thread>
 #include <vector>
 
 namespace sim {
 
-// Calls work(0) on this thread and work(1) to work(count - 1) on others, and waits for all. It must not throw.
+// Calls work(0) on this thread and work(1) to work(count - 1) on others, and waits for all. An exception
+// is thrown again on this thread.
 template <typename Work>
 void on_threads(std::size_t count, const Work& work) {
 #ifdef __wasi__
   // The playground's WebAssembly module has no threads.
   for (std::size_t i = 0; i < std::max<std::size_t>(count, 1); ++i) work(i);
 #else
+  std::vector<std::exception_ptr> failures(std::max<std::size_t>(count, 1));
+  const auto guarded = [&](std::size_t i) {
+    try {
+      work(i);
+    } catch (...) {
+      failures[i] = std::current_exception();
+    }
+  };
   std::vector<std::thread> threads;
-  for (std::size_t i = 1; i < count; ++i) threads.emplace_back([&work, i] { work(i); });
-  work(0);
+  for (std::size_t i = 1; i < count; ++i) threads.emplace_back(guarded, i);
+  guarded(0);
   for (std::thread& thread : threads) thread.join();
+  for (const std::exception_ptr& failure : failures) {
+    if (failure) std::rethrow_exception(failure);
+  }
 #endif
 }
 

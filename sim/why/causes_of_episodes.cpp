@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "sim/kernel/fault_moment.h"
+#include "sim/run/experiment/paired.h"
 #include "sim/run/impact/episodes.h"
 #include "sim/why/needs.h"
 
@@ -76,8 +76,9 @@ void mark_decisive(const std::string& halved, const std::vector<Episode>& rerun,
   if (std::ranges::none_of(episode.phases, is_tried)) return;
   const model::Duration gain = episode.length() - time_in_harm(episode, rerun);
   for (Phase& phase : episode.phases) {
+    const std::int64_t at_stake = std::min(model::milliseconds(phase.value), episode.length()).us;
     if (is_tried(phase))
-      phase.is_decisive = gain >= std::max(kNoticed, std::min(model::milliseconds(phase.value), episode.length()) / 10);
+      phase.is_decisive = gain >= kNoticed && is_better(true, exactly(at_stake - gain.us), exactly(at_stake));
   }
 }
 
@@ -172,7 +173,6 @@ class CauseProver {
       is_spent_ = is_spent_ || events_ + outcome_.events > kRerunEvents;
       if (is_spent_) return false;
       Plan plan = plan_;
-      set_seed(plan, outcome_.seed);
       plan = without_faults(std::move(plan), rows);
       plan.until = until_;
       plan.expectations.clear();
@@ -266,7 +266,6 @@ void prove_timeouts(const Plan& plan, ApplySetting apply, std::span<Episode> epi
   trials.resize(std::min<std::size_t>(trials.size(), static_cast<std::size_t>(kRerunEvents / cost_of(plan, outcome))));
   for (const Trial& trial : trials) {
     Plan changed = plan;
-    set_seed(changed, outcome.seed);
     changed.until = std::min(trial.until, plan.until);
     changed.expectations.clear();
     const bool is_accepted = apply(changed, trial.setting);

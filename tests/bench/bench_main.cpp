@@ -23,6 +23,7 @@
 #include "tests/bench/fetch_loop_bare.h"
 #include "tests/bench/fetch_loop_plan.h"
 #include "tests/bench/times.h"
+#include "tests/support/sim/seeds.h"
 
 using bench::median;
 using bench::seconds_since;
@@ -121,10 +122,10 @@ double gain_of_two_workers() {
   std::vector<double> gains;
   for (int round = 0; round < kRounds; ++round) {
     auto start = bench::seconds_now();
-    sim::run_seeds(plan, 1, kParallelRuns, 1, {});
+    tests::outcomes_of_seeds(plan, 1, kParallelRuns, 1);
     const double one = seconds_since(start);
     start = bench::seconds_now();
-    sim::run_seeds(plan, 1, kParallelRuns, 2, {});
+    tests::outcomes_of_seeds(plan, 1, kParallelRuns, 2);
     gains.push_back(one / seconds_since(start));
   }
   return median(gains);

@@ -113,7 +113,7 @@ def test_why_in_json():
 def test_verdict():
     """The verdict of run and test gives the worst harm"""
     stop = "--rate 10 --fault 'crash brokers at 10s'"
-    has(said(f"run {stop}"), "PASS the invariants held · writes and reads stopped for 50.0 s and did not resume")
+    has(said(f"run {stop}"), "PASS the invariants held · writes and reads stopped for 50.0 s and never resumed")
     lacks(said(f"run {stop}"), "resume after")
     (harm,) = re.findall(r"· writes[a-z ]* stopped for [\d.]+ s", said("run @two-zones"))
     has(said("test @two-zones"), harm)

@@ -66,10 +66,10 @@ def test_text():
     same(result.out.splitlines()[-1], "1 passed, 3 failed")
     same(result.returncode, 65)
     line, _ = line_of("s/red.json", RED)
-    has(result.out, f"\n  s/red.json:{line}: expected at 64 s controller is b2; found: b1\n")
+    has(result.out, f"\n  BROKEN     s/red.json:{line}: expected at 64 s controller is b2; found: b1\n")
     has(result.out, 'error[unknown-key]: "crsh" is not a fault')
     has(result.out, 'error[unknown-key]: "titel" is not')
-    has(result.out, "never happened: the fact it waits for was not emitted")
+    has(" ".join(result.out.split()), "never happened: the fact it waits for was not emitted")
     same(result.err, LEFT_OUT)
 
 
@@ -88,7 +88,7 @@ def test_broken_invariant():
     result = run(*arguments)
     same(result.returncode, 10)
     broken = "controller-epoch-grows violated at "
-    has(result.out, "  good/one.json: " + broken)
+    has(result.out, "FAIL  good/one.json", "  BROKEN     " + broken)
     has(run(*arguments, "--format", "github").out, "title=one%3A controller-epoch-grows broken::" + broken)
     report = run(*arguments, "--format", "junit").out
     same(junit_schema.errors_of(report), [])
@@ -182,7 +182,7 @@ def test_never():
     same(run("test", loss).returncode, 0)
     result = run("test", loss, "--never", "record_lost")
     same(result.returncode, 11)
-    has(result.out, ": expected never record_lost; found: record_lost by ")
+    has(result.out, " expected never record_lost; found: record_lost by ")
     # One producer's records, of which the scenario has one.
     result = run("test", loss, "--never", "record_lost producer=p1")
     same(result.returncode, 11)

@@ -53,7 +53,8 @@ def test_filters():
 
 def test_growing_loss():
     """A loss that goes on at the end is a lower bound, and one that has ended is exact"""
-    same([code(*ZOMBIE, "--expect", f"records_lost <= {most}") for most in (500, 5)], [UNDECIDED, BROKEN])
+    limits = [f"records_lost <= {most}" for most in (500, 5)]
+    same([code(*ZOMBIE, "--until", "60s", "--expect", limit) for limit in limits], [UNDECIDED, BROKEN])
     same(code(*ZOMBIE[:-1], ZOMBIE[-1] + " for 15s", "--expect", "records_lost <= 500"), HELD)
 
 
@@ -70,6 +71,7 @@ def test_spellings():
     for plain, *others in [
         ["crash b1,b2 at 10s for 90s", "crash b1 and b2 after 10s for 1m30s", "crash b1, b2 at 10s for 1 min 30 s"],
         ["cut b1 from b2 at 10s for 30s", "cut b1 from b2 from 10s until 40s", "cut b1 and b2 at 10s for 30 seconds"],
+        ["isolate b1,b2 at 10s", "isolate b1 and b2 at 10s"],
         ["crash b1 at 10s..25s", "crash b1 at 10..25s", "crash b1 at 10 .. 25 seconds"],
     ]:
         same(len({result("--fault", each, "--seed", "2")["fingerprint"] for each in [plain, *others]}), 1)

@@ -96,7 +96,7 @@ def test_vacuous():
         same(PLACE.run("validate", losing(guard)).returncode, 0)
         done = PLACE.run("test", losing(guard))
         same((guard, done.returncode), (guard, 12))
-        has(done.out, hint)
+        has(" ".join(done.out.split()), hint)
     for fact in ["controller_elected", "broker_unregistered", "quorum_role role=Leader"]:
         same(PLACE.run("run", *CRASH, "--never", fact).returncode, 12)
         same(PLACE.run("find", *CRASH, "--expect", fact).returncode, 12)

@@ -100,9 +100,9 @@ def test_spellings():
     for spelling, name in [("0.11", "0.11.0"), ("2.4.01", "2.4.1")]:
         question = ["--kafka-version", spelling, "--until", "2s", "--set", "acks=1", "--set", "acks=all"]
         expected = run("run", *question[2:], "--kafka-version", name).out.splitlines()
-        same(run("run", *question).out.splitlines()[:-1], expected[:-1])  # the last line repeats the command
+        same(run("run", *question).out.splitlines()[:-2], expected[:-2])  # the next line repeats the command
         same(run("new", f"{name}.json", *question).returncode, 0)
-        same(run("run", f"{name}.json").out.splitlines()[1:-1], expected[1:-1])
+        same(run("run", f"{name}.json").out.splitlines()[1:-2], expected[1:-2])
         same(run("find", "--kafka-version", spelling, "--runs", "2").returncode in (64, 65, 70), False)
 
 

@@ -131,7 +131,7 @@ def test_without_file():
     """The options, the command that repeats their run, and the file that `new` saves give the same run"""
     text = call(f"run {RACK_CRASH}").out
     has(" ".join(text.split()), "6 brokers", "12 partitions", "because of the crash of rack b")
-    same(PLACE.run(*shlex.split(text.split("again: ")[1])[1:]).out, text)
+    same(PLACE.run(*shlex.split(text.split("again: ")[1].splitlines()[0])[1:]).out, text)
     same(call(f"new saved {RACK_CRASH}").returncode, 0)
     has(text, result("run saved.json")["fingerprint"])
     for command in ("why", "why no_leader", "report", "compare", "export --format mermaid"):

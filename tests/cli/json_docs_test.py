@@ -134,7 +134,8 @@ def documents_of(section):
         return printed("run", *library, late, limited, stranded, "s/dark.json", "large.json", "--format", "jsonl")
     topics = [row["name"] for row in each(["describe"])[0]["topics"]] if section == "describe" else []
     return {
-        "run_seeds": lambda: each(["run", "s/good.json", "--seeds", "1:2"], ["run", "s/good.json", "s/dark.json"]),
+        "run_seeds": lambda: each(["run", "s/good.json", "--seeds", "1:2"], ["run", "s/good.json", "s/dark.json"],
+                                  ["run", "--rate", "1/s", "--fault", "pause b1 at 1s..5s", "--until", "6s"]),
         "run_trace": lambda: printed("run", "s/good.json", "--trace", "-"),
         "test": lambda: each(["test", LIBRARY, "s"]),
         "validate": lambda: each(["validate", "s"]),

@@ -7,7 +7,8 @@ called += ['audit_commands', 'audit_folders', 'compose_rules', 'rehearse_scaling
 called += ['docs_links', 'impact', 'incidents', 'own_invariants', 'protocol', 'rehearse_prediction', 'serve', 'workloads']
 called += ['answers', 'blame', 'laws', 'set_owners', 'guards', 'one_input', 'what_if', 'groups', 'gate', 'teachers']
 called += ['audit_patch', 'drill', 'from_files', 'equal_answers', 'gate_script', 'outputs', 'group_promises']
-called += ['limits', 'measures', 'moments', 'questions', 'rehearse_virtual', 'remedies', 'translations']
+called += ['blind_spots', 'limits', 'measures', 'moments', 'one_answer', 'races']
+called += ['questions', 'rehearse_virtual', 'remedies', 'translations']
 foreach area : called
   test(
     area,

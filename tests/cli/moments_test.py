@@ -51,7 +51,7 @@ def test_windows():
     line = "run --rate 1/s --fault 'pause b1 for 3s' --fault 'pause b2 for 3s' --fault 'pause b3 at 30s..45s for 3s'"
     times = [times_of(run) for run in ask_json(PLACE, line)["runs"]]
     assert all(10e6 <= first == second <= 25e6 and 30e6 <= third <= 45e6 for first, second, third in times)
-    same(len({third - first for first, _, third in times}), 20)
+    same(len({third - first for first, _, third in times[:20]}), 20)
     first, *later = times_of(ask_json(PLACE, "run --rate 1/s --fault 'rolling_restart every 8s' --seed 3"))
     same(later, [first + 8e6, first + 16e6])
 
@@ -64,7 +64,7 @@ def test_saved_window():
     typed, saved = (ask_json(PLACE, f"run {each}")["runs"] for each in (f"{options} -j 1", "saved.json -j 3"))
     same([run["fingerprint"] for run in saved], [run["fingerprint"] for run in typed])
     same(ask_json(PLACE, "why saved.json --seed 4 --no-remedies")["fingerprint"], typed[3]["fingerprint"])
-    has(ask(PLACE, "why saved.json --no-remedies"), "only the moment that seed 1 draws")
+    has(ask(PLACE, "why saved.json became_leader"), "only the moment that seed 1 draws")
 
 
 def test_spellings():

@@ -82,9 +82,9 @@ def test_loss_in_test():
     """`test` shows the loss in every format, and passes"""
     result = run("test", "losing.json")
     same(result.returncode, 0)
-    has(result.out, "LOST  losing.json  seed 1 · no expectations · ")
+    has(result.out, "LOST  losing.json  seed 1 · only invariants were checked · ")
     has(result.out, "\n  losing.json: 200 acknowledged records lost, as the settings allow, "
-                    "and the scenario has no expectations\n")
+                    "and the scenario has no\n      expectations\n")
     same(result.out.splitlines()[-1], "1 passed, 0 failed")
     same(why_of(result.out).returncode, 0)
     has(run("test", "losing.json", "--format", "github").out, "::warning file=losing.json,line=1,col=1,title=losing%3A ")

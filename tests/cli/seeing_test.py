@@ -47,7 +47,8 @@ def test_why():
                                    ([zombie, "record_lost"], 64, "this run has no fact record_lost"),
                                    ([zombie, "999999"], 64, "there is no event 999999"),
                                    ([zombie, "violation"], 64, "every invariant held"),
-                                   (["--until", "1s"], 64, "which EVENT?"), (["bad.json", "1"], 65, "crsh"),
+                                   (["--until", "1s", "--format", "dot"], 64, "which EVENT?"),
+                                   (["bad.json", "1"], 65, "crsh"),
                                    ([zombie, "1", "--format", "svg"], 64, "--format takes")]:
         wrong = run("why", *arguments)
         same((wrong.returncode, wrong.out), (code, ""))

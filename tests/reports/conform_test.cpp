@@ -236,10 +236,10 @@ TEST_CASE("the ends are failed starts, epochs of the logs, missing records and s
 }
 
 TEST_CASE("times are read and written as the recordings have them") {
-  CHECK(sim::seconds_text(16'582) == "16.582");
-  CHECK(sim::seconds_text(-3'300) == "-3.3");
-  CHECK(sim::seconds_text(10'000) == "10.0");
-  CHECK(sim::seconds_text(-7) == "-0.007");
+  CHECK(sim::recorded_time_text(16'582) == "16.582");
+  CHECK(sim::recorded_time_text(-3'300) == "-3.3");
+  CHECK(sim::recorded_time_text(10'000) == "10.0");
+  CHECK(sim::recorded_time_text(-7) == "-0.007");
   CHECK(sim::millis_of(sim::Time{1'499}) == 1);
   CHECK(sim::millis_of(sim::Time{1'500}) == 2);
   CHECK(sim::millis_of(sim::Time{-1'501}) == -2);

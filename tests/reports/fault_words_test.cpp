@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 
 #include "reports/story/narrate.h"
+#include "sim/run/checks.h"
 #include "tests/support/reports/zombie_outcome.h"
 
 namespace fault_words_test {
@@ -111,9 +112,14 @@ TEST_CASE("two roles that turn out to be one broker are told as the nothing that
   Applied cut(FaultKind::cut, true);
   cut.recorded.applied.to = nodes({kB1});
   CHECK(cut.text() == "cut b1 (controller) from b1, which has no effect");
-  CHECK(reports::idle_text(cut.plan, cut.recorded.applied) == "b1 is on both sides");
+  const auto reason = [&] {
+    sim::Outcome outcome;
+    outcome.faults = {{cut.recorded.applied, {}}};
+    return checks_of(cut.plan, outcome).at(cut.recorded.applied.row).reason;
+  };
+  CHECK(reason() == "had no effect: b1 is on both sides");
   cut.recorded.applied.to = nodes({kB2});
-  CHECK(reports::idle_text(cut.plan, cut.recorded.applied) == "nobody noticed it");
+  CHECK(reason() == "had no effect: nobody noticed it");
 }
 
 TEST_CASE("an operator's election says which kind it is, and whether there is anything to elect") {
@@ -225,13 +231,14 @@ TEST_CASE("what a fault did is a sentence whatever its kind") {
 }
 
 TEST_CASE("a fault that never came waited for a fact, for a state, or for the end") {
-  sim::Fault fault;
-  CHECK(reports::absence_text(fault) == "the run ends before it");
+  sim::Plan plan;
+  sim::Fault& fault = plan.faults.emplace_back();
+  CHECK(checks_of(plan, {}).front().reason == "never happened: the run ends before it");
   fault.when_state = sim::Condition{};
-  CHECK(reports::absence_text(fault) == "the state it waits for never became true");
+  CHECK(checks_of(plan, {}).front().reason == "never happened: the state it waits for never became true");
   fault.when_state.reset();
   fault.when = sim::FactPattern{};
-  CHECK(reports::absence_text(fault) == "the fact it waits for was not emitted");
+  CHECK(checks_of(plan, {}).front().reason == "never happened: the fact it waits for was not emitted");
 }
 
 }  // namespace fault_words_test

@@ -76,7 +76,9 @@ TEST_CASE("a run as JSON has what programs rely on") {
 TEST_CASE("several runs share one document") {
   const sim::Plan plan = zombie_plan();
   const sim::Outcome outcome = zombie_outcome();
-  const Json runs = Json::parse(reports::json_of_runs({{&plan, &outcome}, {&plan, &outcome}}));
+  const sim::Summary summary = sim::summary_of(plan, outcome);
+  const reports::JsonRun row{.plan = &plan, .outcome = &outcome, .summary = &summary};
+  const Json runs = Json::parse(reports::json_of_runs({row, row}));
   CHECK(runs["version"] == 1);
   REQUIRE(runs["runs"].size() == 2);
   CHECK(runs["runs"][0] == runs["runs"][1]);

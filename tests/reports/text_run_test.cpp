@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "reports/describe/tables.h"
+#include "reports/run/check_words.h"
 #include "reports/run/client_summary.h"
 #include "reports/run/settings.h"
 #include "reports/story/narrate.h"
@@ -125,6 +126,7 @@ TEST_CASE("a passed run has nothing to complain about") {
     if (row.broken) row = {};
   }
   outcome.verdict = sim::Verdict::passed;
+  outcome.checks = checks_of(plan, outcome);
   CHECK(reports::complaints_of(plan, outcome, "x.json").empty());
   // Wide enough for one line.
   reports::TextOptions wide = plain();
@@ -142,20 +144,22 @@ TEST_CASE("a fault that did nothing is named with its place") {
   sim::Plan plan = zombie_plan();
   sim::Outcome outcome = zombie_outcome();
   outcome.faults[0].effect = outcome.faults[1].effect = {};
+  outcome.checks = checks_of(plan, outcome);
   const auto complaints = reports::complaints_of(plan, outcome, "x.json");
   REQUIRE(complaints.size() == 4);
-  CHECK(complaints[2] == "x.json:20: \"pause controller for 25 s\" had no effect: nobody noticed it");
-  CHECK(complaints[3] == "x.json:21: \"crash leader(t-0)\" never happened: the fact it waits for was not emitted");
+  CHECK(complaints[2] ==
+        "x.json:20: \"pause controller for 25 s\" had no effect: nobody noticed it; change its target or its time");
+  CHECK(complaints[3] ==
+        "x.json:21: \"crash leader(t-0)\" never happened: the fact it waits for was not emitted; change the trigger, "
+        "or give the fault a time");
 }
 
 TEST_CASE("one line for one of many seeds, and how many came to what") {
   sim::Outcome outcome = zombie_outcome();
   CHECK(reports::text_of_seed(outcome, plain()) ==
         "seed 42  FAIL  not met · 1 of 3 expectations · 10,412 events · fingerprint 0000000053de64a7\n");
-  reports::SeedTally tally;
-  tally.add(outcome);
-  outcome.verdict = sim::Verdict::passed;
-  for (int i = 0; i < 1'500; ++i) tally.add(outcome);
+  sim::Summary tally = sim::summary_of(zombie_plan(), outcome);
+  for (int i = 0; i < 1'500; ++i) add_run(tally, {.verdict = sim::Verdict::passed}, {});
   CHECK(reports::text_of_tally(tally) == "1,501 seeds: 1,500 passed, 1 not met\n");
 }
 

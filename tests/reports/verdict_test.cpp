@@ -8,12 +8,14 @@
 #include <string>
 #include <string_view>
 
+#include "reports/run/check_words.h"
 #include "reports/run/invariants.h"
 #include "reports/run/text_run.h"
 #include "reports/test/test_report.h"
 #include "reports/text/words.h"
 #include "scenarios/loader.h"
 #include "sim/run/run.h"
+#include "tests/support/sim/seeds.h"
 
 namespace verdict_test {
 
@@ -75,7 +77,7 @@ TEST_CASE("a run that expects nothing and loses acknowledged records says so ins
 TEST_CASE("a run that loses acknowledged records never reads PASS alone") {
   CHECK(has(text_of(cut_and_crash(R"("all")")), "\nPASS  the invariants"));
   const std::string expected = text_of(cut_and_crash("1", R"(, "expect": [{"fact": "record_lost"}])"));
-  CHECK(has(expected, "\nPASS WITH LOSS  200 acknowledged records, as the scenario expects · 1 of 1 expectation · "));
+  CHECK(has(expected, "\nPASS WITH LOSS  200 acknowledged records, as the scenario expects · 1 of 1 expectation ·"));
   CHECK(has(expected, "\nlost by design: 200 records of p1"));
   // An expectation about something else says nothing of losses.
   const std::string other = text_of(cut_and_crash("1", R"e(, "expect": [{"at": "5s", "leader(t-0)": "b1"}])e"));
@@ -96,13 +98,12 @@ TEST_CASE("a producer that waits for no answer looks no safer than one that does
 }
 
 TEST_CASE("how many seeds lost acknowledged records, and which of them most") {
-  reports::SeedTally tally;
-  sim::Outcome outcome = told(cut_and_crash("1"));
-  outcome.seed = 7;
-  tally.add(outcome);
-  outcome.impact.losses.clear();
-  outcome.seed = 8;
-  tally.add(outcome);
+  const sim::Plan plan = cut_and_crash("1");
+  sim::Outcome losing = told(plan), other = losing;
+  losing.seed = 7;
+  other.impact.losses.clear();
+  other.seed = 8;
+  const sim::Summary tally = tests::summary_of_all(plan, {losing, other});
   CHECK(reports::text_of_tally(tally) ==
         "2 seeds: 2 passed; 1 lost acknowledged records by design, at most 200 (seed 7)\n");
 }
@@ -138,16 +139,16 @@ TEST_CASE("an invariant that a gap has suspended is not checked, and is never co
 
 TEST_CASE("a loss to a Kafka bug is never called by design") {
   sim::Plan plan = skipped_epoch();
-  CHECK(has(text_of(plan), "\nPASS WITH LOSS  1 acknowledged record lost to a Kafka bug, as the scenario expects · "));
+  CHECK(has(text_of(plan), "\nPASS WITH LOSS  1 acknowledged record lost to a Kafka bug, as the scenario expects ·"));
   plan.expectations.clear();
   const std::string text = text_of(plan);
-  CHECK(has(text, "\nLOST  1 acknowledged record lost to a Kafka bug · the invariants"));
+  CHECK(has(text, "\nLOST  1 acknowledged record lost to a Kafka bug ·\n      the invariants"));
   CHECK(has(text, " lacks 1 acknowledged record of p1: lost to a Kafka bug, the leader"));
   CHECK(has(text, "\nlost to a Kafka bug: 1 record of p1: the leader skipped an epoch and trusted stale follower"));
   CHECK_FALSE(has(text, "by design"));
 
-  reports::TestedScenario scenario = reports::scenario_of(plan, "loss.json", {});
-  reports::add_outcome(scenario, plan, told(plan));
+  reports::TestedScenario scenario{"loss.json"};
+  reports::add_summary(scenario, plan, sim::summary_of(plan, told(plan)), {});
   CHECK(has(reports::figures_of(scenario), " · 1 acknowledged record lost to a Kafka bug · "));
   CHECK_FALSE(has(reports::figures_of(scenario), "by design"));
   CHECK(reports::loss_text(scenario) ==
@@ -171,16 +172,13 @@ TEST_CASE("a larger loss by design does not hide a loss to a Kafka bug") {
   CHECK(reports::losses_text(plan, both).starts_with("lost to a Kafka bug: 2 records of p1: "));
   CHECK(has(reports::losses_text(plan, both), "; lost by design: 200 records of p1: acks=1"));
 
-  reports::SeedTally tally;
-  reports::TestedScenario scenario = reports::scenario_of(plan, "loss.json", {});
-  for (const sim::Outcome* outcome : {&by_design, &to_bug}) {
-    tally.add(*outcome);
-    reports::add_outcome(scenario, plan, *outcome);
-  }
+  const sim::Summary tally = tests::summary_of_all(plan, {by_design, to_bug});
+  reports::TestedScenario scenario{"loss.json"};
+  reports::add_summary(scenario, plan, tally, {});
   CHECK(reports::text_of_tally(tally) ==
         "2 seeds: 2 passed; 1 lost acknowledged records to a Kafka bug, at most 2 (seed 8); 1 lost acknowledged "
         "records by design, at most 200 (seed 7)\n");
-  CHECK(tally.worst_seed == 8);
+  CHECK(reports::worst_loss_of(tally).moment.seed == 8);
   CHECK(has(reports::figures_of(scenario),
             " · 2 acknowledged records lost to a Kafka bug · 200 acknowledged records lost by design · "));
 }
@@ -204,7 +202,7 @@ TEST_CASE("a promise of liveness that a scenario wants judged says how much time
   const std::vector<std::string> complaints = reports::complaints_of(plan, told(plan), "loss.json");
   REQUIRE(complaints.size() == 1);
   CHECK(has(complaints.front(), "isr-recovers was never exercised; needed: "));
-  CHECK(has(complaints.front(), " s, not the 18 s after the last fault; \"until\": \""));
+  CHECK(has(complaints.front(), "more than 18 s without a fault; \"until\": \""));
 }
 
 TEST_CASE("a run has no use for the promises of the other mode") {

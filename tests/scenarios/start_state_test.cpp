@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "model/rules/defect.h"
+#include "reports/run/check_words.h"
 #include "reports/run/text_run.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/write/cuts.h"

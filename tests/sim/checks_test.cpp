@@ -9,21 +9,22 @@ namespace checks_test {
 using sim::CheckState, sim::Doubt, sim::Verdict;
 
 TEST_CASE("a run passes only if it has checks and all of them hold") {
-  const auto verdict = [](const std::vector<sim::RunCheck>& checks) { return sim::verdict_of(checks); };
-  const sim::RunCheck held = sim::broken_if(false), broken = sim::broken_if(true), undecided;
+  const auto verdict = [](const std::vector<sim::Check>& checks) { return sim::verdict_of(checks); };
+  const sim::Check held{.state = CheckState::held}, broken{.state = CheckState::broken}, undecided;
   CHECK(verdict({held, held}) == Verdict::passed);
   CHECK(verdict({}) == Verdict::vacuous);
   CHECK(verdict({held, undecided}) == Verdict::vacuous);
   CHECK(verdict({held, broken, undecided}) == Verdict::not_met);
-  CHECK(verdict({broken, sim::broken_if(true, Verdict::safety_violated), broken}) == Verdict::safety_violated);
+  CHECK(verdict({broken, {.state = CheckState::broken, .if_broken = Verdict::safety_violated}, broken}) ==
+        Verdict::safety_violated);
 }
 
 TEST_CASE("an imbalance of the ledger gives exit code 70") {
   const sim::Plan plan = sim::test::three_brokers();
   sim::Outcome outcome = sim::run(plan, {.keep_figures = true});
-  CHECK(exit_code(sim::verdict_of(checks_of(plan, outcome, {}))) == 0);
+  CHECK(exit_code(sim::verdict_of(checks_of(plan, outcome))) == 0);
   outcome.impact.imbalances.emplace_back("planted");
-  CHECK(exit_code(sim::verdict_of(checks_of(plan, outcome, {}))) == 70);
+  CHECK(exit_code(sim::verdict_of(checks_of(plan, outcome))) == 70);
 }
 
 TEST_CASE("a lower bound decides a limit only if every larger value gives the same answer") {

@@ -15,9 +15,9 @@
 #include "scenarios/loader.h"
 #include "sim/kernel/world.h"
 #include "sim/run/fates.h"
-#include "sim/run/impact/harm_spread.h"
 #include "sim/run/outage_tallier.h"
 #include "sim/run/run.h"
+#include "tests/support/sim/seeds.h"
 
 namespace outages_test {
 
@@ -239,16 +239,19 @@ TEST_CASE("an election that an operator asks for is one of a partition, not of t
 }
 
 TEST_CASE("many seeds give the median of a harm, and its worst value with the first seed that has it") {
-  sim::HarmSpread spread;
-  std::uint64_t seed = 6;
-  for (const std::int64_t value : {7, 0, 7, 2, 0, 5})
-    spread.add(seed--, {sim::exactly(value), sim::exactly(value / 7)});
-  CHECK(spread.median(0) == sim::exactly(2));
-  CHECK(spread.median(1) == sim::exactly(0));
-  CHECK(spread.worst(0).value == 7);
-  CHECK(spread.worst_seed(0) == 4);
-  spread.add(9, {sim::lasting_if(1, true)});
-  CHECK((spread.median(0).kind() == sim::Measure::Kind::lower_bound && !spread.worst(0).is_exact()));
+  std::vector<sim::RunResult> runs;
+  for (const std::int64_t value : {5, 0, 2, 7, 0, 7})
+    runs.push_back({.harms = {sim::exactly(value), sim::exactly(value / 7)}});
+  sim::Summary summary = tests::summary_of_results(runs);
+  CHECK(medians_of(summary)[0] == sim::exactly(2));
+  CHECK(medians_of(summary)[1] == sim::exactly(0));
+  CHECK(worst_harms_of(summary)[0].value == 7);
+  CHECK(worst_run_for(summary, 0).moment.seed == 4);
+  add_run(summary, {.moment = {.race = sim::Race::uncopied}, .harms = {sim::exactly(9)}}, {});
+  CHECK(medians_of(summary)[0] == sim::exactly(2));  // a race counts only for the worst
+  CHECK(worst_harms_of(summary)[0].value == 9);
+  add_run(summary, {.harms = {sim::lasting_if(1, true)}}, {});
+  CHECK((medians_of(summary)[0].kind() == sim::Measure::Kind::lower_bound && !worst_harms_of(summary)[0].is_exact()));
 }
 
 TEST_CASE("partitions that fared the same are one line with a count, the longest outage first") {

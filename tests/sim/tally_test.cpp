@@ -6,6 +6,7 @@
 #include "scenarios/plan/plan_builder.h"
 #include "tests/support/json.h"
 #include "tests/support/sim/cluster_fixture.h"
+#include "tests/support/sim/seeds.h"
 #include "tests/support/sim/told_figures.h"
 #include "tests/support/sim/written_impairments.h"
 
@@ -248,8 +249,18 @@ TEST_CASE("the runs of several seeds do not depend on the number of threads") {
   cluster.plan.until = at_s(30);
   crash(cluster.plan, kB1, at_s(5), seconds(10));
   scenarios::add_boot(cluster.plan, false);
-  const std::vector<Tally> alone = sim::run_tallied(cluster.plan, 3, 6, 1);
-  CHECK(alone == sim::run_tallied(cluster.plan, 3, 6, 3));
+  cluster.plan.seed = 3;
+  const auto tallies_on = [&](int jobs) {
+    sim::Summary summary;
+    const sim::Variant variant{&cluster.plan, &summary};
+    sim::run_moments({.jobs = jobs, .keeps_tallies = true}, {&variant, 1}, 4);
+    std::vector<Tally> tallies;
+    for (const sim::RunResult& run : summary.runs) tallies.push_back(run.tally.value());
+    return tallies;
+  };
+  const std::vector<Tally> alone = tallies_on(1);
+  REQUIRE(alone.size() == 4);
+  CHECK(alone == tallies_on(3));
   for (const Tally& tally : alone) {
     // The session lasts 6 s, since a sign of life that is at most 2 s old: nobody can lead t-0 before it is over.
     CHECK(tally.partitions[0].total > seconds(4));
@@ -270,12 +281,15 @@ TEST_CASE("modes stand side by side, with the harms that any of them suffers") {
   slow.partitions = {{milliseconds(6'220), milliseconds(6'220)}};
   slow.silences = {seconds(6)};
   slow.acknowledged = 1'234;
-  slow.harms.fill(sim::exactly(0));
   Tally fast = slow;
-  slow.harms[static_cast<std::size_t>(sim::EpisodeKind::no_controller)] = sim::exactly(8'000'000);
+  const auto side = [](const sim::Plan& plan, const Tally& tally, std::int64_t without_controller_us) {
+    sim::RunResult run{.tally = tally};
+    run.harms.fill(sim::exactly(0));
+    run.harms[sim::harm_index("no_controller_us")] = sim::exactly(without_controller_us);
+    return reports::ComparedMode{&plan, "", tests::summary_of_results({run}), tests::summary_of_results({run})};
+  };
   fast.controller = {milliseconds(2'345), milliseconds(2'345)};
-  const reports::Comparison comparison{
-      "x.json", 1, 9, {reports::compared(cluster.plan, {slow}, 1), reports::compared(kraft, {fast}, 1)}};
+  const reports::Comparison comparison{"x.json", 1, 9, {side(cluster.plan, slow, 8'000'000), side(kraft, fast, 0)}};
   const std::string text = reports::text_of_comparison(comparison);
   CHECK(text.find("x.json  medians of seeds 1 to 9  Kafka 3.9 rules") == 0);
   CHECK(text.find("\n                           zookeeper  kraft\n"

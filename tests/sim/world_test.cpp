@@ -8,6 +8,7 @@
 
 #include "model/rules/rules.h"
 #include "sim/run/run.h"
+#include "tests/support/sim/seeds.h"
 
 namespace world_test {
 
@@ -314,8 +315,8 @@ TEST_CASE("expectations about states and facts decide the verdict") {
 TEST_CASE("many seeds come back in their order, whatever the number of threads") {
   sim::Plan plan = small_plan();
   plan.until = at(0);
-  const auto alone = sim::run_seeds(plan, 3, 8, 1, {});
-  const auto together = sim::run_seeds(plan, 3, 8, 3, {});
+  const auto alone = tests::outcomes_of_seeds(plan, 3, 8, 1);
+  const auto together = tests::outcomes_of_seeds(plan, 3, 8, 3);
   REQUIRE(alone.size() == 6);
   REQUIRE(together.size() == 6);
   for (std::size_t i = 0; i < alone.size(); ++i) {

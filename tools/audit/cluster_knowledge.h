@@ -80,6 +80,7 @@ struct ClusterKnowledge {
   std::vector<StandingThrottle> throttles{};
   std::int32_t default_replicas = 0;  // default.replication.factor; 0: no file has the settings of a broker
   std::vector<SettingSource> sources{};
+  std::set<std::string> ignored_settings{};  // "key=value" of those that can hide a harm (sim/run/blind_spots.h)
 };
 
 }  // namespace scenarios

@@ -85,6 +85,7 @@ void saved_members(OriginsFile& file, const auto& visit) {
   visit("offline", known.offline);
   visit("offline_assumption", known.offline_assumption);
   visit("throttles", known.throttles);
+  visit("ignored_settings", known.ignored_settings);
   visit("samples_clients", file.samples_clients);
   visit("own_producer", file.cluster.has_producer);
 }

@@ -12,6 +12,7 @@
 #include "scenarios/plan/placement.h"
 #include "scenarios/write/cuts.h"
 #include "scenarios/write/writer.h"
+#include "sim/kernel/number_words.h"
 #include "sim/run/impact/client_reach.h"
 #include "tools/audit/findings/probes.h"
 
@@ -61,6 +62,16 @@ void spread_placed_topics(const std::vector<std::string>& names, const model::Cl
     Value& written = member_in(member_in(member_in(scenario, "cluster"), "topics"), topic.name);
     (written.is_array() ? written : member_in(written, "partitions")) = partitions_value(assignment, config);
   }
+}
+
+// "from orders-1 on", or "".
+std::string added_partitions(const model::ClusterConfig& real, const model::ClusterConfig& wider) {
+  std::vector<std::string> names;
+  for (std::size_t i = 0; i < real.topics.size(); ++i) {
+    const std::size_t count = real.topics[i].assignment.size();
+    if (wider.topics[i].assignment.size() > count) names.push_back(fmt::format("{}-{}", real.topics[i].name, count));
+  }
+  return names.empty() ? "" : "from " + sim::first_few(names, "topics") + " on";
 }
 
 class SampledClients {
@@ -141,7 +152,7 @@ std::string what_if_scenario(const WhatIfCluster& cluster, const ScenarioEdits& 
   // A cluster at the limits of a scenario has no room for more partitions, and needs none.
   std::optional<sim::Plan> wider =
       cluster.placed_topics.empty() ? std::nullopt : load_scenario("", json_of(spread)).value;
-  const std::size_t added = wider ? wider->config.partitions.size() - plan.config.partitions.size() : 0;
+  const std::string added = wider ? added_partitions(plan.config, wider->config) : "";
   if (wider) {
     plan = std::move(*wider);
     scenario = std::move(spread);
@@ -163,11 +174,15 @@ std::string what_if_scenario(const WhatIfCluster& cluster, const ScenarioEdits& 
       model::has_any(edits.faults, [](const std::string& words) { return words.find("rack(") != std::string::npos; }))
     open.emplace_back("The files do not show the rack of every broker; give --broker-racks.");
   if (!open.empty()) member_in(member_in(scenario, "origins"), "not_understood") = strings_value(open);
+  if (!cluster.ignored_settings.empty())
+    member_in(member_in(scenario, "origins"), "ignored_settings") = strings_value(cluster.ignored_settings);
   std::string& title = member_in(scenario, "title").text = "Your cluster, with clients on ";
   title += sampled.topics() == config.topics.size()
                ? "every topic"
                : fmt::format("{} of its {} topics", sampled.topics(), config.topics.size());
-  if (added > 0) title += "; extra partitions stand for the other placements that Kafka could choose";
+  if (!added.empty())
+    title +=
+        "; extra partitions (" + added + ") do not exist, but stand for the other placements that Kafka could choose";
   return json_text_of(scenario) + "\n";
 }
 

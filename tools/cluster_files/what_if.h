@@ -11,6 +11,7 @@ struct WhatIfCluster {
   std::string story;  // DescribedCluster::scenario
   std::vector<std::string> placed_topics{}, not_understood{};
   bool has_unknown_racks = false;
+  std::vector<std::string> ignored_settings{};
 };
 
 // Up to 100 producers like the story's, each with a consumer, cover the audit's classes of partitions and the groups

@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <array>
 
-#include "reports/run/conclusion.h"
+#include "reports/run/answer.h"
 #include "reports/run/harm_table.h"
-#include "reports/run/moments.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
+#include "sim/run/experiment/paired.h"
 
 namespace remedies {
 namespace {
@@ -40,16 +40,18 @@ struct Worsening {
 std::vector<Worsening> worsenings_of(const Advice& advice, const Trial& trial) {
   std::vector<Worsening> found;
   for (std::size_t harm = 0; harm < sim::kHarmMeasures.size(); ++harm) {
-    if (std::ranges::all_of(trial.harms, [&](const sim::Harms& run) { return reports::adds_nothing(run, harm); }))
+    if (std::ranges::all_of(trial.summary.runs,
+                            [&](const sim::RunResult& run) { return reports::adds_nothing(run.harms, harm); }))
       continue;
-    const reports::AverageDifference average = reports::average_difference(advice.before, trial.harms, harm);
-    const sim::Measure before = advice.before.front()[harm], after = trial.harms.front()[harm];
     const bool is_time = sim::kHarmMeasures[harm].is_time();
+    const sim::PairedResult average =
+        compare_paired(is_time, measures_of(advice.before.runs, harm), measures_of(trial.summary.runs, harm));
+    const sim::Measure before = advice.before.runs.front().harms[harm], after = trial.summary.runs.front().harms[harm];
     // Fetches are 500 ms apart, so a single run differs by as much without any reason.
     const bool is_jitter = is_time && after.is_exact() && after.value - before.value < sim::kLate.us;
-    if (average.kind == reports::HarmDifference::Kind::worse && average.in_a != average.in_b) {
+    if (average.ranking == sim::Ranking::worse && average.in_a != average.in_b) {
       found.push_back({harm, average.in_a, average.in_b});
-    } else if (!is_jitter && reports::is_better(is_time, is_time ? before : sim::exactly(before.value), after)) {
+    } else if (!is_jitter && is_better(is_time, is_time ? before : sim::exactly(before.value), after)) {
       found.push_back({harm, before, after});
     }
   }
@@ -70,8 +72,8 @@ std::string full_price(const Advice& advice, const Trial& trial) {
                                 reports::harm_text(harm, before)));
   constexpr std::size_t kReads = sim::harm_index("reads_stopped_us");
   if (advice.harm == sim::harm_index("writes_stopped_us") &&
-      4 * trial.harms.front()[kReads].value > 3 * advice.before.front()[advice.harm].value)
-    parts.push_back("reads still stop for " + reports::range_text(trial.harms, kReads));
+      4 * trial.summary.runs.front().harms[kReads].value > 3 * advice.before.runs.front().harms[advice.harm].value)
+    parts.push_back("reads still stop for " + reports::range_text(trial.summary, kReads));
   return reports::joined(parts, "; ");
 }
 
@@ -96,7 +98,7 @@ std::string table_of_offers(const Advice& advice, std::size_t columns) {
     const std::string heading = as_trade_off ? "Trade-offs that weaken durability" : "What helps";
     if (rows.empty()) {
       rows.push_back({heading, harm_words(advice.harm), "price"});
-      rows.push_back({fmt::format("  (unchanged, at {} moments)", advice.before.size()),
+      rows.push_back({fmt::format("  (unchanged, at {} moments)", advice.before.moments),
                       reports::range_text(advice.before, advice.harm), ""});
     } else {
       rows.push_back({heading, "", ""});
@@ -104,7 +106,7 @@ std::string table_of_offers(const Advice& advice, std::size_t columns) {
     for (const Trial& trial : advice.trials) {
       if (is_offered(trial, as_trade_off))
         rows.push_back({"  " + reports::joined(words_of_options(trial), " "),
-                        reports::range_text(trial.harms, advice.harm), full_price(advice, trial)});
+                        reports::range_text(trial.summary, advice.harm), full_price(advice, trial)});
     }
   }
   std::size_t first = 0, second = 0;
@@ -127,15 +129,15 @@ std::string table_of_offers(const Advice& advice, std::size_t columns) {
 }
 
 void write_offer(reports::JsonWriter& json, const Advice& advice, const Trial& trial) {
-  const auto value_of = [&](const sim::Harms& run) { return run[advice.harm].value; };
+  const auto value_of = [&](const sim::RunResult& run) { return run.harms[advice.harm].value; };
   json.begin_object();
   json.member("name", trial.name);
   json.list("options", words_of_options(trial));
   json.member("harm", sim::kHarmMeasures[advice.harm].key);
-  json.member("before", value_of(advice.before.front()));
-  json.member("after", value_of(trial.harms.front()));
-  json.list("moments_before", advice.before, value_of);
-  json.list("moments_after", trial.harms, value_of);
+  json.member("before", value_of(advice.before.runs.front()));
+  json.member("after", value_of(trial.summary.runs.front()));
+  json.list("moments_before", advice.before.runs, value_of);
+  json.list("moments_after", trial.summary.runs, value_of);
   json.member("price", full_price(advice, trial));
   json.list("worse", worsenings_of(advice, trial),
             [](const Worsening& one) { return sim::kHarmMeasures[one.harm].key; });

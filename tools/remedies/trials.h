@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/run/experiment/experiment.h"
 #include "tools/remedies/changes.h"
 
 namespace remedies {
@@ -23,14 +24,14 @@ struct Trial {
   Effect effect{};
   Options options;
   Result result = Result::too_large;
-  std::string_view damage{};        // of a harmful change: "loses more records"
-  std::vector<sim::Harms> harms{};  // by moment; the first is the asked run
+  std::string_view damage{};  // of a harmful change: "loses more records"
+  sim::Summary summary{};     // the first moment is the asked run
 };
 
 struct Advice {
-  std::size_t harm = 0;            // an index into sim::kHarmMeasures
-  std::vector<sim::Harms> before;  // by moment
-  std::vector<Trial> trials;       // the best first
+  std::size_t harm = 0;  // an index into sim::kHarmMeasures
+  sim::Summary before;
+  std::vector<Trial> trials;  // the best first
 };
 
 // Returns lost or skipped records, else the longer stop, else the kind of the worst episode. nullopt: there is no
@@ -42,7 +43,7 @@ std::optional<sim::EpisodeKind> harm_to_cure(const sim::Impact& impact);
 using Loader = std::function<std::optional<sim::Plan>(Options&)>;
 
 // Tries each change once, and the best three at eight moments (sim::at_moment). If no timeout helps alone, it tries
-// them together. The result does not depend on `jobs`.
-Advice find_remedies(const Symptom& symptom, const Loader& load, int jobs);
+// them together.
+Advice find_remedies(const Symptom& symptom, const Loader& load, sim::Experiment experiment);
 
 }  // namespace remedies

@@ -106,7 +106,7 @@ struct Episode {
   // Reruns have confirmed `faults` (sim/why/causes_of_episodes.h), or no other fault had happened yet. Otherwise
   // `faults` has only candidates.
   bool is_proven = false;
-  std::vector<std::string> errors{};  // as the logs of the clients spell them, the commonest first
+  std::vector<std::string> errors{};  // that the clients got or raised, the commonest first
 
   model::Duration length() const { return until - from; }
   model::Duration time_in(PhaseKind wait) const;

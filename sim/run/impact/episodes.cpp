@@ -263,30 +263,11 @@ void blame_silence(const Outcome& outcome, model::NodeId client, Silence& silenc
   }
 }
 
-}  // namespace
-
-std::vector<Harmed> cluster_harms(const model::ClusterConfig& config, const Evidence& evidence, Time end) {
-  std::vector<Harmed> all = evidence.vacancies;
-  for (std::size_t i = 0; i < evidence.statuses.size(); ++i) {
-    if (is_unused(config, model::partition_id(i))) continue;
-    for (const EpisodeKind kind : {EpisodeKind::no_leader, EpisodeKind::below_min_isr}) {
-      const auto has = [&](const PartitionStatus& status) {
-        return kind == EpisodeKind::no_leader ? !status.is_led : status.is_below_min_isr;
-      };
-      for_each_period(evidence.statuses[i], end, has, [&](Time from, Time until, bool ended) {
-        all.push_back({kind, model::kNoNode, model::partition_id(i), from, until, ended});
-      });
-    }
-  }
-  return all;
-}
-
 std::optional<Time> time_of_recovery(const Plan& plan, const Evidence& evidence,
-                                     const std::vector<ImpairmentSpan>& spans, const Impact& impact,
-                                     model::Duration ignored) {
+                                     const std::vector<ImpairmentSpan>& spans, const Impact& impact) {
   Time last;
   const auto note = [&](Time from, Time until, bool ended) {
-    if (!ended || from + ignored <= until) last = std::max(last, ended ? until : kNoEnd);
+    if (!ended || from + kLate <= until) last = std::max(last, ended ? until : kNoEnd);
   };
   for (const Episode& episode : impact.episodes) {
     // A healthy cluster refuses oversized records too.
@@ -307,6 +288,24 @@ std::optional<Time> time_of_recovery(const Plan& plan, const Evidence& evidence,
   }
   if (last == kNoEnd || evidence.redundancy.is_reduced_at_end() || !impact.ending.moving.empty()) return std::nullopt;
   return last;
+}
+
+}  // namespace
+
+std::vector<Harmed> cluster_harms(const model::ClusterConfig& config, const Evidence& evidence, Time end) {
+  std::vector<Harmed> all = evidence.vacancies;
+  for (std::size_t i = 0; i < evidence.statuses.size(); ++i) {
+    if (is_unused(config, model::partition_id(i))) continue;
+    for (const EpisodeKind kind : {EpisodeKind::no_leader, EpisodeKind::below_min_isr}) {
+      const auto has = [&](const PartitionStatus& status) {
+        return kind == EpisodeKind::no_leader ? !status.is_led : status.is_below_min_isr;
+      };
+      for_each_period(evidence.statuses[i], end, has, [&](Time from, Time until, bool ended) {
+        all.push_back({kind, model::kNoNode, model::partition_id(i), from, until, ended});
+      });
+    }
+  }
+  return all;
 }
 
 bool is_unused(const model::ClusterConfig& config, model::PartitionId partition) {

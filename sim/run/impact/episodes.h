@@ -23,10 +23,6 @@ void name_triggers(const Plan& plan, Outcome& outcome);
 
 // Returns every period without a leader, below the minimum ISR or without a controller, however short.
 std::vector<Harmed> cluster_harms(const model::ClusterConfig& config, const Evidence& evidence, Time end);
-// Returns Impact::healthy_from, except that trouble which is over within `ignored` does not count.
-std::optional<Time> time_of_recovery(const Plan& plan, const Evidence& evidence,
-                                     const std::vector<ImpairmentSpan>& spans, const Impact& impact,
-                                     model::Duration ignored = {});
 
 // False for a fault that is too weak to be proposed as a cause: a clock that is off by less than a fifth, a lossy link
 // that has lost nothing, or delays of less than 10 ms each that add up to less than half of the fault's time.

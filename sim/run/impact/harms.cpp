@@ -201,10 +201,9 @@ class HarmMeter {
     harms_[harm_index("recovery_us")] = recovery();
   }
 
-  // From the last time when a fault began or ended. A later hiccup, such as a periodic election, does not count.
+  // From the last time when a fault began or ended.
   Measure recovery() const {
-    const std::optional<Time> healthy =
-        time_of_recovery(plan_, evidence_, spans_of(outcome_.impairments), impact_, kLate);
+    const std::optional<Time> healthy = impact_.healthy_from;
     Measure measure{0, healthy ? Doubt::none : Doubt::not_recovered};
     if (!outcome_.faults.empty() && outcome_.faults.back().applied.at >= Time{0})
       measure.value = std::max<std::int64_t>((healthy.value_or(plan_.until) - outcome_.faults.back().applied.at).us, 0);
@@ -228,9 +227,14 @@ class HarmMeter {
           of_reads = Doubt::unreached_offsets;
       }
     }
+    const std::vector<bool> written = written_partitions(config);
+    bool is_sample = config.other_partitions.count > 0;
+    for (std::size_t i = 0; i < written.size(); ++i)
+      is_sample |= !written[i] && takes_producers(config.topic_of(model::partition_id(i)));
     for (std::size_t i = 0; i < harms_.size(); ++i) {
-      if (kHarmMeasures[i].sufferer != Sufferer::cluster) harms_[i].doubt = first_doubt(harms_[i].doubt, of_all);
-      if (kHarmMeasures[i].sufferer == Sufferer::consumer) harms_[i].doubt = first_doubt(harms_[i].doubt, of_reads);
+      if (kHarmMeasures[i].sufferer != Sufferer::cluster) doubt(i, of_all);
+      if (kHarmMeasures[i].sufferer == Sufferer::consumer) doubt(i, of_reads);
+      if (is_sample && !kHarmMeasures[i].is_time() && harms_[i].value > 0) doubt(i, Doubt::sampled);
     }
   }
 

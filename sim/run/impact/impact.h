@@ -146,6 +146,7 @@ struct Impact {
   std::vector<ServerWait> server_waits;  // the failed and the long ones, in the order of their beginnings
   Series series;
   // From this time on there is no episode and no impaired server or link, and every ISR is full. Empty: never.
+  // Trouble that is over within kLate, such as a periodic election, does not count.
   std::optional<Time> healthy_from;
 };
 

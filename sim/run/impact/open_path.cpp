@@ -165,15 +165,6 @@ Phase Diagnosis::on_open_path(const Moment& now) const {
   }
   if (const auto copying = until_copied(now)) return *copying;
   if (catches_up) return {PhaseKind::catch_up, {}, kNoEnd, harmed.node};
-  // The high watermark also waits for a replica outside the ISR that has caught up lately
-  // (Partition.maybeIncrementLeaderHW).
-  for (const model::NodeId outsider : model::without(now.status.replicas, now.status.isr)) {
-    Spans found;
-    index_.of_link(now.status.leader, outsider, now.at, now.at, found);
-    if (!needs_isr(harmed) || only(blocks, found).empty() || harmed.stall() < kLate) continue;
-    blame(found, now.causes);
-    return {PhaseKind::follower_fetch, {}, kNoEnd, outsider};
-  }
   if (config_.is_consumer(harmed.node) && !harmed.awaits_commit) {
     // One fetch ends at the former leader, and the new leader may hold one without the partition and one with it.
     const model::ConsumerConfig& consumer = config_.consumer(harmed.node);

@@ -27,17 +27,17 @@ bool Diagnosis::gap_at(model::GapId id, const Harmed& harmed) const {
 
 // Returns the commonest way in which the episode's records failed, and sets `middle` to the time of a typical failure.
 EpisodeReason Diagnosis::of_failures(const Episode& episode, Time& middle) const {
-  struct Tally {
+  struct FailureCount {
     EpisodeReason reason;
     std::vector<Time> times;
   };
-  std::map<std::tuple<model::ErrorCode, std::string_view, std::int64_t>, Tally> ways;
+  std::map<std::tuple<model::ErrorCode, std::string_view, std::int64_t>, FailureCount> ways;
   for (const model::NodeId client : episode.clients) {
     const auto& all = evidence_.of(client).failures;
     auto next = std::ranges::lower_bound(all, episode.from, {}, [](const auto& one) { return one.first; });
     for (; next != all.end() && next->first <= episode.until; ++next) {
       const model::GaveUp& failure = next->second;
-      Tally& way = ways[{failure.error, failure.limit.setting, failure.limit.value}];
+      FailureCount& way = ways[{failure.error, failure.limit.setting, failure.limit.value}];
       way.reason = {failure.was_blocked ? ReasonKind::send_blocked : ReasonKind::limit_expired,
                     client,
                     failure.partition,

@@ -4,6 +4,7 @@
 
 #include "model/rules/rules.h"
 #include "sim/kernel/plan.h"
+#include "sim/run/checks.h"
 #include "sim/run/run.h"
 #include "tests/support/sim/told_figures.h"
 
@@ -170,11 +171,14 @@ inline sim::Outcome zombie_outcome() {
   outcome.faults = {{pause, effect}, {resume, effect}};
   const sim::Impairment paused{kB1, model::kNoNode, sim::Impairment::Kind::paused, 1};
   outcome.impairments = {{{pause.at, paused, true, 1}, 0, 1}, {{resume.at, paused, false, 2}, 0, 2}};
-  outcome.expectations = {{true, true, at_ms(15'019), ""}, {true, false, at_ms(30'000), "36.205 b1"}, {}};
+  outcome.expectations = {{true, true, at_ms(15'019), ""},
+                          {true, false, at_ms(30'000), "36.205 b1"},
+                          {.at = {}, .found = "the run ends at 60.000 s", .cure = "choose a later --until"}};
   outcome.invariants = judged();
   outcome.verdict = sim::Verdict::not_met;
   outcome.quiet = model::seconds(400);
   add_figures(outcome);
+  outcome.checks = checks_of(zombie_plan(), outcome);
   return outcome;
 }
 

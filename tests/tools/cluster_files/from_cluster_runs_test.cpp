@@ -8,6 +8,7 @@
 #include "scenarios/plan/release.h"
 #include "scenarios/write/writer.h"
 #include "sim/run/run.h"
+#include "tests/support/sim/seeds.h"
 #include "tools/audit/findings/audit.h"
 #include "tools/cluster_files/from_cluster.h"
 
@@ -64,7 +65,7 @@ std::string topics_of(const Shape& shape, const std::string& config) {
 std::string wrong_with_runs(const std::string& scenario, std::uint64_t seeds) {
   const auto loaded = load_scenario("made.json", scenario);
   if (!loaded.ok()) return text_of(loaded.errors.front());
-  for (const sim::Outcome& outcome : sim::run_seeds(*loaded.value, 1, seeds, 1, {})) {
+  for (const sim::Outcome& outcome : tests::outcomes_of_seeds(*loaded.value, 1, seeds, 1)) {
     if (outcome.verdict == sim::Verdict::passed) continue;
     std::string text = "seed " + std::to_string(outcome.seed) + " " + std::string(sim::name_of(outcome.verdict));
     for (std::size_t i = 0; i < outcome.expectations.size(); ++i) {

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "reports/run/check_words.h"
 #include "reports/run/text_run.h"
 #include "sim/run/run.h"
 #include "sim/why/causes.h"

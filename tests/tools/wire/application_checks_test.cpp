@@ -12,13 +12,12 @@ namespace application_checks_test {
 
 using model::ErrorCode, sim::CheckState, sim::harm_index, sim::Verdict;
 using tests::batch_with, tests::ServedCluster;
-using Kind = sim::ApplicationCheck::Kind;
 
 constexpr const char* kPause = R"("faults": [{"at": "1s", "pause": "b2", "for": "4s"}])";
 
-sim::ApplicationCheck check_of(const ServedCluster& served, Kind kind) {
-  const std::vector<sim::ApplicationCheck> checks = sim::application_checks(served.plan, served.outcome);
-  const auto found = std::ranges::find(checks, kind, &sim::ApplicationCheck::kind);
+sim::Check check_of(const ServedCluster& served, std::string_view name) {
+  const std::vector<sim::Check> checks = sim::application_checks(served.plan, served.outcome);
+  const auto found = std::ranges::find(checks, name, &sim::Check::name);
   REQUIRE(found != checks.end());
   return *found;
 }
@@ -47,7 +46,7 @@ TEST_CASE("single records are recognised in the regrouped batches of a new produ
   served.finish();
   CHECK(served.harms[harm_index("records_duplicated")] == sim::exactly(2));
   CHECK(served.outcome.impact.producers.at(0).sent == 4);
-  CHECK(check_of(served, Kind::abandoned).records == 1);
+  CHECK(check_of(served, "abandoned").amount == 1);
 }
 
 TEST_CASE("a client may repeat a record whose acknowledgement came after its timeout") {
@@ -70,8 +69,8 @@ TEST_CASE("a retry under a new producer id is a duplicate, but the output of a r
     wire::seal_batch(batch);
     served.write(1, batch);
     served.finish();
-    CHECK(check_of(served, Kind::duplicated).records == (is_killed ? 0 : 3));
-    CHECK(check_of(served, Kind::abandoned).records == 0);
+    CHECK(check_of(served, "duplicated").amount == (is_killed ? 0 : 3));
+    CHECK(check_of(served, "abandoned").amount == 0);
   }
 }
 
@@ -83,7 +82,7 @@ TEST_CASE("a record with a new timestamp is only named, and without idempotence 
     served.finish();
     CHECK(served.outcome.verdict == Verdict::passed);
     CHECK(served.outcome.impact.application.stored_twice == 3);
-    CHECK(check_of(served, Kind::duplicated).state == (sequence == 0 ? CheckState::held : CheckState::undecided));
+    CHECK(check_of(served, "duplicated").state == (sequence == 0 ? CheckState::held : CheckState::undecided));
   }
 }
 
@@ -121,7 +120,7 @@ TEST_CASE("only a command that reports success abandons its last records") {
     served.cluster.session().command_stop = sim::CommandStop::stopped;
     if (succeeds) served.cluster.session().command_exit = 0;
     served.finish();
-    CHECK(check_of(served, Kind::abandoned).state == (succeeds ? CheckState::broken : CheckState::undecided));
+    CHECK(check_of(served, "abandoned").state == (succeeds ? CheckState::broken : CheckState::undecided));
   }
 }
 
@@ -136,7 +135,7 @@ TEST_CASE("a short delivery timeout does not shorten a stall, and a slow writer'
     CHECK(stall.is_exact() == is_steady);
     CHECK(check_limit(stall, 0, 6'000'000) == (is_steady ? CheckState::broken : CheckState::undecided));
     CHECK(check_limit(stall, 0, 15'000'000) == CheckState::held);
-    CHECK(check_of(served, Kind::abandoned).state == CheckState::undecided);
+    CHECK(check_of(served, "abandoned").state == CheckState::undecided);
   }
 }
 
@@ -184,7 +183,7 @@ TEST_CASE("commits stand still if generations fetch the same records, or if they
       }
       if (recovers) served.commit("g", 6);
       served.finish();
-      CHECK(check_of(served, Kind::commits).state == (recovers ? CheckState::held : CheckState::broken));
+      CHECK(check_of(served, "commits").state == (recovers ? CheckState::held : CheckState::broken));
     }
   }
 }

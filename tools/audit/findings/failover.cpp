@@ -7,6 +7,7 @@
 
 #include "scenarios/plan/settings.h"
 #include "scenarios/write/writer.h"
+#include "sim/run/experiment/paired.h"
 #include "tools/audit/findings/evidence.h"
 #include "tools/audit/search/loss_causes.h"
 
@@ -83,8 +84,9 @@ std::vector<std::string> halved_timeouts(const model::ClusterConfig& config) {
   return settings;
 }
 
-// Chance alone moves a time by some per cent.
-bool is_clearly_less(model::Duration a, model::Duration b) { return a < b * 9 / 10; }
+bool is_clearly_less(model::Duration a, model::Duration b) {
+  return is_better(true, sim::exactly(a.us), sim::exactly(b.us));
+}
 
 }  // namespace
 

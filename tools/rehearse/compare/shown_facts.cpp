@@ -149,7 +149,9 @@ std::optional<bool> occurs_as_expected(const OccurrenceCount& count, std::int64_
 
 CheckedExpectation lacking(const std::string& what) { return {Shown::not_shown, "a recording does not show " + what}; }
 
-std::string first_time(const OccurrenceCount& count) { return "it happened at " + seconds_text(count.first) + " s"; }
+std::string first_time(const OccurrenceCount& count) {
+  return "it happened at " + recorded_time_text(count.first) + " s";
+}
 
 }  // namespace
 

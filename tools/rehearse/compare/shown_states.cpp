@@ -114,7 +114,8 @@ StateValues values_within(const StateValues& values, Millis from, Millis to) {
 }
 
 std::string value_since(const StateValue& value) {
-  return "it was " + value.text + (value.from > 0 ? " from " + seconds_text(value.from) + " s on" : " from the start");
+  return "it was " + value.text +
+         (value.from > 0 ? " from " + recorded_time_text(value.from) + " s on" : " from the start");
 }
 
 CheckedExpectation check_values(const Expectation& expectation, const StateValues& values, const std::string& wanted,
@@ -136,7 +137,7 @@ CheckedExpectation check_values(const Expectation& expectation, const StateValue
   for (std::size_t i = 0; i < wider.size(); ++i) {
     const bool ended_just_before = i + 1 < wider.size() && wider[i + 1].from >= from - kTolerance;
     if (is_other(wider[i]) || (wider[i].from < cause && !ended_just_before)) continue;
-    const std::string until = i + 1 < wider.size() ? ", until " + seconds_text(wider[i + 1].from) + " s" : "";
+    const std::string until = i + 1 < wider.size() ? ", until " + recorded_time_text(wider[i + 1].from) + " s" : "";
     return {Shown::met_at_another_time, value_since(wider[i]) + until};
   }
   return {Shown::not_met, within.empty() ? "" : value_since(within.back())};

@@ -253,7 +253,7 @@ std::vector<std::string> timing_remarks(const sim::Review& review, const model::
                   "the run at {} s",
                   found.outcome.closest_seed, short_seconds(model::milliseconds(largest.size())),
                   config.name_of(largest.partition), leadership_text(largest.recorded, config),
-                  sim::seconds_text(largest.recorded.from), sim::seconds_text(largest.simulated_from)));
+                  sim::recorded_time_text(largest.recorded.from), sim::recorded_time_text(largest.simulated_from)));
   return remarks;
 }
 

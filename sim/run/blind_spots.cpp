@@ -1,0 +1,202 @@
+#include "sim/run/blind_spots.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <charconv>
+#include <map>
+#include <set>
+
+#include "model/base/lower_case.h"
+#include "model/data/sizes.h"
+#include "sim/kernel/number_words.h"
+#include "sim/run/record_guards.h"
+
+namespace sim {
+namespace {
+
+// --- ignored settings ----------------------------------------------------------------------------
+
+constexpr std::uint64_t harms_of(Sufferer sufferer) {
+  std::uint64_t harms = 0;
+  for (std::size_t i = 0; i < kHarmMeasures.size(); ++i) {
+    if (kHarmMeasures[i].sufferer == sufferer) harms |= 1ULL << i;
+  }
+  return harms;
+}
+constexpr std::uint64_t kSkips = 1ULL << harm_index("records_skipped");
+constexpr std::uint64_t kPositions = kSkips | 1ULL << harm_index("records_read_again");
+constexpr std::uint64_t kAllReads = harms_of(Sufferer::consumer) | 1ULL << harm_index("longest_wait_us") |
+                                    1ULL << harm_index("partitions_harmed") | 1ULL << harm_index("recovery_us");
+constexpr std::uint64_t kAllTraffic = kAllReads | harms_of(Sufferer::producer);
+
+// A setting as it applies to a topic that has a client.
+struct SettingInUse {
+  const Plan& plan;
+  model::TopicId topic;
+  std::string value;  // in lower case, without blanks
+
+  // -1 means no limit. A value that is no number counts as 0.
+  bool is_below(std::int64_t amount) const {
+    std::int64_t limit = 0;
+    std::from_chars(value.data(), value.data() + value.size(), limit);
+    return limit >= 0 && limit < amount;
+  }
+};
+
+template <std::int64_t UnitMs>
+bool expires_in_run(const SettingInUse& setting) {
+  constexpr std::int64_t kUnitUs = UnitMs * 1'000;
+  return setting.is_below((setting.plan.until.us + kUnitUs - 1) / kUnitUs);
+}
+
+// One partition may get all records, each in a batch of its own.
+bool fills_in_run(const SettingInUse& setting) {
+  const model::ClusterConfig& config = setting.plan.config;
+  const model::TopicConfig& topic = config.topics[index(setting.topic)];
+  std::int64_t bytes = std::int64_t{topic.held_records} * std::max(topic.record_bytes, config.record_bytes);
+  for (const model::ProducerConfig& producer : config.producers) {
+    if (producer.topic == setting.topic)
+      bytes += producer.count * (model::record_bytes(config, producer) + model::kBatchHeaderBytes);
+  }
+  return setting.is_below(bytes);
+}
+
+bool has_members(const SettingInUse& setting) {
+  return std::ranges::any_of(setting.plan.config.consumers, &model::ConsumerConfig::subscribes);
+}
+bool is_other_protocol(const SettingInUse& setting) { return has_members(setting) && setting.value != "classic"; }
+bool is_other_assignor(const SettingInUse& setting) {
+  const std::string first = setting.value.substr(0, setting.value.find(','));
+  return has_members(setting) && first != "range" && !first.ends_with(".rangeassignor");
+}
+bool compacts(const SettingInUse& setting) { return setting.value.find("compact") != std::string::npos; }
+bool is_given(const SettingInUse& setting) { return !setting.value.empty(); }
+
+struct HidingSetting {
+  std::string_view key;
+  std::string_view feature;  // of the rows with one feature, Kafka obeys the first that is set
+  bool (*matters)(const SettingInUse&);
+  std::uint64_t harms;
+};
+// isolation.level has no row, because it changes nothing without a transactional producer.
+constexpr auto kHidingSettings = std::to_array<HidingSetting>({
+    {"retention.ms", "retention by time", expires_in_run<1>, kSkips},
+    {"log.retention.ms", "retention by time", expires_in_run<1>, kSkips},
+    {"log.retention.minutes", "retention by time", expires_in_run<60'000>, kSkips},
+    {"log.retention.hours", "retention by time", expires_in_run<3'600'000>, kSkips},
+    {"retention.bytes", "retention by size", fills_in_run, kSkips},
+    {"log.retention.bytes", "retention by size", fills_in_run, kSkips},
+    {"offsets.retention.minutes", "the expiry of committed offsets", expires_in_run<60'000>, kPositions},
+    {"cleanup.policy", "compaction", compacts, kSkips},
+    {"log.cleanup.policy", "compaction", compacts, kSkips},
+    {"group.protocol", "the new group protocol", is_other_protocol, kAllReads},
+    {"partition.assignment.strategy", "this assignor", is_other_assignor, kAllReads},
+    {"transactional.id", "transactions", is_given, kAllTraffic},
+});
+
+void add_ignored_settings(const Plan& plan, std::vector<BlindSpot>& spots) {
+  if (plan.origins.ignored.empty()) return;
+  std::set<model::TopicId> read, used;
+  for (const model::ConsumerConfig& consumer : plan.config.consumers) read.insert(consumer.topic);
+  used = read;
+  for (const model::ProducerConfig& producer : plan.config.producers) used.insert(producer.topic);
+  std::map<std::pair<model::TopicId, std::string_view>, std::string_view> obeyed;  // keys, by topic and feature
+  for (const HidingSetting& row : kHidingSettings) {
+    std::string example;
+    for (const IgnoredSetting& setting : plan.origins.ignored) {
+      if (setting.key != row.key) continue;
+      std::string value = model::lower_case(setting.value);
+      std::erase(value, ' ');
+      for (const model::TopicId topic : row.harms == kAllTraffic ? used : read) {
+        if (!setting.topic.empty() && setting.topic != plan.config.topics[index(topic)].name) continue;
+        const std::string_view first = obeyed.try_emplace({topic, row.feature}, row.key).first->second;
+        // The topics of a sample stand for others, which may not override the brokers' default.
+        const bool applies = first == row.key || (plan.origins.samples_clients && !first.starts_with("log."));
+        if (applies && row.matters({plan, topic, value})) example = setting.key + "=" + setting.value;
+      }
+    }
+    if (!example.empty())
+      spots.push_back({fmt::format("the model does not simulate {} ({})", row.feature, example),
+                       "remove the setting, or ask Kafka's code with `fencepost rehearse`", row.harms});
+  }
+}
+
+// --- faults on empty brokers ---------------------------------------------------------------------
+
+std::set<model::NodeId> brokers_without_role(const Plan& plan, const Outcome& outcome) {
+  const model::ClusterConfig& config = plan.config;
+  std::set<model::NodeId> empty;
+  for (std::size_t i = 1; i <= config.brokers.size(); ++i) {
+    if (!config.voters.contains(model::node_id(i))) empty.insert(model::node_id(i));
+  }
+  for (const model::TopicConfig& topic : config.topics) {
+    for (const model::Replicas& replicas : topic.assignment) {
+      for (const model::NodeId replica : replicas) empty.erase(replica);
+    }
+  }
+  for (const Fault& fault : plan.faults) {
+    for (const model::NodeId target : fault.replicas) empty.erase(target);
+  }
+  // In ZooKeeper mode, any broker can be the controller.
+  for (const RecordedFault& fault : outcome.faults) empty.erase(fault.controller);
+  return empty;
+}
+
+void add_empty_brokers(const Plan& plan, const Outcome& outcome, std::vector<BlindSpot>& spots) {
+  // A session has its own check, which knows the partitions that the application has used.
+  if (!plan.origins.has_typed_faults || plan.config.has_application()) return;
+  const std::set<model::NodeId> empty = brokers_without_role(plan, outcome);
+  const auto is_empty_side = [&](const std::vector<model::NodeId>& side) {
+    return !side.empty() && std::ranges::all_of(side, [&](model::NodeId node) { return empty.contains(node); });
+  };
+  std::set<std::string> names;
+  for (const RecordedFault& fault : outcome.faults) {
+    const AppliedFault& applied = fault.applied;
+    const Fault& row = plan.faults[applied.row];
+    if (applied.undo || row.line != 0 || row.is_old_topic || row.kind == FaultKind::heal) continue;
+    const std::array sides{applied.who, applied.from, applied.to};
+    const auto side = std::ranges::find_if(sides, is_empty_side);
+    if (side == sides.end()) return;
+    for (const model::NodeId node : *side) names.insert(plan.config.name_of(node));
+  }
+  if (names.empty()) return;
+  spots.push_back({fmt::format("--fault hit only {}, which {} no replica and no other role",
+                               first_few({names.begin(), names.end()}, "brokers"), names.size() == 1 ? "has" : "have"),
+                   "name a broker that has a replica, or raise --partitions", UINT64_MAX});
+}
+
+}  // namespace
+
+std::vector<BlindSpot> blind_spots(const Plan& plan, const Outcome& outcome) {
+  std::vector<BlindSpot> spots;
+  add_empty_brokers(plan, outcome, spots);
+  add_ignored_settings(plan, spots);
+  return spots;
+}
+
+bool can_hide_harm(std::string_view key) { return std::ranges::count(kHidingSettings, key, &HidingSetting::key) > 0; }
+
+void doubt_blind_limits(const Plan& plan, Outcome& outcome) {
+  if (plan.expectations.empty()) return;
+  const std::vector<BlindSpot> spots = blind_spots(plan, outcome);
+  for (std::size_t i = 0; i < plan.expectations.size(); ++i) {
+    ExpectationResult& result = outcome.expectations[i];
+    if (result.decided && !result.met) continue;
+    const std::optional<std::size_t> harm = limited_harm(plan.expectations[i]);
+    const auto spot = std::ranges::find_if(spots, [&](const BlindSpot& one) { return harm && one.harms[*harm]; });
+    if (spot != spots.end()) {
+      result.found = spot->reason;
+      result.cure = spot->cure;
+    } else if (result.met && !plan.origins.not_understood.empty()) {
+      result.found = "it held, but a part of the cluster's files was not understood";
+      result.cure = "settle or exclude that part";
+    } else {
+      continue;
+    }
+    result.met = result.decided = false;
+  }
+}
+
+}  // namespace sim

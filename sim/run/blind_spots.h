@@ -1,0 +1,28 @@
+// The reasons why a run could not have shown a harm, although the model has measured that harm exactly.
+#pragma once
+
+#include <bitset>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "sim/run/run.h"
+
+namespace sim {
+
+struct BlindSpot {
+  std::string reason, cure;  // clauses
+  std::bitset<kHarmMeasures.size()> harms;
+};
+// Returns a spot if all faults of --fault hit only brokers without a replica or another role, and a spot for each
+// ignored setting that matters in this plan.
+std::vector<BlindSpot> blind_spots(const Plan& plan, const Outcome& outcome);
+
+// Whether the table of the ignored settings that can matter has this key.
+bool can_hide_harm(std::string_view key);
+
+// Makes the limits and guards on those harms undecided, and every expectation if the cluster's files were not
+// understood. A broken expectation stays broken.
+void doubt_blind_limits(const Plan& plan, Outcome& outcome);
+
+}  // namespace sim

@@ -1,0 +1,128 @@
+#include "sim/run/experiment/experiment.h"
+
+#include <algorithm>
+
+#include "sim/kernel/fault_moment.h"
+#include "sim/run/threads.h"
+
+namespace sim {
+namespace {
+
+struct PlannedRun {
+  Variant variant;
+  std::uint64_t nth = 0;
+  std::optional<AimedRace> race{};
+  RunResult result{};
+  Outcome outcome{};
+  std::vector<std::string> caveats{};
+};
+
+// Carries out runs in batches. A batch is large enough to keep the threads busy, and small enough to bound the memory
+// of its outcomes and the time between two reports of progress.
+class RunQueue {
+ public:
+  explicit RunQueue(const Experiment& experiment) : experiment_(experiment) {}
+
+  void run(std::span<const Variant> variants, std::uint64_t moments, bool with_races) {
+    std::vector<std::vector<AimedRace>> races(variants.size());
+    for_each_on_threads(with_races && !is_stopped_ ? variants.size() : 0, experiment_.jobs, [&](std::size_t i) {
+      races[i] = races_of(*variants[i].plan, variants[i].plan->seed + moments);
+    });
+    for (std::size_t i = 0; i < variants.size(); ++i)
+      planned_ += moments - std::min<std::uint64_t>(moments, variants[i].summary->moments) + races[i].size();
+    for (std::size_t i = 0; i < variants.size(); ++i) {
+      for (std::uint64_t nth = variants[i].summary->moments; nth < moments && !is_stopped_; ++nth)
+        add({variants[i], nth});
+      for (const AimedRace& race : races[i]) add({variants[i], 0, race});
+    }
+    finish_batch();
+  }
+
+ private:
+  void add(PlannedRun planned) {
+    constexpr std::uint64_t kEventsOfThread = 500'000, kLeastCost = 5'000;
+    const auto threads = static_cast<std::size_t>(experiment_.jobs);
+    // The first runs of a variant show how many fit into a batch.
+    const std::uint64_t cost = planned.variant.summary->cost;
+    cost_ += cost == 0 && planned.nth > 0 ? kEventsOfThread : std::max(cost, kLeastCost);
+    batch_.push_back(std::move(planned));
+    if (threads == 1 || (cost_ >= threads * kEventsOfThread && batch_.size() % threads == 0)) finish_batch();
+  }
+
+  void carry_out(PlannedRun& planned) const {
+    const Plan plan = planned.race ? plan_at(*planned.variant.plan, planned.race->moment)
+                                   : at_moment(*planned.variant.plan, planned.nth, experiment_.period);
+    MessageCounter counter;
+    const RunOptions usual{
+        .keep_figures = true, .observer = experiment_.keeps_tallies ? &counter : nullptr, .decides_liveness = true};
+    Outcome& outcome = planned.outcome = experiment_.run ? experiment_.run(plan) : sim::run(plan, usual);
+    if (planned.race) doubt_missed_race(plan, *planned.race, outcome);
+    planned.result = result_of(plan, outcome, planned.race ? planned.race->moment.race : Race::none);
+    if (experiment_.caveats_of && outcome.has_figures) planned.caveats = experiment_.caveats_of(plan, outcome);
+    if (experiment_.keeps_tallies) planned.result.tally.emplace(tally_of(plan, outcome)).messages = counter.messages();
+  }
+
+  void finish_batch() {
+    if (is_stopped_) batch_.clear();
+    for_each_on_threads(batch_.size(), experiment_.jobs, [&](std::size_t i) { carry_out(batch_[i]); });
+    for (PlannedRun& done : batch_) {
+      Summary& summary = *done.variant.summary;
+      if (experiment_.on_run && !is_stopped_)
+        is_stopped_ = !experiment_.on_run(done.variant, done.result, done.outcome);
+      if (summary.runs.empty()) summary.cost = cost_of(*done.variant.plan, done.outcome);
+      summary.caveats.insert(done.caveats.begin(), done.caveats.end());
+      add_run(summary, std::move(done.result), std::move(done.outcome));
+    }
+    done_ += batch_.size();
+    batch_.clear();
+    cost_ = 0;
+    if (experiment_.on_progress && done_ < planned_) experiment_.on_progress(done_, planned_);
+  }
+
+  const Experiment& experiment_;
+  std::vector<PlannedRun> batch_;
+  std::uint64_t cost_ = 0, done_ = 0, planned_ = 0;
+  bool is_stopped_ = false;
+};
+
+}  // namespace
+
+std::uint64_t affordable_moments(std::span<const Variant> variants) {
+  std::uint64_t cost = 1;
+  for (const Variant& variant : variants) cost = std::max(cost, variant.summary->cost);
+  return std::clamp(kVariantBudget / cost, kFewestMoments, kManyMoments);
+}
+
+void run_moments(const Experiment& experiment, std::span<const Variant> variants, std::uint64_t moments) {
+  RunQueue(experiment).run(variants, moments, false);
+}
+
+void run_range(const Experiment& experiment, std::span<const Variant> variants, std::optional<std::uint64_t> seeds) {
+  RunQueue queue(experiment);
+  if (!seeds && std::ranges::any_of(variants, [](const Variant& one) { return has_windows(*one.plan); })) {
+    queue.run(variants, std::min(kFewestMoments, static_cast<std::uint64_t>(experiment.jobs)), false);
+    seeds = affordable_moments(variants);
+  }
+  queue.run(variants, seeds.value_or(1), seeds.value_or(1) > 1);
+}
+
+// A harm that goes on must be able to exceed its limit, and a waiting record must be able to expire.
+std::optional<Time> later_end_for(const Plan& plan, const Summary& summary) {
+  constexpr model::Duration kMargin = model::seconds(30), kLongestWait = model::seconds(3'600);
+  if (summary.worst.verdict != Verdict::vacuous || std::ranges::none_of(summary.checks, &Check::needs_later_end))
+    return std::nullopt;
+  const model::Duration length = plan.until - Time{0};
+  model::Duration wait = length;
+  const auto cover = [&](model::Duration time) {
+    if (time <= kLongestWait) wait = std::max(wait, time + kMargin);
+  };
+  for (const model::ProducerConfig& producer : plan.config.producers) cover(producer.delivery_timeout);
+  for (const Expectation& row : plan.expectations) {
+    if (row.form == Expectation::Form::harm && kHarmMeasures[row.harm].is_time())
+      cover({row.most == INT64_MAX ? row.least : row.most});
+  }
+  const auto lengths = static_cast<std::int64_t>(2 * kVariantBudget / (summary.cost * summary.moments));
+  return plan.until + std::min(wait, length * std::max<std::int64_t>(lengths, 1));
+}
+
+}  // namespace sim

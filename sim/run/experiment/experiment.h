@@ -1,0 +1,50 @@
+// Runs variants of a scenario at the same moments. `run`, `test`, `compare` and `why` have no other loop over seeds or
+// moments. No result depends on the number of threads.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <span>
+
+#include "sim/run/experiment/summary.h"
+
+namespace sim {
+
+// The moments of a variant may cost this many events (cost_of), so that an answer is the same on every machine.
+inline constexpr std::uint64_t kVariantBudget = 6'000'000;
+inline constexpr std::uint64_t kFewestMoments = 3, kFewMoments = 8, kManyMoments = 20;
+
+// The plan has the first seed. Variants that are compared must have been loaded with one window and one end.
+struct Variant {
+  const Plan* plan = nullptr;
+  Summary* summary = nullptr;
+};
+
+struct Experiment {
+  int jobs = 1;
+  model::Duration period{};  // over which exact times move after the first moment (at_moment)
+  bool keeps_tallies = false;
+  // These two are called on any thread. Without `run`, a run keeps its figures and decides liveness.
+  std::function<Outcome(const Plan&)> run{};
+  std::function<std::vector<std::string>(const Plan&, const Outcome&)> caveats_of{};
+  // These two are called on the caller's thread, in the order of the runs. The summary does not have the run yet.
+  // `on_run` returns whether the experiment goes on.
+  std::function<bool(const Variant&, const RunResult&, const Outcome&)> on_run{};
+  std::function<void(std::uint64_t done, std::uint64_t planned)> on_progress{};
+};
+
+// Returns how many moments fit the budget of each variant, from kFewestMoments to kManyMoments. All have run once.
+std::uint64_t affordable_moments(std::span<const Variant> variants);
+
+// Brings each variant to this many moments.
+void run_moments(const Experiment& experiment, std::span<const Variant> variants, std::uint64_t moments);
+
+// Runs each variant with this many seeds. Without a number, variants with windows get the affordable moments, and
+// others one. The races follow if there are several moments.
+void run_range(const Experiment& experiment, std::span<const Variant> variants, std::optional<std::uint64_t> seeds);
+
+// Returns an end that may decide the limits which are undecided because the runs ended too early. nullopt: there is no
+// such limit, or a broken check has decided the verdict.
+std::optional<Time> later_end_for(const Plan& plan, const Summary& summary);
+
+}  // namespace sim

@@ -1,0 +1,127 @@
+#include "sim/run/experiment/summary.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "sim/run/losses.h"
+
+namespace sim {
+namespace {
+
+std::set<std::string> idle_clients_of(const Plan& plan, const Impact& impact) {
+  std::set<std::string> idle;
+  for (const DeadClient& dead : impact.ending.dead_clients) idle.insert(plan.config.name_of(dead.client) + " dead");
+  const auto note = [&](const std::string& name, const Waits& waits, std::int64_t records) {
+    if (waits.cut_short == Doubt::ongoing) idle.insert(name + " stuck");
+    if (records == 0) idle.insert(name);
+  };
+  for (std::size_t i = 0; i < impact.producers.size(); ++i)
+    note(plan.config.producers[i].name, impact.producers[i].waits, impact.producers[i].acknowledged);
+  for (std::size_t i = 0; i < impact.consumers.size(); ++i)
+    note(plan.config.consumers[i].name, impact.consumers[i].waits, impact.consumers[i].read);
+  return idle;
+}
+
+std::vector<std::int64_t> rank_of_run(const Outcome& outcome) {
+  const Harms& harms = outcome.impact.harms;
+  std::vector<std::int64_t> rank{severity_of(outcome.verdict)};
+  for (const Check& check : outcome.checks) {
+    if (check.subject != Check::Subject::expectation) continue;
+    rank.insert(rank.end(), {severity_of(verdict_of(check)), prevents_pass(check) ? check.amount : 0});
+  }
+  rank.insert(rank.end(),
+              {harms[harm_index("metadata_lost_us")].value, harms[harm_index("records_lost")].value,
+               harms[harm_index("records_skipped")].value,
+               std::max(harms[harm_index("writes_stopped_us")].value, harms[harm_index("reads_stopped_us")].value)});
+  for (const Measure& measure : harms) rank.push_back(measure.value);
+  return rank;
+}
+
+// An invariant that one run has exercised counts as exercised, unless every run must exercise it.
+void add_check(const Check& check, const Moment& moment, bool wins_ties, std::vector<WorstCheck>& checks) {
+  const auto place = [](const Check& one) { return std::tie(one.subject, one.row, one.name); };
+  const auto rank = [](const Check& one) { return std::tuple(severity_of(verdict_of(one)), one.state, one.amount); };
+  const auto known = std::ranges::lower_bound(checks, place(check), {}, place);
+  if (known == checks.end() || place(*known) != place(check)) {
+    checks.insert(known, {check, moment});
+    return;
+  }
+  const bool is_suspended = known->is_suspended || check.is_suspended;
+  const bool needs_later_end = known->needs_later_end || check.needs_later_end;
+  if (wins_ties ? rank(check) >= rank(*known) : rank(check) > rank(*known)) *known = {check, moment};
+  known->is_suspended = is_suspended;
+  known->needs_later_end = needs_later_end;
+}
+
+}  // namespace
+
+RunResult result_of(const Plan& plan, const Outcome& outcome, Race race) {
+  RunResult result{{outcome.seed, moment_of(plan).times, race}, outcome.verdict, outcome.impact.harms};
+  for (const Episode& episode : outcome.impact.episodes) {
+    if (!episode.ended) result.unended.set(static_cast<std::size_t>(episode.kind));
+  }
+  for (const Check& check : outcome.checks) {
+    if (check.state != CheckState::broken) continue;
+    if (check.subject == Check::Subject::invariant)
+      (outcome.invariants[check.row].promised ? result.broken : result.excused).insert(check.name);
+    if (check.subject == Check::Subject::expectation && plan.expectations[check.row].is_invariant())
+      result.broken.insert(plan.expectations[check.row].name);
+  }
+  result.idle_clients = idle_clients_of(plan, outcome.impact);
+  result.felt_faults = std::ranges::count_if(outcome.faults, [](const RecordedFault& one) {
+    return one.applied.at >= Time{0} && !one.applied.undo && one.effect.any();
+  });
+  result.lost_to_bugs = lost_to_bugs(outcome);
+  result.lost_by_design = lost_with_reason(outcome) - result.lost_to_bugs;
+  result.losses_are_expected = outcome.losses_are_expected;
+  result.settings_allow_losses = settings_allow_losses(outcome);
+  return result;
+}
+
+bool is_worse_run(const Outcome& a, const Outcome& b) { return rank_of_run(a) > rank_of_run(b); }
+
+void add_run(Summary& summary, RunResult result, Outcome outcome) {
+  const bool is_worst = summary.runs.empty() || is_worse_run(outcome, summary.worst);
+  for (const Check& check : outcome.checks) add_check(check, result.moment, is_worst, summary.checks);
+  summary.events += outcome.events;
+  if (is_worst) {
+    summary.worst = std::move(outcome);
+    summary.worst_moment = result.moment;
+  }
+  if (result.moment.race != Race::none) return summary.runs.push_back(std::move(result));
+  summary.runs.insert(summary.runs.begin() + std::ssize(summary.typical()), std::move(result));
+  ++summary.moments;
+}
+
+Summary summary_of(const Plan& plan, Outcome outcome) {
+  Summary summary;
+  summary.cost = cost_of(plan, outcome);
+  RunResult result = result_of(plan, outcome);
+  add_run(summary, std::move(result), std::move(outcome));
+  return summary;
+}
+
+std::vector<Measure> measures_of(std::span<const RunResult> runs, std::size_t harm) {
+  std::vector<Measure> measures;
+  measures.reserve(runs.size());
+  for (const RunResult& run : runs) measures.push_back(run.harms[harm]);
+  return measures;
+}
+
+Harms medians_of(const Summary& summary) {
+  Harms medians;
+  for (std::size_t i = 0; i < medians.size(); ++i) medians[i] = median_of(measures_of(summary.typical(), i));
+  return medians;
+}
+
+Harms worst_harms_of(const Summary& summary) {
+  Harms worst;
+  for (std::size_t i = 0; i < worst.size(); ++i) worst[i] = worst_of(measures_of(summary.runs, i));
+  return worst;
+}
+
+const RunResult& worst_run_for(const Summary& summary, std::size_t harm) {
+  return *std::ranges::max_element(summary.runs, {}, [&](const RunResult& run) { return run.harms[harm].value; });
+}
+
+}  // namespace sim

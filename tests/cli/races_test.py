@@ -1,0 +1,96 @@
+#!/usr/bin/env python3
+"""Faults that strike while a write is in flight. `races_test.py PROGRAM`; speaks TAP."""
+
+import json
+import re
+import shlex
+import statistics
+import sys
+
+import tap
+from asking import ask, ask_json
+from place import Place
+from tap import has, same
+
+PLACE = Place(sys.argv[1])
+CRASH = "--rate 1/s --fault 'crash leader(t-0) for 20s'"
+NO_LOSS, NO_COPY = "--never record_lost", "--expect 'records_duplicated == 0'"
+
+
+def test_hazards():
+    """acks=1 loses a record and a plain retry duplicates one, in both modes and also with --seeds"""
+    for mode in ("kraft", "zookeeper"):
+        line = f"test {CRASH} --mode {mode} --seeds 1:2"
+        has(ask(PLACE, f"{line} --acks 1 {NO_LOSS}", 11), "1 record was lost in a race")
+        has(ask(PLACE, f"{line} --set enable.idempotence=false {NO_COPY}", 11), "duplicated in a race")
+        has(ask(PLACE, f"{line} {NO_LOSS} {NO_COPY}"), "Tried 2 moments and 2 races")
+
+
+def test_other_faults():
+    """A reset loses the answer to a write with acks=1, and a fault of a controller has no race"""
+    ask(PLACE, f"run --rate 1/s --acks 1 --fault 'reset p1 from b1' --seeds 1:2 {NO_COPY}", 11)
+    has(ask(PLACE, "run --rate 1/s --fault 'crash c1' --seeds 1:2"), "Tried 2 moments.")
+
+
+def test_missed_race():
+    """A failover that could lose a write leaves "no loss" undecided, and the cure decides it"""
+    line = f"test --seeds 1:2 --partitions 1 --until 20s {NO_LOSS} --fault 'isolate b1 at 1s..3s'"
+    has(ask(PLACE, f"{line} --acks 1 --rate 1/s", 12), "never late enough", "raise --rate")
+    ask(PLACE, f"{line} --acks 1 --rate 300/s", 11)
+    ask(PLACE, f"{line} --rate 1/s")
+    ask(PLACE, f"{line[:-1]} for 2s' --acks 1 --rate 1/s")  # b1 stays the leader
+
+
+def test_medians():
+    """Races count for the worst case, and not for medians"""
+    found = ask_json(PLACE, f"run {CRASH} --acks 1")
+    [scenario] = found["scenarios"]
+    stops = [run["impact"]["harms"]["no_leader_us"] for run in found["runs"] if "race" not in run]
+    same((len(stops), len(found["runs"])), (20, 22))
+    same(scenario["harms"]["no_leader_us"]["median"], statistics.median_low(stops))
+    same((scenario["harms"]["records_lost"]["median"], scenario["harms"]["records_lost"]["worst"]), (0, 1))
+    same(found["runs"][scenario["worst_run"]]["race"], "appended but not copied")
+
+
+def test_seeds_list_a_deciding_race():
+    """With --seeds, the JSON has a race only if the race decides the verdict"""
+    line = f"run {CRASH} --acks 1 --seeds 1:2"
+    same(len(ask_json(PLACE, line)["runs"]), 2)
+    same([run["exit"] for run in ask_json(PLACE, f"{line} {NO_LOSS}")["runs"]], [0, 0, 11])
+
+
+def two_windows():
+    topics = {name: {"partitions": [[1, 2, 3]]} for name in "tu"}
+    clients = [{"producer": f"p{topic}", "topic": topic, "acks": 1, "rate": "2/s"} for topic in topics]
+    clients[1]["start"] = "250ms"
+    faults = [{"at": "8s..14s", "crash": "b1"}, {"at": "2s..4s", "pause": "b3", "for": "1s"}]
+    scenario = {"cluster": {"mode": "kraft", "topics": topics}, "clients": clients, "faults": faults, "until": "30s"}
+    return PLACE.write("two.json", json.dumps(scenario))
+
+
+def test_commands():
+    """The printed command and the options in the JSON repeat each race of a file with two windows"""
+    races = [run for run in ask_json(PLACE, f"run {two_windows()}")["runs"] if "race" in run]
+    commands = re.findall(r"^race \(.*?\): \S+ (.*)", PLACE.run("run", "two.json").out, re.M)
+    same(len(races), 4)
+    for race, command in zip(races, commands, strict=True):
+        for line in (command, "run two.json " + shlex.join(race["repeat_options"])):
+            same(ask_json(PLACE, line)["fingerprint"], race["fingerprint"])
+    has(ask(PLACE, "run two.json --moment 3s", 64), "one time for each window, and the faults have 2")
+
+
+def test_guards_aim():
+    """A guard on one producer gets a race with a write of that producer"""
+    for producer in ("pt", "pu"):
+        ask(PLACE, f"test {two_windows()} --seeds 1:2 --never 'record_lost producer={producer}'", 11)
+
+
+def test_why_and_compare():
+    """why explains the race and cures it, and compare holds it against acks=1"""
+    has(ask(PLACE, f"why {CRASH} --acks 1"), "the worst of 20 moments and 2 races", "was lost", "--acks all")
+    has(ask(PLACE, f"why {CRASH} --set enable.idempotence=false {NO_COPY} --no-remedies"), "was duplicated")
+    has(ask(PLACE, f"compare -q {CRASH} --set-b acks=1 --seeds 1:2"), "Worse in B: records lost in a race")
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
