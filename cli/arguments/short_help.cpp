@@ -67,7 +67,9 @@ std::string short_help(const CommandHelp& help, const Options& options) {
     const bool is_shown =
         option.names == "--quiet,-q" || std::string_view(help.text).find(option.names + " ") != std::string_view::npos;
     if (is_shown && std::ranges::count(kEveryday, option.names) > 0) return 1;
-    return option.heading.empty() ? 2 : 3;
+    if (option.names == "--color" || option.names == "--invariants" || option.names == "--trace") return 5;
+    if (option.heading.empty()) return 2;
+    return option.names == "--brokers" || option.names == "--kafka-version" ? 3 : 4;
   });
   // As many options as fit get a line, and the others are only named.
   for (std::size_t described = ranked.size();; --described) {

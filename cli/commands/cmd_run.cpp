@@ -169,7 +169,8 @@ void print_seeds(Runs& runs, const Question& question) {
   print_notes(question.loaded.plan);
   std::string text;
   for (const std::string& line : summary.caveats) reports::append_wrapped(text, line, 0, columns());
-  text += reports::with_broken_lines(reports::text_of_tally(summary), columns()) + reports::text_of_spread(summary);
+  text += reports::with_broken_lines(reports::text_of_tally(summary), columns()) +
+          reports::text_of_spread(summary, columns());
   const sim::RunResult& loss = reports::worst_loss_of(summary);
   if (loss.lost() > 0) text += "why: " + command_for("why", runs.arguments, question, loss.moment) + "\n";
   if (summary.worst.verdict == sim::Verdict::passed)
@@ -200,7 +201,7 @@ void run_to_text(Runs& runs, Question& question) {
     return is_listed ? reports::text_of_seed(outcome, plain) : "";
   });
   if (!is_range) return print_seeds(runs, question);
-  if (arguments.verbose) runs.print_text(reports::text_of_spread(question.summary) + "\n");
+  if (arguments.verbose) runs.print_text(reports::text_of_spread(question.summary, columns()) + "\n");
   const reports::TextOptions options = prepare_answer(arguments, question);
   runs.print_text(reports::text_of_run(loaded.plan, question.summary.worst, options));
 }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "reports/text/words.h"
+#include "reports/text/wrap.h"
 
 namespace reports {
 
@@ -30,20 +31,25 @@ bool adds_nothing(const sim::Harms& harms, std::size_t harm) {
          measure.doubt != sim::Doubt::not_recovered;
 }
 
-std::string text_of_spread(const sim::Summary& summary) {
-  const auto line = [](std::string_view name, const std::string& median, const std::string& worst,
-                       const std::string& seed) {
-    return fmt::format("  {:<22}  {:>18}  {:>18}  {:>10}\n", name, median, worst, seed);
-  };
+std::string text_of_spread(const sim::Summary& summary, std::size_t columns) {
   const sim::Harms medians = medians_of(summary), worst = worst_harms_of(summary);
-  std::string rows;
+  std::vector<std::array<std::string, 4>> rows{{"harm", "median", "worst", "worst seed"}};
   for (std::size_t i = 0; i < worst.size(); ++i) {
     if (adds_nothing(medians, i) && adds_nothing(worst, i)) continue;
     const sim::Moment& moment = worst_run_for(summary, i).moment;
-    rows += line(sim::kHarmMeasures[i].name(), harm_text(i, medians[i]), harm_text(i, worst[i]),
-                 moment.race == sim::Race::none ? std::to_string(moment.seed) : "a race");
+    rows.push_back({std::string(sim::kHarmMeasures[i].name()), harm_text(i, medians[i]), harm_text(i, worst[i]),
+                    moment.race == sim::Race::none ? std::to_string(moment.seed) : "a race"});
   }
-  return rows.empty() ? "" : line("harm", "median", "worst", "worst seed") + rows;
+  if (rows.size() == 1) return "";
+  std::array<std::size_t, 4> widths{};
+  for (const auto& row : rows) {
+    for (std::size_t i = 0; i < row.size(); ++i) widths.at(i) = std::max(widths.at(i), row.at(i).size());
+  }
+  std::string text;
+  for (const auto& row : rows)
+    text += fmt::format("  {:<{}}  {:>{}}  {:>{}}  {:>{}}\n", row[0], widths[0], row[1], widths[1], row[2], widths[2],
+                        row[3], widths[3]);
+  return with_broken_lines(text, columns);
 }
 
 void write_spread(JsonWriter& json, const sim::Summary& summary) {

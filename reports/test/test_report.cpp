@@ -42,7 +42,7 @@ std::string details(const TestedScenario& scenario, std::size_t columns) {
   }
   text += indented(scenario.answer);
   if (scenario.answer.empty()) {
-    if (scenario.expects_harms && !is_single(scenario)) text += text_of_spread(scenario.summary);
+    if (scenario.expects_harms && !is_single(scenario)) text += text_of_spread(scenario.summary, columns);
     for (const std::string& caveat : scenario.summary.caveats)
       text += with_broken_lines("  " + one_line(caveat) + "\n", columns);
     for (const sim::WorstCheck& check : scenario.summary.checks) {

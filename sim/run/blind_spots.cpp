@@ -119,7 +119,7 @@ void add_ignored_settings(const Plan& plan, std::vector<BlindSpot>& spots) {
     }
     if (!example.empty())
       spots.push_back({fmt::format("the model does not simulate {} ({})", row.feature, example),
-                       "remove the setting, or ask Kafka's code with `fencepost rehearse`", row.harms});
+                       "remove the setting, or test this limit on a real cluster", row.harms});
   }
 }
 
