@@ -17,12 +17,17 @@ namespace {
 // A race has no part in an average. But it decides if only one side can lose or duplicate records at all.
 void add_race_difference(const ComparedMode& a, const ComparedMode& b, std::size_t harm, Conclusion& conclusion) {
   if (harm != sim::harm_index("records_lost") && harm != sim::harm_index("records_duplicated")) return;
-  const auto only_race_harms = [&](const sim::Summary& side, const sim::Summary& other) {
-    return worst_run_for(side, harm).harms[harm].value > 0 &&
-           worst_of(measures_of(other.runs, harm)) == sim::exactly(0);
+  const auto is_exposed = [&](const model::ProducerConfig& producer) {
+    return harm == sim::harm_index("records_lost") ? producer.acks != model::Acks::all : !producer.enable_idempotence;
   };
-  const bool is_better = only_race_harms(a.paired, b.paired);
-  if (!is_better && !only_race_harms(b.paired, a.paired)) return;
+  // The race of an exposed producer may merely have missed its write.
+  const auto only_race_harms = [&](const ComparedMode& side, const ComparedMode& other) {
+    return worst_run_for(side.paired, harm).harms[harm].value > 0 &&
+           !model::has_any(other.plan->config.producers, is_exposed) &&
+           worst_of(measures_of(other.paired.runs, harm)) == sim::exactly(0);
+  };
+  const bool is_better = only_race_harms(a, b);
+  if (!is_better && !only_race_harms(b, a)) return;
   conclusion.differences.push_back({is_better ? sim::Ranking::better : sim::Ranking::worse,
                                     sim::kHarmMeasures[harm].key,
                                     fmt::format("{} in a race", sim::kHarmMeasures[harm].label)});

@@ -70,7 +70,8 @@ def test_worst_moment():
     line = "--rate 2/s --seeds 1:5 --fault 'cut b2 from b1 for 60s' --expect 'writes_stopped <= 1s'"
     worst = ask_json(PLACE, f"run {line}")["scenarios"][0]["harms"]["writes_stopped_us"]
     assert worst["worst_seed"] != 1
-    has(ask(PLACE, f"test {line}", 11), f"found: {worst['worst'] // 1000 / 1000:.3f} s")
+    text = ask(PLACE, f"test {line}", 11)
+    has(text, f"found: {worst['worst'] // 1000 / 1000:.3f} s", f"again: ./fencepost run --seed {worst['worst_seed']} ")
 
 
 def test_ranges_say_what_runs_say():
@@ -108,8 +109,8 @@ def test_short_limit():
 
 def test_healthy_again():
     """The return of the preferred leaders does not move the time of recovery"""
-    line = "run --rate 1/s --fault 'crash b1 at 10s for 20s' --until"
-    same(*(re.search(r"healthy again at \S+", ask(PLACE, f"{line} {end}"))[0] for end in ("1m", "7m")))
+    line = "run --brokers 6 --racks 3 --partitions 12 --rate 10/s --fault 'crash rack(b) at 60s for 20s' --until"
+    same(*(re.search(r"healthy again at \S+", ask(PLACE, f"{line} {end}"))[0] for end in ("2m", "7m")))
 
 
 def test_why_without_harm():
