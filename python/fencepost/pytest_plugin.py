@@ -11,6 +11,7 @@ import textwrap
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, Optional
+from xml.etree import ElementTree
 
 import pytest
 
@@ -149,7 +150,7 @@ class ScenarioItem(pytest.Item):
     def setup(self) -> None:
         answer = self._call("validate")
         if answer.code != GOOD:
-            _fail(answer, _between(answer, 0))
+            _fail(answer, _before_totals(answer))
 
     def runtest(self) -> None:
         option = self.config.getoption
@@ -158,8 +159,8 @@ class ScenarioItem(pytest.Item):
         # Workers of xdist share the cores already.
         jobs = "1" if hasattr(self.config, "workerinput") else "0"
         seeds = [f"--seeds={seeds}"] if seeds else []
-        answer = self._call("test", f"--jobs={jobs}", *seeds, *changes)
-        remarks = _between(answer, 1)  # behind the headline
+        answer = self._call("test", "--format=junit", f"--jobs={jobs}", *seeds, *changes)
+        remarks = _remarks_in(answer.out)
         if answer.code != GOOD or ((remarks or answer.err) and not self._warn(answer.err + remarks)):
             _fail(answer, remarks)
 
@@ -184,9 +185,20 @@ class ScenarioItem(pytest.Item):
         return self.path, 0, self.name
 
 
-def _between(answer: Answer, first: int) -> str:
-    """What the program says from this line on, up to the totals in the last one."""
-    return textwrap.dedent("\n".join(answer.out.splitlines()[first:-1]))
+def _before_totals(answer: Answer) -> str:
+    return textwrap.dedent("\n".join(answer.out.splitlines()[:-1]))
+
+
+def _remarks_in(junit: str) -> str:
+    """Returns what failed, and then the losses and caveats. The text for people wraps its lines, so it is not read."""
+    if not junit:
+        return ""
+    case = next(ElementTree.fromstring(junit).iter("testcase"))
+    _, _, caveats = case.findtext("system-out", "").partition("\n")  # behind the headline
+    place = f"{case.get('file')}:"
+    if caveats and not caveats.startswith(place):
+        caveats = f"{place} {caveats}"
+    return "\n".join(filter(None, [case.findtext("failure"), case.findtext("error"), caveats]))
 
 
 def _fail(answer: Answer, reason: str) -> None:

@@ -119,6 +119,11 @@ def test_reports_and_markers_know_scenarios(repository, pytester):
     assert "expected at 64 s controller is b2; found: b1" in cases["red"].find("failure").get("message")
 
 
+def test_a_pass_with_a_long_name_or_a_window_gives_no_warning(repository):
+    window = '{"cluster": {}, "faults": [{"at": "1s..2s", "crash": "b2"}], "until": "5s"}'
+    repository({"long" * 20 + ".json": GREEN, "window.json": window}, "-W", "error").assert_outcomes(passed=2)
+
+
 def test_reports_have_no_colours_of_the_program(repository, monkeypatch):
     monkeypatch.setenv("FORCE_COLOR", "1")
     result = repository({"-red.json": RED}, "--color=no", ".")

@@ -174,3 +174,12 @@ def test_a_run_can_be_asked_from_another_folder_and_process(folder, tmp_path, mo
 
 def test_the_library_can_be_listed():
     assert {"leader-crash", "zombie-controller"} <= {row["name"] for row in fencepost.library()}
+
+
+def test_a_race_and_a_later_end_are_repeated_exactly():
+    race = fencepost.run(faults="crash b1", acks=1, rate="1/s", never="record_lost")
+    late = fencepost.run(faults="crash brokers at 10s", rate="1/s", never="records_failed")
+    assert "race" in race
+    for run in (race, late):
+        assert run.verdict == "not met"
+        assert run.fingerprint in run.text()

@@ -79,6 +79,9 @@ std::string output_of(const TestedScenario& scenario) {
     text += "\n" + loss + (scenario.why_lost.empty() ? "" : "\nwhy: " + scenario.why_lost);
   }
   for (const std::string& caveat : scenario.summary.caveats) text += "\n" + caveat;
+  for (const FileProblem& problem : scenario.problems) {
+    if (problem.is_warning) text += "\n" + problem.text;
+  }
   return text;
 }
 
