@@ -22,7 +22,9 @@ def test_empty_brokers():
     ask(PLACE, f"{line} --fault 'cut controllers from b4,b5 at 9s for 5s'", UNDECIDED)
     ask(PLACE, f"{line} --fault 'crash b5 at 9s' --fault 'crash b2 at 12s'")
     ask(PLACE, f"{line} --fault 'crash b5 at 9s' --combined --controllers 5")
-    PLACE.write("zk.json", json.dumps({"cluster": {"topics": {"t": {"partitions": [[2]]}}}, "clients": [{"producer": "p"}]}))
+    PLACE.write(
+        "zk.json", json.dumps({"cluster": {"topics": {"t": {"partitions": [[2]]}}}, "clients": [{"producer": "p"}]})
+    )
     for broker, code in (("b1", HELD), ("b3", UNDECIDED)):  # b1 is the controller
         ask(PLACE, f"run zk.json --never record_lost --fault 'crash {broker} at 9s'", code)
 
@@ -63,7 +65,8 @@ def test_compare():
     for sides in ("--vary group.protocol=classic,consumer", "--set-b num.io.threads=16"):
         text = ask(PLACE, f"compare {GROUP} {sides}")
         has(text, "No conclusion")
-        assert "changes nothing" not in text and "are the same" not in text, text
+        assert "changes nothing" not in text, text
+        assert "are the same" not in text, text
     early = "--rate 2/s --fault 'cut b2 from b1 at 10s' --until 18s --set-b replica.lag.time.max.ms=10000"
     has(ask(PLACE, f"compare {early}"), "No conclusion", "later --until")
 

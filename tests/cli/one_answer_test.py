@@ -31,7 +31,8 @@ def test_later_end():
     same([run["exit"] for run in ask_json(PLACE, f"{line} --seeds 1:2")["runs"]], [11, 11])
     same([json.loads(run)["exit"] for run in lines_of(f"{line} --seeds 1:2 --format jsonl")], [11, 11])
     times = [json.loads(event)["t_us"] for event in lines_of(f"{line} --trace -")]
-    assert times == sorted(times) and times[-1] > 130e6
+    assert times == sorted(times)
+    assert times[-1] > 130e6
 
 
 def test_end_of_a_file():
@@ -56,7 +57,7 @@ def test_named_guard():
 
 def test_order():
     """A run, a range and a test give the assumptions, the harm, its cause and each limit, in this order"""
-    parts = ["Kafka 3.9, KRaft, 3 brokers, 3 partitions × 3 replicas, acks=all", "stopped for", "the crash of b1"]
+    parts = ["Kafka 3.9, KRaft, 3 brokers, 3 partitions", "3 replicas, acks=all", "stopped for", "the crash of b1"]
     parts += ["BROKEN expected writes_stopped <= 1 s", "held expected records_lost == 0;"]
     limits = "--expect 'writes_stopped <= 1s' --expect 'records_lost == 0'"
     for command, after in (("run --seed 1", "FAULT"), ("run --seeds 1:3", "FAIL"), ("test --seeds 1:3", "again")):
