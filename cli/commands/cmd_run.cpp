@@ -36,7 +36,6 @@ struct Runs {
   const RunArguments& arguments;
   Progress progress{0};
   Meter meter{};
-  std::string pending{};  // lines about runs that a later end may still replace
   bool is_written = true;
 
   void print_text(const std::string& text) {
@@ -93,18 +92,18 @@ void run_several(
       return outcome;
     };
   }
+  std::string pending;  // lines about runs that a later end may still replace
   experiment.on_run = [&](const sim::Variant& /*variant*/, const sim::RunResult& result, const sim::Outcome& outcome) {
     runs.meter.add(outcome);
-    runs.pending += line_of(result.moment, outcome);
-    if (!runs.pending.empty() && !may_end_later(runs.arguments, question))
-      runs.print_text(std::exchange(runs.pending, ""));
+    pending += line_of(result.moment, outcome);
+    if (!pending.empty() && !may_end_later(runs.arguments, question)) runs.print_text(std::exchange(pending, ""));
     return runs.is_written;
   };
   ask(runs.arguments, {&question, 1}, experiment, [&] {
-    runs.pending.clear();
+    pending.clear();
     on_restart();
   });
-  runs.print_text(std::exchange(runs.pending, ""));
+  runs.print_text(pending);
 }
 
 // Explains each broken invariant. That takes a second run, which is the same but keeps every fact. A known gap of a

@@ -71,8 +71,8 @@ sim::Outcome run_within(std::uint64_t events, const sim::Plan& plan) {
   }
 }
 
-void add_answer(const RunArguments& run, Question& question, reports::TestedScenario& scenario) {
-  const std::string& path = question.loaded.path;
+void add_answer(const RunArguments& run, Question& question, const reports::EntryPlaces& places,
+                reports::TestedScenario& scenario) {
   const sim::Plan& plan = question.loaded.plan;
   sim::Summary& summary = question.summary;
   if (summary.worst.has_figures && (plan.origins.has_typed_faults || has_windows(plan))) {
@@ -85,7 +85,7 @@ void add_answer(const RunArguments& run, Question& question, reports::TestedScen
   scenario.repeat = command_for("run", run, question, summary.worst_moment);
   const sim::RunResult& loss = reports::worst_loss_of(summary);
   if (loss.lost() > 0) scenario.why_lost = command_for("why", run, question, loss.moment) + " record_lost";
-  reports::add_summary(scenario, plan, std::move(summary), places_of(path, text_of_file(path)));
+  reports::add_summary(scenario, plan, std::move(summary), places);
 }
 
 std::string report_of(Format format, const std::vector<reports::TestedScenario>& scenarios) {
@@ -119,7 +119,8 @@ std::optional<std::vector<reports::TestedScenario>> test_files(const RunArgument
                                                                std::uint64_t events_most, Meter& meter) {
   std::vector<reports::TestedScenario> scenarios;
   std::vector<Question> questions;
-  std::vector<std::size_t> asked_by;  // for each question, its scenario
+  std::vector<std::size_t> asked_by;         // for each question, its scenario
+  std::vector<reports::EntryPlaces> places;  // by question
   for (const std::string& path : files) {
     ScenarioFile file = load_file(path, run);
     if (!file.plan && files.size() == 1 && run.describes_scenario() && exit_of_refusal(path, run) == kUsage) {
@@ -130,7 +131,9 @@ std::optional<std::vector<reports::TestedScenario>> test_files(const RunArgument
     if (!file.plan) continue;
     if (!change_plan(run, *file.plan)) return std::nullopt;
     if (run.seed) sim::set_seed(*file.plan, *run.seed);
-    warn_of_answer_key(path, text_of_file(path));
+    const std::string text = text_of_file(path);
+    warn_of_answer_key(path, text);
+    places.push_back(places_of(path, text));
     questions.push_back({{path, *std::move(file.plan), {}, {}, {}}});
     asked_by.push_back(scenarios.size() - 1);
   }
@@ -144,7 +147,7 @@ std::optional<std::vector<reports::TestedScenario>> test_files(const RunArgument
     return true;
   };
   ask(run, questions, experiment);
-  for (std::size_t i = 0; i < questions.size(); ++i) add_answer(run, questions[i], scenarios[asked_by[i]]);
+  for (std::size_t i = 0; i < questions.size(); ++i) add_answer(run, questions[i], places[i], scenarios[asked_by[i]]);
   return scenarios;
 }
 

@@ -39,6 +39,12 @@ std::vector<Row> rows_of(const Comparison& comparison) {
     for (const ComparedMode& mode : comparison.modes) rows.back().values.push_back(text_of(mode));
   };
   const auto any = [&](const auto& holds) { return std::ranges::any_of(comparison.modes, holds); };
+  std::map<const ComparedMode*, sim::Harms> medians;
+  std::map<const ComparedMode*, sim::Tally> tallies;
+  for (const ComparedMode& mode : comparison.modes) {
+    medians[&mode] = medians_of(mode.shown);
+    tallies[&mode] = median_tally(mode);
+  }
   const bool has_records = any([](const ComparedMode& mode) { return !mode.plan->config.producers.empty(); });
   const bool has_acks_0 = any([](const ComparedMode& mode) {
     return std::ranges::count(mode.plan->config.producers, model::Acks::none, &model::ProducerConfig::acks) > 0;
@@ -47,9 +53,7 @@ std::vector<Row> rows_of(const Comparison& comparison) {
     add("invariants broken", [](const ComparedMode& mode) { return grouped(broken_in(mode).size()); });
   if (has_records)
     add(has_acks_0 ? "records acknowledged, or sent with acks=0" : "records acknowledged",
-        [](const ComparedMode& mode) { return figure_text(median_tally(mode).acknowledged); });
-  std::map<const ComparedMode*, sim::Harms> medians;
-  for (const ComparedMode& mode : comparison.modes) medians[&mode] = medians_of(mode.shown);
+        [&](const ComparedMode& mode) { return figure_text(tallies[&mode].acknowledged); });
   for (std::size_t i = 0; i < sim::kHarmMeasures.size(); ++i) {
     const bool hides_worst = any([&](const ComparedMode& mode) {
       const sim::Harms& worst = worst_run_for(mode.shown, i).harms;
@@ -70,9 +74,9 @@ std::vector<Row> rows_of(const Comparison& comparison) {
   if (comparison.is_of_sides) return rows;
   for (std::size_t i = 0; i < sim::kMessageGroups; ++i) {
     add(fmt::format("messages, {}", sim::name_of(static_cast<sim::MessageGroup>(i))),
-        [i](const ComparedMode& mode) { return figure_text(median_tally(mode).messages[i]); });
+        [&](const ComparedMode& mode) { return figure_text(tallies[&mode].messages[i]); });
   }
-  add("events", [](const ComparedMode& mode) { return grouped(median_tally(mode).events); });
+  add("events", [&](const ComparedMode& mode) { return grouped(tallies[&mode].events); });
   return rows;
 }
 

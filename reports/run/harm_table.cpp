@@ -53,17 +53,16 @@ std::string text_of_spread(const sim::Summary& summary, std::size_t columns) {
 }
 
 void write_spread(JsonWriter& json, const sim::Summary& summary) {
+  const sim::Harms medians = medians_of(summary), worst = worst_harms_of(summary);
   json.key("harms");
   json.begin_object();
   for (std::size_t i = 0; i < sim::kHarmMeasures.size(); ++i) {
     json.key(sim::kHarmMeasures[i].key);
     json.begin_object();
-    const sim::Measure median = median_of(measures_of(summary.typical(), i)),
-                       worst = worst_of(measures_of(summary.runs, i));
-    json.member("median", median.value);
-    json.member("median_kind", name_of(median.kind()));
-    json.member("worst", worst.value);
-    json.member("worst_kind", name_of(worst.kind()));
+    json.member("median", medians[i].value);
+    json.member("median_kind", name_of(medians[i].kind()));
+    json.member("worst", worst[i].value);
+    json.member("worst_kind", name_of(worst[i].kind()));
     json.member("worst_seed", worst_run_for(summary, i).moment.seed);
     json.end_object();
   }

@@ -101,8 +101,7 @@ JunitSuite suite_of(const TestedScenario& scenario) {
   const std::uint64_t first = summary.typical().front().moment.seed, last = summary.typical().back().moment.seed;
   suite.properties.emplace_back("seed", first == last ? std::to_string(first) : fmt::format("{}:{}", first, last));
   suite.properties.emplace_back("events", std::to_string(summary.events));
-  suite.properties.emplace_back(
-      "lost by design", std::to_string(std::ranges::max_element(summary.runs, {}, &sim::RunResult::lost)->lost()));
+  suite.properties.emplace_back("lost by design", std::to_string(largest_loss(scenario).lost()));
   return suite;
 }
 

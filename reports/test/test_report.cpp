@@ -24,10 +24,6 @@ using Subject = sim::Check::Subject;
 
 bool is_single(const TestedScenario& scenario) { return scenario.summary.runs.size() == 1; }
 
-const sim::RunResult& largest_loss(const TestedScenario& scenario) {
-  return *std::ranges::max_element(scenario.summary.runs, {}, &sim::RunResult::lost);
-}
-
 std::size_t count_passed(const std::vector<TestedScenario>& scenarios) {
   return static_cast<std::size_t>(std::count_if(scenarios.begin(), scenarios.end(),
                                                 [](const TestedScenario& scenario) { return is_good(scenario); }));
@@ -188,6 +184,10 @@ std::string figures_of(const TestedScenario& scenario) {
     parts.push_back(scenario.harm_text + (is_single(scenario) ? "" : " (" + moment_text(summary.worst_moment) + ")"));
   parts.push_back(grouped(summary.events) + " events");
   return joined(parts, " · ");
+}
+
+const sim::RunResult& largest_loss(const TestedScenario& scenario) {
+  return *std::ranges::max_element(scenario.summary.runs, {}, &sim::RunResult::lost);
 }
 
 std::string loss_text(const TestedScenario& scenario) {

@@ -47,6 +47,8 @@ struct TestedScenario {
 void add_summary(TestedScenario& scenario, const sim::Plan& plan, sim::Summary summary, const EntryPlaces& places);
 // Returns the column of one of the scenario's checks.
 std::int32_t column_of(const TestedScenario& scenario, const sim::WorstCheck& check);
+// Returns the first run that lost the most records. The scenario must not be bad.
+const sim::RunResult& largest_loss(const TestedScenario& scenario);
 
 bool is_good(const TestedScenario& scenario);
 int exit_of(const TestedScenario& scenario);  // 0, 10, 11, 12; 65 if it is bad

@@ -111,7 +111,7 @@ void add_windows(const LoadOptions& options, Value& root, Problems& problems) {
 
 void fix_moment(const std::string& times, Value& root, Problems& problems) {
   if (times.empty()) return;
-  std::map<std::pair<sim::Time, sim::Time>, std::vector<Value*>> by_window;
+  std::map<sim::Window, std::vector<Value*>> by_window;
   if (root.find("faults") != nullptr) {
     for (Value& fault : member_in(root, "faults").items) {
       if (!is_window(fault.find("at"))) continue;

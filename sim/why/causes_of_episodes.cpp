@@ -76,9 +76,9 @@ void mark_decisive(const std::string& halved, const std::vector<Episode>& rerun,
   if (std::ranges::none_of(episode.phases, is_tried)) return;
   const model::Duration gain = episode.length() - time_in_harm(episode, rerun);
   for (Phase& phase : episode.phases) {
+    if (!is_tried(phase)) continue;
     const std::int64_t at_stake = std::min(model::milliseconds(phase.value), episode.length()).us;
-    if (is_tried(phase))
-      phase.is_decisive = gain >= kNoticed && is_better(true, exactly(at_stake - gain.us), exactly(at_stake));
+    phase.is_decisive = gain >= kNoticed && is_better(true, exactly(at_stake - gain.us), exactly(at_stake));
   }
 }
 
@@ -172,8 +172,7 @@ class CauseProver {
     if (known == reruns_.end()) {
       is_spent_ = is_spent_ || events_ + outcome_.events > kRerunEvents;
       if (is_spent_) return false;
-      Plan plan = plan_;
-      plan = without_faults(std::move(plan), rows);
+      Plan plan = without_faults(plan_, rows);
       plan.until = until_;
       plan.expectations.clear();
       Outcome rerun = run(plan, {.keep_figures = true});

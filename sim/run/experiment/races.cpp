@@ -242,7 +242,7 @@ Plan plan_at(Plan plan, const Moment& moment) {
 std::vector<AimedRace> races_of(const Plan& plan, std::uint64_t seed) {
   std::vector<AimedRace> races;
   if (plan.config.producers.empty()) return races;
-  // --seed takes no more than 63 bits.
+  // The seed in a scenario file has no more than 63 bits.
   if (seed > INT64_MAX - kRaceSeeds) seed = 1;
   for (const auto& drawn : windows_of(plan)) add_races(plan, drawn.first, seed, races);
   return races;
