@@ -17,6 +17,7 @@ sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
 
 import tap  # noqa: E402
 from fencepost.rehearse.errors import RehearsalError  # noqa: E402
+from fencepost.rehearse.node_log import node_facts  # noqa: E402
 from fencepost.rehearse.player import Play  # noqa: E402
 from fencepost.rehearse.recording import make_recording, text_of  # noqa: E402
 from fencepost.rehearse.script import read_script  # noqa: E402
@@ -116,6 +117,13 @@ def test_voters_and_reader():
     same(facts(recording, "isr_shrink_proposed", "node", "to"), [("b1", [1, 3])])
     reader = recording["readers"]["r1"]
     same(([row["asks"] for row in reader["asked"]][:2], reader["preferred"][0]["prefers"]), ([1, 2], 2))
+
+
+def test_stop_during_start():
+    """A server that cannot shut down while it starts has not failed to start"""
+    line = "[2026-01-01 00:00:53,280] ERROR Fatal error during KafkaServer {}. (kafka.server.KafkaServer)"
+    facts = node_facts("b3", [line.format("shutdown"), line.format("startup")])
+    same([fact["fact"] for fact in facts], ["start_failed"])
 
 
 def test_changed_wording():

@@ -69,6 +69,9 @@ def node_facts(node: str, lines: Iterable[str]) -> Iterator[Fact]:
         rules = [rule for rule in _RULES if rule.marker in line]
         if not rules or (time := time_of_line(line)) is None:
             continue
+        # A server that is stopped during its start cannot shut down, and halts. The recording has no fact for that.
+        if re.search(r"Fatal error during \w+ shutdown", line):
+            continue
         facts = [_fact_of(rule, found) for rule in rules if (found := re.search(rule.pattern, line))]
         if not facts:
             raise RehearsalError(f"this line of {node}.log has a form that is not known:\n{line}")
