@@ -1,5 +1,5 @@
-// The fingerprints that the lessons' runs had in release 0.2.0 and in commits a12ec77, 2bd8c9a and 5d0ec69. When the
-// model changes, `lab grade` must not call a sheet of those releases invented.
+// The fingerprints that the lessons' runs had in release 0.2.0 and in commits a12ec77, 2bd8c9a, 5d0ec69 and e6d09acf.
+// When the model changes, `lab grade` must not call a sheet of those releases invented.
 #pragma once
 
 #include <algorithm>
@@ -149,6 +149,13 @@ inline constexpr auto kReleasedLessonRuns = std::to_array<ReleasedLessonRun>({
     {"09-two-logs-that-part", "2", "f529c49d7ebd9aee"},
     {"10-the-other-quorum", "1", "9754d09b8b227d2a"},
     {"14-a-controller-whose-time-is-over", "2", "cafb462c339adee2"},
+    // Commit e6d09acf, where it differs from the earlier ones.
+    {"05-the-price-of-an-unclean-election", "2", "4c24eff4634ce576"},
+    {"101-noticing-a-dead-broker", "2", "170e014cda378016"},
+    {"102-electing-the-controller", "1", "62fd37a25dce8fb9"},
+    {"108-outside-the-isr", "1", "18f5a84ee8839f53"},
+    {"111-sharing-a-topic", "1", "70275ac314a9f4ff"},
+    {"111-sharing-a-topic", "2", "cacc85147e4ccbf0"},
 });
 
 inline bool is_released(const ReleasedLessonRun& run) {
