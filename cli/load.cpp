@@ -313,6 +313,7 @@ void separate_static_members(const RunArguments& arguments, sim::Plan& plan) {
 }
 
 bool change_plan(const RunArguments& arguments, sim::Plan& plan) {
+  plan.config.checks_timeouts |= arguments.checks_timeouts && plan.defects.empty();
   const std::vector<scenarios::Problem> errors = add_own_invariants(arguments, plan);
   print_problems(errors);
   return errors.empty() && set(arguments, plan) && plant(arguments, plan) && add_typed_expectations(arguments, plan);

@@ -50,6 +50,7 @@ cli_sources = with_nodes + with_rules + files(
   'commands/cmd_twice.cpp',
   'commands/cmd_validate.cpp',
   'commands/event_name.cpp',
+  'commands/gate_recordings.cpp',
   'commands/gate_search.cpp',
   'commands/lab_screens.cpp',
   'commands/line_reader.cpp',

@@ -191,13 +191,16 @@ std::string library_folder() { return nearest_folder(kLibrary); }
 std::string lessons_folder() { return nearest_folder(kLessons); }
 std::string recordings_folder() { return nearest_folder(kRecordings); }
 
-std::string built_in_folder(std::string_view name) {
-  const fs::path wanted = fs::path(kScenarios) / name;
+static std::string folder_of_program(const fs::path& wanted) {
   const std::string own = with_program(wanted);
   std::error_code error;
   // At the top of a clone, the relative path names the same folder and reads better in reports.
   return own.empty() || fs::equivalent(own, wanted, error) ? nearest_folder(wanted) : own;
 }
+
+std::string built_in_folder(std::string_view name) { return folder_of_program(fs::path(kScenarios) / name); }
+
+std::string built_in_recordings() { return folder_of_program(kRecordings); }
 
 std::string program_folder() { return program_file().parent_path().generic_string(); }
 

@@ -32,6 +32,7 @@ inline constexpr const char* kDataHint =
 // Returns the folder scenarios/NAME that came with the program. The working directory counts only if the program has no
 // such folder, as after a build outside the clone. Empty: nowhere.
 std::string built_in_folder(std::string_view name);
+std::string built_in_recordings();  // the same for tests/recordings
 
 std::string program_folder();  // that holds the program's file
 // The folder that holds the Python package: python/ of the clone in which the program was built, or

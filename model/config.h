@@ -61,6 +61,7 @@ struct BrokerSettings {
   std::int32_t message_max_bytes = 1'048'588;
   Duration group_initial_rebalance_delay = seconds(3);
   Duration group_min_session_timeout = seconds(6), group_max_session_timeout = seconds(1'800);
+  std::int64_t zookeeper_connection_timeout_ms = kInherited;  // from the session timeout
   FIELDS(zookeeper_session_timeout, replica_lag_time_max, replica_fetch_wait_max, replica_fetch_min_bytes,
          replica_fetch_max_bytes, replica_fetch_backoff, replica_socket_timeout, num_replica_fetchers,
          replica_high_watermark_checkpoint_interval, request_timeout, controller_socket_timeout,
@@ -71,8 +72,12 @@ struct BrokerSettings {
          leader_replication_throttled_rate, follower_replication_throttled_rate, replication_quota_window_num,
          replication_quota_window_size_seconds, log_flush_interval_messages, log_flush_interval_ms,
          log_flush_scheduler_interval_ms, message_max_bytes, group_initial_rebalance_delay, group_min_session_timeout,
-         group_max_session_timeout);
+         group_max_session_timeout, zookeeper_connection_timeout_ms);
   bool operator==(const BrokerSettings&) const = default;
+  Duration zookeeper_connection_timeout() const {
+    return zookeeper_connection_timeout_ms == kInherited ? zookeeper_session_timeout
+                                                         : milliseconds(zookeeper_connection_timeout_ms);
+  }
 };
 
 // How long processes take to start. These are properties of the machine, not settings of Kafka.
@@ -338,10 +343,11 @@ struct ClusterConfig {
   NodeId application = kNoNode;
   std::size_t real_producers = 0;
   std::vector<RealGroup> real_groups{};
+  bool checks_timeouts = false;  // the invariant timeouts-kept applies; no event depends on it
   FIELDS(brokers, topics, partitions, producers, zookeeper_tick, startup, record_bytes, racks, topic_configs_change,
          voters, quorum_bootstrap_servers, controllers, quorum, other_partitions, consumers, broker_ids, controller_ids,
          data_takes_time, fetch_session_partitions, unmet_offsets_replicas, late_topics, application, real_producers,
-         real_groups);
+         real_groups, checks_timeouts);
   bool operator==(const ClusterConfig&) const = default;
 
   // How many partitions each cost a ZooKeeper controller time when it takes over. The first controller finds no topics.

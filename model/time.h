@@ -52,6 +52,10 @@ class Clock {
     if (since == kNever) return true;
     return now_.us - since.us > limit.us;
   }
+  // How long it takes until has_elapsed() holds.
+  Duration time_left(Instant since, Duration limit) const {
+    return {has_elapsed(since, limit) ? 0 : since.us + limit.us + 1 - now_.us};
+  }
   // `never` is older than every other instant.
   bool is_older(Instant a, Instant b) const { return a.us < b.us; }
   Instant later_of(Instant a, Instant b) const { return {std::max(a.us, b.us)}; }

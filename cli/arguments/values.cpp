@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "cli/known_words.h"
+#include "model/invariants/invariant.h"
 #include "scenarios/json/quantities.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/text_file.h"
@@ -197,6 +198,7 @@ Wrong read_search_with(const std::vector<std::string>& known_formats, const Text
   if (auto wrong = read_length("--silent", texts.silent, search.goal.silent)) return wrong;
   if (auto wrong = read_length("--offline", texts.offline, search.goal.offline)) return wrong;
   if (texts.breaks) search.goal.breaks = texts.breaks->empty() ? "any" : *texts.breaks;
+  search.run.checks_timeouts = search.goal.breaks == model::kTimeoutsKept;
   if (search.goal.count() > 1) {
     return "one goal at a time: --lost, --duplicated, --reordered, --silent, --offline, --breaks, --expect or --unmet";
   }

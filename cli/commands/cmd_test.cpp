@@ -17,6 +17,7 @@
 #include "reports/test/test_report.h"
 #include "reports/text/words.h"
 #include "sim/kernel/fault_moment.h"
+#include "sim/run/event_limit.h"
 #include "sim/run/run.h"
 
 namespace cli {
@@ -36,39 +37,18 @@ const std::vector<std::string>& report_formats() {
   return kWords;
 }
 
-// A run that is cut short has no outcome, so the limit leaves the run by an exception.
-class EventLimit : public sim::Observer {
- public:
-  struct Exceeded {
-    sim::Time at;
-  };
-
-  explicit EventLimit(std::uint64_t events) : left_(events) {}
-  bool wants_events() const override { return true; }
-  void on_event(const sim::EventView& event) override {
-    if (left_ == 0) throw Exceeded{event.at};
-    --left_;
-  }
-
- private:
-  std::uint64_t left_;
-};
-
-sim::Outcome run_within(std::uint64_t events, const sim::Plan& plan) {
-  EventLimit limit(events);
-  try {
-    return sim::run(plan, {.keep_figures = true, .observer = &limit, .decides_liveness = true});
-  } catch (const EventLimit::Exceeded& exceeded) {
-    sim::Outcome outcome;
-    outcome.seed = plan.seed;
-    outcome.events = events;
-    const std::string name = "at most " + reports::grouped(events) + " events";
-    outcome.checks = {{sim::Check::Subject::run, 0, name, sim::CheckState::broken,
-                       "expected " + name + "; found: more by " + reports::tenths({exceeded.at.us}) +
-                           ", so some node repeats its work without a pause"}};
-    outcome.verdict = verdict_of(outcome.checks);
-    return outcome;
-  }
+sim::Outcome limited_outcome(std::uint64_t events, const sim::Plan& plan) {
+  auto ran = sim::run_within(events, plan, {.keep_figures = true, .decides_liveness = true});
+  if (auto* whole = std::get_if<sim::Outcome>(&ran)) return std::move(*whole);
+  sim::Outcome outcome;
+  outcome.seed = plan.seed;
+  outcome.events = events;
+  const std::string name = "at most " + reports::grouped(events) + " events";
+  outcome.checks = {{sim::Check::Subject::run, 0, name, sim::CheckState::broken,
+                     "expected " + name + "; found: more by " + reports::tenths({std::get<sim::Time>(ran).us}) +
+                         ", so some node repeats its work without a pause"}};
+  outcome.verdict = verdict_of(outcome.checks);
+  return outcome;
 }
 
 void add_answer(const RunArguments& run, Question& question, const reports::EntryPlaces& places,
@@ -139,7 +119,7 @@ std::optional<std::vector<reports::TestedScenario>> test_files(const RunArgument
   }
   Progress progress(0);
   sim::Experiment experiment = experiment_with(run.jobs, progress);
-  if (events_most > 0) experiment.run = [&](const sim::Plan& plan) { return run_within(events_most, plan); };
+  if (events_most > 0) experiment.run = [&](const sim::Plan& plan) { return limited_outcome(events_most, plan); };
   experiment.caveats_of = reports::range_caveats;
   experiment.on_run = [&](const sim::Variant& /*variant*/, const sim::RunResult& /*result*/,
                           const sim::Outcome& outcome) {
@@ -199,13 +179,14 @@ fact that "fencepost describe facts" lists.
 
 --protocol is the regression test of the model. It runs the scenarios that come with the program,
 the given scenarios, every single fault in five elections, and a fixed random search, on all cores.
-It stops at the first failure, and writes a shrunk scenario to protocol-found/.
+These runs also check that each timeout takes its configured time. Then it replays the recordings of
+real clusters. It stops at the first failure, and writes a shrunk scenario to protocol-found/.
 
 A hit is a run of a search that breaks an invariant. It always fails if the invariant is your own,
 or if "describe invariants" calls it absolute. Another hit fails if --baseline lacks it. Without a
 baseline, a hit fails in the strict tier: no gap ("describe fidelity") can suspend its invariant, or
-it occurs on the newest release before a gap opens. Hits in more than five clusters fail too. The
-remaining hits are findings: they are saved, and counted in the last line.
+it occurs on the newest release before a gap of its scope opens. Hits in more than five clusters
+fail too. The remaining hits are findings: they are saved, and counted in the last line.
 
 Examples:
   fencepost test --fault 'crash leader(t-0)' --expect 'writes_stopped <= 15s'
@@ -237,7 +218,7 @@ Wrong read_test(const Texts& texts, TestArguments& test) {
   RunArguments& run = test.run;
   if (test.out == "-") test.out.clear();  // the report replaces the text
   if (test.is_gate) run.jobs = 0;
-  run.skips_unfit = test.is_gate;
+  run.skips_unfit = run.checks_timeouts = test.is_gate;
   if (auto wrong = read_runs(texts, run)) return wrong;
   if (!test.is_gate && run.files.empty() && !run.describes_scenario())
     return "DIR|FILE is required, or else --protocol, --from or --fault";

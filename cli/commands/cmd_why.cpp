@@ -150,12 +150,13 @@ std::string episode_name_of(std::string event) {
 }
 
 // Tries remedies if the question is about a harm. A real application would have behaved differently after any change,
-// and a planted defect needs no setting.
+// and no setting mends a broken invariant. An upgrade can cure the known bug of an old release.
 std::optional<remedies::Advice> advice_on(const WhyArguments& arguments, const LoadedPlan& loaded,
                                           const sim::Outcome& outcome) {
   const sim::Plan& plan = loaded.plan;
-  if (arguments.has_no_remedies || plan.config.has_application() ||
-      (!plan.defects.empty() && sim::ends_with_breach(plan, outcome)))
+  const auto is_breach = [](const sim::InvariantResult& result) { return result.broken && result.promised; };
+  if (arguments.has_no_remedies || plan.config.has_application() || model::has_any(outcome.invariants, is_breach) ||
+      !culprit_of(plan, outcome, "").empty())
     return std::nullopt;
   for (const sim::Episode& episode : outcome.impact.episodes) {
     if (sim::name_of(episode.kind) == episode_name_of(arguments.event))

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "cli/commands/baseline.h"
+#include "cli/commands/gate_recordings.h"
 #include "cli/commands/gate_search.h"
 #include "cli/load.h"
 #include "cli/output.h"
@@ -17,6 +18,7 @@
 #include "scenarios/plan/own_invariants.h"
 #include "scenarios/write/shrink.h"
 #include "scenarios/write/writer.h"
+#include "sim/run/event_limit.h"
 
 namespace cli {
 namespace {
@@ -24,8 +26,8 @@ namespace {
 constexpr const char* kFindingsStage = "saved findings";
 // A defect can make a run a thousand times longer. A test keeps the program's own scenarios below a quarter of this.
 constexpr std::uint64_t kStoredEventsMost = 1'000'000;
-// Shrinking takes up to a hundred runs.
-constexpr std::uint64_t kShrunkEventsMost = 100'000;
+// A harmless edit moves the steps that a saved finding aims at, and another seed often meets them again.
+constexpr std::uint64_t kRenewalSeeds = 200;
 // docs/evidence/ says what these find. A commit that changes them says why.
 constexpr std::uint64_t kGateSeed = 1;
 constexpr int kGateRuns = 25'000;
@@ -94,26 +96,57 @@ struct GateStages {
     return false;
   }
 
-  // An unmet expectation would stay unmet without the faults that it is about, so only a breach is shrunk.
-  void shrink_failure(const std::string& file) {
+  // Returns the saved file, or "". An unmet expectation would stay unmet without the faults that it is about, so only a
+  // breach is shrunk.
+  std::string shrink_failure(const reports::TestedScenario& failed) const {
+    if (failed.is_bad() || (events_most > 0 && failed.summary.events >= events_most)) return "";
     SearchArguments arguments;
     arguments.run = run;
-    arguments.run.files = {file};
-    arguments.run.seed.reset();
+    arguments.run.files = {failed.file};
+    arguments.run.seed = failed.summary.worst_moment.seed;
     int exit = kGood;
     std::optional<Searched> searched = load_searched(arguments, exit);
-    if (!searched) return;
+    if (!searched) return "";
     extend_to_breach(*searched);
-    const auto small = scenarios::shrink(searched->scenario, {}, scenarios::Shrinks::cluster);
-    if (!small) return;
+    // Past its end, the run had no new records. With them, a defect may keep it from ever ending.
+    if (events_most > 0 && std::holds_alternative<sim::Time>(sim::run_within(events_most, searched->plan, {})))
+      return "";
+    const auto small = scenarios::shrink(searched->scenario, {}, scenarios::Shrinks::cluster,
+                                         scenarios::FaultsAre::kept, 0, {}, scenarios::ShrinkEffort::fixed);
+    if (!small) return "";
     const std::string text = scenarios::file_text(*small);
     const std::string path = kGateFolder + scenarios::file_name_for(small->reached.cause, text);
-    if (put_scenario("test", path, text)) show("shrunk: " + shell_word(run.program) + " why " + path + "\n");
+    return put_scenario("test", path, text) ? path : "";
+  }
+
+  bool fail_scenario(const std::string& stage, reports::TestedScenario failed) {
+    const std::string shrunk = shrink_failure(failed);
+    // Outside the gate, only the saved file checks the timeouts.
+    const auto is_mistimed = [](const sim::Check& check) {
+      return check.name == model::kTimeoutsKept && check.state == sim::CheckState::broken;
+    };
+    if (!shrunk.empty() && model::has_any(failed.summary.checks, is_mistimed))
+      failed.repeat = shell_word(run.program) + " run " + shrunk;
+    fail(stage, failed);
+    if (!shrunk.empty()) show("shrunk: " + shell_word(run.program) + " why " + shrunk + "\n");
+    return false;
+  }
+
+  // Returns the run of the first seed that exercises a saved finding, if there is one.
+  std::optional<reports::TestedScenario> renewed(const std::string& file) const {
+    RunArguments other = run;
+    for (std::uint64_t seed = 1; seed <= kRenewalSeeds; ++seed) {
+      other.seed = seed;
+      const auto tested = test(other, {file}, events_most);
+      if (tested && reports::exit_of(tested->front()) != kVacuous) return tested->front();
+    }
+    return std::nullopt;
   }
 
   bool scenarios_pass(const std::string& stage, const std::vector<std::string>& files) {
     RunArguments own_seeds = run;
     own_seeds.seed.reset();
+    std::int64_t passed = 0;
     // A defect can make runs very slow, so the gate does not wait for the rest of the stage.
     constexpr std::ptrdiff_t kAtOnce = 4;
     for (auto next = files.begin(); next != files.end();) {
@@ -121,20 +154,39 @@ struct GateStages {
       const auto tested = test(own_seeds, {first, next}, events_most);
       if (!tested) return false;
       for (const reports::TestedScenario& one : *tested) {
-        if (reports::is_good(one)) {
-          result.scenarios.push_back(one);
-        } else if (stage == kFindingsStage && reports::exit_of(one) == kVacuous) {
-          // A harmless edit moves the steps that a finding aims at.
-          show("VACUOUS  " + one.name + " is stale; another \"seed\" may renew it\n");
-        } else {
-          fail(stage, one);
-          if (!one.is_bad() && (events_most == 0 || one.summary.events <= kShrunkEventsMost)) shrink_failure(one.file);
-          return false;
+        const bool is_stale = stage == kFindingsStage && reports::exit_of(one) == kVacuous;
+        const std::optional<reports::TestedScenario> decided = is_stale ? renewed(one.file) : one;
+        if (!decided) {
+          result.stale_findings.push_back(one.name);
+          show(fmt::format("VACUOUS  {} is stale, also with {} other seeds\n", one.name, kRenewalSeeds));
+          continue;
         }
+        if (!reports::is_good(*decided)) return fail_scenario(stage, *decided);
+        result.scenarios.push_back(*decided);
+        ++passed;
       }
     }
-    show(fmt::format("PASS  {}: {}\n", stage, reports::counted(std::ssize(files), "scenario")));
+    show(fmt::format("PASS  {}: {}\n", stage, reports::counted(passed, "scenario")));
     return true;
+  }
+
+  bool recordings_pass() {
+    const std::string stage = "recordings of real clusters";
+    const std::optional<GateReplays> replays = replay_recordings(run.defects);
+    if (!replays) return false;
+    sim::Check check{sim::Check::Subject::expectation, 0, "a seed that reproduces the recording",
+                     sim::CheckState::held};
+    if (replays->refuted.empty()) {
+      result.scenarios.push_back(gate_entry(stage, stage, {check}, 1));
+      show(fmt::format("PASS  {}: {}\n", stage, reports::counted(replays->reproduced, "recording")));
+      return true;
+    }
+    check.state = sim::CheckState::broken;
+    check.reason = fmt::format("none among {}; {}", kGateReplaySeeds, replays->difference);
+    reports::TestedScenario refuted = gate_entry(replays->refuted, stage, {check}, 1);
+    refuted.repeat = shell_word(run.program) + " conform " + shell_word(replays->refuted);
+    for (const std::string& defect : run.defects) refuted.repeat += " --defect " + defect;
+    return fail(stage, refuted);
   }
 
   bool folder_passes(const std::string& stage, const std::string& folder) {
@@ -255,13 +307,17 @@ std::optional<GateResult> run_gate(RunArguments run, const GateOptions& options,
   GateStages stages{run, options, test, 0, std::move(first.result), first.has_failed};
   goes_on = goes_on && (own_files.empty() || stages.scenarios_pass("your scenarios", own_files));
   for (const GateElection& election : kGateElections) goes_on = goes_on && stages.election_passes(election);
-  goes_on = goes_on && stages.random_runs_pass();
+  goes_on = goes_on && stages.random_runs_pass() && stages.recordings_pass();
   std::error_code error;
   std::filesystem::remove(kGateFolder, error);  // only if it is empty
   if (!goes_on && !stages.has_failed) return std::nullopt;
   if (goes_on) stages.demand_own_invariants();
   if (goes_on) stages.result.text += unexercised_in(stages.result.scenarios);
-  stages.result.text += reports::text_of_totals(stages.result.scenarios) + "\n";
+  const std::vector<std::string>& stale = stages.result.stale_findings;
+  for (const std::string& name : stale)
+    add_warning(stages.result.scenarios.back(), "stale-finding", "No seed exercises the saved finding " + name + ".");
+  stages.result.text += reports::text_of_totals(stages.result.scenarios);
+  stages.result.text += stale.empty() ? "\n" : fmt::format(", {} stale\n", stale.size());
   return std::move(stages.result);
 }
 

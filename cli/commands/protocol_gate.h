@@ -1,5 +1,5 @@
-// `test --protocol`: the library, the saved findings, the exhaustive elections and a fixed random search, up to the
-// first failure.
+// `test --protocol`: the library, the saved findings, the exhaustive elections, a fixed random search and the
+// recordings, up to the first failure.
 #pragma once
 
 #include <functional>
@@ -26,6 +26,7 @@ struct GateOptions {
 struct GateResult {
   std::vector<reports::TestedScenario> scenarios;  // a search counts as one; only the last ones can have failed
   std::string text;                                // what is left to print
+  std::vector<std::string> stale_findings{};       // that no seed has exercised
 };
 
 // `own_files` are tested after the saved findings. Findings and a shrunk failure are written to protocol-found/.

@@ -111,6 +111,7 @@ std::optional<Searched> searched_quietly(const std::string& text, const RunArgum
   separate_static_members(run, *plan);
   RunArguments defects;
   defects.defects = run.defects;
+  defects.checks_timeouts = run.checks_timeouts;
   defects.shared_defects = run.defects.size();  // a shared defect is not warned about again
   if (!change_plan(defects, *plan) || !add_own_invariants(run, *plan).empty()) return std::nullopt;
   return searched_of_plan("", text, run, std::move(*plan)).value;

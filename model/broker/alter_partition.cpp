@@ -104,7 +104,7 @@ SmallVec<BrokerEpoch, 1> epochs_of(const Context& context, Broker& broker, Parti
   Partition& partition = broker.partition(p);
   for (const NodeId member : partition.proposed) {
     const Remote* remote = find_remote(partition, member);
-    const BrokerEpoch fetched_in = remote == nullptr ? -1 : remote->broker_epoch;
+    const BrokerEpoch fetched_in = remote == nullptr ? -1 : remote->broker_epoch.value_or(-1);
     epochs.push_back(member == broker.id ? broker.memory.broker_epoch : fetched_in);
   }
   return epochs;

@@ -138,7 +138,8 @@ void on_notification_reply(Broker& broker, const IsrChangeInfo& changes, const Z
 }
 
 void on_zookeeper_mode_timer(const Context& context, Broker& broker, TimerKey key) {
-  if (key.kind == TimerKind::zk_start) return open_session(context, broker);
+  if (key.kind == TimerKind::zk_start) return open_first_session(context, broker);
+  if (key == kFirstSessionTimer) return on_first_session_overdue(context, broker);
   if (key.kind == TimerKind::register_broker) {
     if (broker.memory.phase == BrokerPhase::loading && load_logs(context, broker)) start_registration(context, broker);
     return;
@@ -219,9 +220,14 @@ ServerNeed need_of(const BrokerMemory& memory) {
 [[gnu::noinline, gnu::cold]] void report_need(const Context& context, const Broker& broker) {
   if (context.out.exits) return;
   const ServerNeed need = need_of(broker.memory);
-  const Limit limit =
-      limit_of("initial.broker.registration.timeout.ms", context.config.quorum.initial_broker_registration_timeout);
-  report(context, ServerWaits{need, need == ServerNeed::registration ? limit : Limit{}});
+  Limit limit;
+  if (need == ServerNeed::registration)
+    limit =
+        limit_of("initial.broker.registration.timeout.ms", context.config.quorum.initial_broker_registration_timeout);
+  if (need == ServerNeed::zookeeper_session && broker.memory.phase == BrokerPhase::connecting)
+    limit =
+        limit_of("zookeeper.connection.timeout.ms", context.config.broker(broker.id).zookeeper_connection_timeout());
+  report(context, ServerWaits{need, limit});
 }
 
 }  // namespace

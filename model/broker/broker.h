@@ -375,7 +375,7 @@ void on_topic_config_reply(const Context& context, Broker& broker, std::uint32_t
 // --- isr.cpp -------------------------------------------------------------------------------------
 // By this broker's metadata the replica is alive and may be in an ISR. In KRaft mode the broker
 // epoch of its last fetch must also be the one in the metadata (KIP-903).
-bool is_isr_eligible(const Broker& broker, const Remote& remote);
+bool is_isr_eligible(const Rules& rules, const Broker& broker, const Remote& remote);
 void maybe_expand_isr(const Context& context, Broker& broker, PartitionId p, NodeId replica);
 void run_isr_check(const Context& context, Broker& broker);
 void on_isr_check_due(const Context& context, Broker& broker);
@@ -427,6 +427,11 @@ void on_shutdown_answer(const Context& context, Broker& broker, const Controlled
 // --- registration.cpp ----------------------------------------------------------------------------
 void on_session_opened(const Context& context, Broker& broker);
 void on_session_expired(const Context& context, Broker& broker);
+// A new process exits if it gets no session within zookeeper.connection.timeout.ms
+// (ZooKeeperClient.waitUntilConnected).
+inline constexpr TimerKey kFirstSessionTimer{TimerKind::zk_connect_timeout, 1};
+void open_first_session(const Context& context, Broker& broker);
+void on_first_session_overdue(const Context& context, Broker& broker);
 void start_registration(const Context& context, Broker& broker);
 void on_registration_reply(const Context& context, Broker& broker, std::uint32_t tag, const ZkResponse& response);
 

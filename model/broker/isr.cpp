@@ -49,7 +49,8 @@ void propose(const Context& context, Broker& broker, PartitionId p, PendingIsr p
 Replicas lagging_replicas(const Context& context, Broker& broker, PartitionId p) {
   Partition& partition = broker.partition(p);
   const Offset leader_end = broker.log(p).end();
-  const Duration lag_max = context.config.broker(broker.id).replica_lag_time_max;
+  const Duration lag_max =
+      context.rules.timeouts.applied(TimeoutId::replica_lag, context.config.broker(broker.id).replica_lag_time_max);
   for (Remote& remote : partition.remotes) note_resting_fetches(broker, remote);
   Replicas lagging;
   for (const NodeId replica : partition.isr) {
@@ -117,9 +118,11 @@ void end_isr_write(const Context& context, Broker& broker, PartitionId p, bool a
 
 }  // namespace
 
-bool is_isr_eligible(const Broker& broker, const Remote& remote) {
+bool is_isr_eligible(const Rules& rules, const Broker& broker, const Remote& remote) {
   if (!broker.memory.kraft) return broker.memory.cached_live.contains(remote.replica);
   const BrokerEpoch published = published_broker_epoch(broker, remote.replica);
+  // Since KIP-903, a replica must have fetched from this leader (Partition.isBrokerEpochIsrEligible).
+  if (!remote.broker_epoch) return published != -1 && !rules.kraft.isr_names_broker_epochs;
   return published != -1 && (remote.broker_epoch == -1 || remote.broker_epoch == published);
 }
 
@@ -128,7 +131,7 @@ void maybe_expand_isr(const Context& context, Broker& broker, PartitionId p, Nod
   if (partition.pending != PendingIsr::none || partition.isr.contains(replica)) [[likely]]
     return;
   const Remote* remote = find_remote(partition, replica);
-  if (!context.rules.may_join_isr(partition, *remote, is_isr_eligible(broker, *remote))) return;
+  if (!context.rules.may_join_isr(partition, *remote, is_isr_eligible(context.rules, broker, *remote))) return;
   Replicas larger = partition.isr;
   larger.push_back(replica);
   context.tell(IsrExpandProposed{p, partition.isr, larger});

@@ -185,7 +185,7 @@ Offset next_high_watermark(const Context& context, Broker& broker, PartitionId p
   Offset candidate = leader_end;
   for (const Remote& remote : partition.remotes) {
     if (remote.log_end >= candidate) continue;
-    const bool alive = is_isr_eligible(broker, remote);
+    const bool alive = is_isr_eligible(context.rules, broker, remote);
     if (context.rules.holds_back_high_watermark(partition, remote, leader_end, lag_max, alive, context.clock)) {
       candidate = remote.log_end;
     }

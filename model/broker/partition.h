@@ -28,8 +28,8 @@ struct Remote {
   Offset last_fetch_leader_end = kUnknownOffset;  // the leader's log end at that fetch
   Instant last_fetch;
   Instant last_caught_up;
-  BrokerEpoch broker_epoch = -1;  // of its last fetch (KIP-903); -1: it has not fetched or does not say
-  std::uint32_t connection = 0;   // the number of that fetch's connection; only the invariants read it
+  std::optional<BrokerEpoch> broker_epoch{};  // of its last fetch (KIP-903); -1: the fetch names none
+  std::uint32_t connection = 0;               // the number of that fetch's connection; only the invariants read it
   std::optional<Rest> rest{};
   FIELDS(replica, log_end, last_fetch_leader_end, last_fetch, last_caught_up, broker_epoch, connection, rest);
 };

@@ -50,7 +50,8 @@ std::string selected_protocol(const CoordinatedGroup& group) {
 
 void renew_session(const Context& context, CoordinatedMember& member) {
   member.last_heard = context.clock.now();
-  context.arm({TimerKind::member_session, member.slot}, member.metadata.session_timeout);
+  context.arm({TimerKind::member_session, member.slot},
+              context.rules.timeouts.applied(TimeoutId::member_session, member.metadata.session_timeout));
 }
 
 // One group during one step.

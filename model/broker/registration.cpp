@@ -10,7 +10,6 @@ namespace {
 enum Tag : std::uint32_t { kCreate, kWhoOwnsIt, kDeleteOwn };
 
 void fail_to_start(const Context& context, Broker& broker) {
-  report(context, ServerWaits{ServerNeed::old_session_end});
   context.tell(StartFailed{});
   close_session(context, broker);
   context.out.exits = true;
@@ -39,14 +38,26 @@ void on_owner_known(const Context& context, Broker& broker, const ZkResponse& re
                       zk_single(zk_delete(paths::broker_id(broker.id))));
   }
   // The session of the last process is still open. The broker can only register after it has expired.
-  if (broker.memory.phase == BrokerPhase::loading) fail_to_start(context, broker);
+  if (broker.memory.phase != BrokerPhase::loading) return;
+  report(context, ServerWaits{ServerNeed::old_session_end});
+  fail_to_start(context, broker);
 }
 
 }  // namespace
 
+void open_first_session(const Context& context, Broker& broker) {
+  open_session(context, broker);
+  context.arm(kFirstSessionTimer, context.config.broker(broker.id).zookeeper_connection_timeout());
+}
+
+void on_first_session_overdue(const Context& context, Broker& broker) {
+  if (broker.memory.phase == BrokerPhase::connecting) fail_to_start(context, broker);
+}
+
 void on_session_opened(const Context& context, Broker& broker) {
   read_topic_configs(context, broker);
   if (broker.memory.phase == BrokerPhase::connecting) {
+    context.disarm(kFirstSessionTimer);
     broker.memory.phase = BrokerPhase::loading;
     const StartupTimes& times = context.config.startup;
     return context.arm({TimerKind::register_broker}, times.register_min, times.register_max);

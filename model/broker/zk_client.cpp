@@ -257,7 +257,7 @@ bool on_zk_timer(const Context& context, Broker& broker, TimerKey key) {
     if (is_silent(context, zk)) {
       close_and_wait(context, broker);
     } else {
-      context.arm(kReadTimeout, read_timeout(zk));
+      context.arm(kReadTimeout, context.clock.time_left(zk.last_heard, read_timeout(zk)));
     }
   } else if (key == kPing) {
     if (connected) ping_or_give_up(context, broker);

@@ -16,6 +16,8 @@ constexpr TimerKey kPoll{TimerKind::client_timeout, 0};
 constexpr TimerKey kFirstMetadata{TimerKind::group_join, 0};
 constexpr TimerKey kGroupJoined{TimerKind::group_join, 1};
 
+bool takes_records(const ConsumerMemory& memory) { return !memory.is_stalled || memory.takes_last_poll; }
+
 // --- what is sent ----------------------------------------------------------------------------
 
 Body body_of(Reader& reader, const ConsumerRequest& request) {
@@ -180,7 +182,7 @@ void poll(Reader& reader) {
     if (next_group_request(reader)) turn_to_coordinator(reader);
     if (is_held_by_group(reader.config, memory)) return ask_for_metadata(reader);
   }
-  if (memory.is_stalled) return ask_for_metadata(reader);
+  if (!takes_records(memory)) return ask_for_metadata(reader);
   AskedPartitions resetting, validating;
   const bool visits_all = reader.has_changed_all || memory.brokers.empty();
   bool may_fetch = visits_all || reader.has_ended_fetch;
@@ -252,7 +254,7 @@ void take_answer(Reader& reader, NodeId from, const ConsumerRequest& request, co
     look_at_racks(reader, before);
   }
   // A real client buffers these answers for a stalled application. The model asks again after the stall.
-  const bool is_unwanted = reader.memory.is_stalled || request.revocations != reader.memory.member.revocations;
+  const bool is_unwanted = !takes_records(reader.memory) || request.revocations != reader.memory.member.revocations;
   if (!request.partitions.empty() && is_unwanted) return;
   if (const auto* offsets = std::get_if<ListOffsetsResponse>(&body)) take_offsets(reader, request, *offsets);
   if (const auto* epochs = std::get_if<OffsetsForLeaderEpochResponse>(&body)) take_epoch_end(reader, request, *epochs);
@@ -410,7 +412,8 @@ void fire(Reader& reader, const TimerKey& key) {
   on_member_timer(reader, key);
   if (key.kind == TimerKind::group_session && owns_partitions(memory.member) && has_connection(memory.group.link))
     close_link(reader, memory.group.link, limit_of("session.timeout.ms", reader.config.session_timeout));
-  if (key.kind == TimerKind::preferred_replica_lease) memory.partitions[key.about].preferred = kNoNode;
+  if (key.kind == TimerKind::preferred_replica_lease)
+    memory.partitions[key.about].expired = std::exchange(memory.partitions[key.about].preferred, kNoNode);
   if (key.kind == TimerKind::position_retry) {
     memory.partitions[key.about].waits = reader.has_changed_all = false;
     reader.changed.push_back(

@@ -65,10 +65,11 @@ struct ConsumerPartition {
 
   bool waits = false;             // its reset or validation waits for the timer position_retry
   NodeId preferred = kNoNode;     // preferred read replica, until the timer preferred_replica_lease
+  NodeId expired = kNoNode;       // the read replica whose lease has run out last
   NodeId fetches_from = kNoNode;  // the broker that it fetched from last
   Offset committing = kUnknownOffset, committed = kUnknownOffset;  // last sent, and last acknowledged
   FIELDS(leader, leader_epoch, state, reset_reason, position, position_epoch, position_leader, position_leader_epoch,
-         waits, preferred, fetches_from, committing, committed);
+         waits, preferred, expired, fetches_from, committing, committed);
 };
 
 // A consumer's dealings with its coordinator.
@@ -101,9 +102,10 @@ struct Membership {
 
 struct ConsumerMemory {
   bool started = false;
-  bool joined = false;      // its group lets it read; true from the start if it has no group
-  bool failed = false;      // the application has ended with an exception
-  bool is_stalled = false;  // the application does not poll, but the client's own threads run
+  bool joined = false;           // its group lets it read; true from the start if it has no group
+  bool failed = false;           // the application has ended with an exception
+  bool is_stalled = false;       // the application does not poll, but the client's own threads run
+  bool takes_last_poll = false;  // its stall has begun without records in hand, so it still takes the next ones
   bool metadata_needed = false;
   bool metadata_backing_off = false;
   std::int32_t equal_metadata = 0;  // how many answers in a row have brought nothing new
@@ -113,8 +115,8 @@ struct ConsumerMemory {
   Brokers brokers;                            // in the last metadata; empty: it only knows the bootstrap list
   SmallVec<ConsumerPartition, 2> partitions;  // by number; empty before the first metadata
   SmallVec<ConsumerLink, 2> links;            // by broker, from broker 1
-  FIELDS(started, joined, failed, is_stalled, metadata_needed, metadata_backing_off, equal_metadata, group, member,
-         connections, brokers, partitions, links);
+  FIELDS(started, joined, failed, is_stalled, takes_last_poll, metadata_needed, metadata_backing_off, equal_metadata,
+         group, member, connections, brokers, partitions, links);
 };
 
 struct Consumer {

@@ -156,6 +156,14 @@ void close_member(Reader& reader) {
 }
 
 void set_stalled(Reader& reader, bool is_stalled) {
+  // An application stalls while it processes records, and so before their commit. Processing takes no time otherwise,
+  // so the last poll may be committed already. librdkafka's automatic commits do not wait for the processing.
+  const auto is_uncommitted = [](const ConsumerPartition& partition) {
+    return partition.position_epoch != kNoEpoch && partition.position != partition.committing;
+  };
+  const bool commits_anyway = reader.library().commits_in_background && reader.config.enable_auto_commit;
+  reader.memory.takes_last_poll = is_stalled && reader.config.has_group_id() && !commits_anyway &&
+                                  !has_any(reader.memory.partitions, is_uncommitted);
   reader.memory.is_stalled = is_stalled;
   if (!is_stalled) return reader.context.disarm({TimerKind::poll_interval});
   if (reader.config.subscribes) reader.context.arm({TimerKind::poll_interval}, reader.config.max_poll_interval);

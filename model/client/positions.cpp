@@ -1,5 +1,6 @@
 #include "model/client/positions.h"
 
+#include "model/rules/gaps.h"
 #include "model/rules/rules.h"
 
 namespace model {
@@ -42,6 +43,7 @@ void hand_over(Reader& reader, ConsumerPartition& partition, NodeId from, const 
     if (reader.context.rules.recovery.position_epoch_follows_records || partition.position_epoch == kNoEpoch) {
       partition.position_epoch = batch.epoch;
     }
+    reader.memory.takes_last_poll = false;
     reader.memory.group.commits |= reader.config.commits_each_poll();
   }
 }
@@ -53,7 +55,7 @@ void look_for_leader(Reader& reader, ConsumerPartition& partition, PartitionId i
 }
 
 // FetchCollector.handleInitializeErrors.
-void take_fetch_error(Reader& reader, ConsumerPartition& partition, PartitionId id, ErrorCode error) {
+void take_fetch_error(Reader& reader, ConsumerPartition& partition, PartitionId id, NodeId from, ErrorCode error) {
   if (reader.library().backs_off_after_fetch_error) {
     partition.waits = true;
     reader.context.arm(of_partition(reader, TimerKind::position_retry, id), reader.config.fetch_error_backoff);
@@ -64,6 +66,8 @@ void take_fetch_error(Reader& reader, ConsumerPartition& partition, PartitionId 
   if (partition.preferred != kNoNode && reader.context.rules.consumers_doubt_lagging_replicas) {
     return forget_preferred(reader, partition, id);
   }
+  if (from == partition.expired && from != partition.position_leader)
+    enters_gap(reader.context, gap_of(GapId::expired_lease, id));
   report(reader.context, ErrorLogged{error});
   request_reset(reader, partition, id, ResetReason::out_of_range);
 }
@@ -149,13 +153,15 @@ void take_fetched(Reader& reader, NodeId from, const FetchPartition& asked, cons
   if (partition.state != PositionState::fetching || !is_there) return;
   if (reader.library().drops_answer_of_old_replica && from != partition.position_leader && from != partition.preferred)
     return;
-  if (data.error != ErrorCode::none) return take_fetch_error(reader, partition, asked.partition, data.error);
+  if (data.error != ErrorCode::none) return take_fetch_error(reader, partition, asked.partition, from, data.error);
   if (data.preferred_read_replica != kNoNode) {
     partition.preferred = data.preferred_read_replica;
+    partition.expired = kNoNode;
     reader.context.tell(ReadReplicaPreferred{asked.partition, partition.preferred, partition.position});
     const Duration fixed = reader.library().read_replica_lease;
+    const Duration lease = fixed > Duration{} ? fixed : reader.config.metadata_max_age;
     reader.context.arm(of_partition(reader, TimerKind::preferred_replica_lease, asked.partition),
-                       fixed > Duration{} ? fixed : reader.config.metadata_max_age);
+                       reader.context.rules.timeouts.applied(TimeoutId::read_replica_lease, lease));
   }
   hand_over(reader, partition, from, data);
 }

@@ -118,7 +118,7 @@ struct LogRecoveryStarted {
 struct LogRecovered {
   NO_FIELDS();
 };
-struct StartFailed {  // the process exits: its id is still registered by an older session
+struct StartFailed {  // the process exits: it could not register in time, or an older session owns its id
   NO_FIELDS();
 };
 struct Stopped {

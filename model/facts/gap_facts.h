@@ -89,6 +89,10 @@ enum class GapId : std::uint8_t {
   late_refusal,
   no_bootstrap_voter,
   unknown_creation,
+  added_voter,
+  uncommitted_voters,
+  late_heartbeat,
+  expired_lease,
   count,
 };
 // "gap-skipped-epoch", or "none".

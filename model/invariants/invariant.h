@@ -79,6 +79,8 @@ struct Invariant {
   bool (*was_tested)(const View&) = nullptr;
   // Liveness: whether the goal is reached already, if `holds` also accepts a cluster that still has time. May be null.
   bool (*is_reached)(const View&) = nullptr;
+  // Liveness: whether the last change is so recent that its news may still be on the way. May be null.
+  bool (*is_under_way)(const View&) = nullptr;
   // Liveness: a periodic task brings it about, minutes after everything else has recovered.
   bool is_periodic = false;
   // Liveness: Moment::client_detours adds to the time that it may take.
@@ -89,7 +91,10 @@ struct Invariant {
   Properties relies_on{};  // empty: no gap suspends it
   // An invariant of elections or fencing that has no exception. It relies on nothing, and no baseline excuses it.
   bool is_absolute = false;
+  bool needs_timeout_check = false;  // it applies only with ClusterConfig::checks_timeouts
 };
+
+inline constexpr std::string_view kTimeoutsKept = "timeouts-kept";  // model/invariants/timeouts/timeouts.h
 
 // In a fixed order; InvariantId is the place in it. At most kBits.
 std::span<const Invariant> invariants();

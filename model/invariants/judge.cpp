@@ -9,6 +9,7 @@
 #include "model/invariants/gaps/old_releases.h"
 #include "model/invariants/gaps/standstill_gaps.h"
 #include "model/invariants/liveness.h"
+#include "model/invariants/timeouts/timeouts.h"
 #include "model/rules/gaps.h"
 
 namespace model {
@@ -28,6 +29,7 @@ struct Concerns {
   std::array<OfFact, kBits> by_fact{};
   std::array<decltype(Invariant::holds), kBits> holds{};  // by row; denser than the rows themselves
   RowSet safety_states = 0;
+  std::size_t timeouts = 0;  // the row timeouts-kept
   RowSet liveness = 0;
   RowSet of_cluster = 0;  // are about no single partition
 };
@@ -40,6 +42,7 @@ Concerns find_concerns() {
   for (std::size_t i = 0; i < rows.size(); ++i) {
     const RowSet bit = RowSet{1} << i;
     found.holds[i] = rows[i].holds;
+    if (rows[i].needs_timeout_check) found.timeouts = i;
     if (rows[i].holds_everywhere != nullptr) found.of_cluster |= bit;
     if (rows[i].kind == InvariantKind::liveness) {
       found.liveness |= bit;
@@ -97,6 +100,7 @@ Judge::Judge(const ClusterConfig& config, const Rules& rules, const std::vector<
       unbroken_((RowSet{1} << rows_.size()) - 1),
       is_due_(config.partitions.size()) {
   history_.gaps.has_old_replication = has_old_replication(rules);
+  if (config.checks_timeouts) history_.timeouts.deciders.resize(nodes.size());
 }
 
 [[gnu::noinline, gnu::cold]] void Judge::note(std::size_t row) {
@@ -276,6 +280,13 @@ void Judge::after_control_request() {
   if (!was_ignored(view_, *stale, breach_)) note(static_cast<std::size_t>(stale->invariant));
 }
 
+void Judge::on_watched_step(const WatchedStep& step) {
+  if (!contains(unbroken_, concerns_.timeouts)) return;
+  watch_timeouts(history_.timeouts, view_, step);
+  verdicts_[concerns_.timeouts].exposures = history_.timeouts.decisions;
+  if (history_.timeouts.breach) judge_cluster_row(concerns_.timeouts);
+}
+
 bool Judge::holds_now(const Invariant& row) const {
   if (row.is_reached != nullptr) return row.is_reached(view_);
   Breach unused;
@@ -319,7 +330,8 @@ RowSet Judge::judge_liveness(Duration quiet, RowSet rows) {
     const Invariant& row = rows_[number];
     if (!applies_to(row, config_) || verdicts_[number].broken) return;
     const Duration detours = row.waits_for_clients ? moment.client_detours : Duration{};
-    if (quiet.us < 0 || quiet < quiet_needed(row, config_, moment.quiet_since != kNever) + detours) {
+    const bool is_too_soon = quiet.us < 0 || quiet < quiet_needed(row, config_, moment.quiet_since != kNever) + detours;
+    if (is_too_soon || (row.is_under_way != nullptr && row.is_under_way(view_) && !holds_now(row))) {
       unsettled |= RowSet{1} << number;
     } else if (is_tested(row)) {
       settled |= RowSet{1} << number;

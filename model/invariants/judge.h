@@ -17,6 +17,7 @@
 namespace model {
 
 struct Concerns;
+struct WatchedStep;
 
 struct RowVerdict {
   std::int64_t exposures = 0;  // complete only after Judge::conclude
@@ -70,6 +71,9 @@ class Judge {
   // A broker is about to receive a message of the controller, and has then handled it (stale_requests.h).
   void before_control_request(NodeId broker, const Body& request);
   void after_control_request();
+
+  // Only with ClusterConfig::checks_timeouts: see watch_timeouts().
+  void on_watched_step(const WatchedStep& step);
 
   // The invariants that were broken or first excused since the last call, in that order.
   std::vector<InvariantId> take_broken();

@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "model/data/first_isr.h"
+#include "model/raft/member.h"
+#include "model/rules/gaps.h"
 
 namespace model {
 namespace {
@@ -11,30 +13,35 @@ namespace {
 // (QuorumState.transitionToCandidate), and votes for no shorter log. Raft lets it stand until the record is committed
 // (Ongaro, section 4.2.2).
 bool has_left_unheard(const View& view, NodeId former, NodeId other) {
-  if (other == kNoNode) return false;
   const LoggedVoters logged = logged_voters(view.config, raft_disk_at(view, former)->log);
   return logged.at >= raft_disk_at(view, other)->log.end() && !nodes_of(logged.voters).contains(former);
 }
 
-// The voters are read from the disks, so that a node's wrong belief cannot excuse a missing controller.
-bool majority_of_voters_runs(const View& view, bool must_vote) {
-  const auto has_majority = [&](const Voters& voters, NodeId whose) {
-    std::size_t running = 0;
-    for (const ReplicaKey& voter : voters) {
-      if (raft_at(view, voter.node) == nullptr) continue;
-      if (voter.directory != 0 && voter.directory != raft_disk_at(view, voter.node)->directory) continue;
-      if (!must_vote || !has_left_unheard(view, voter.node, whose)) ++running;
-    }
-    return running > voters.size() / 2;
+// By its own log, the node is an observer. It has fetched from a node that no longer leads.
+bool clings_to_former_leader(const View& view, NodeId node) {
+  const RaftMemory& raft = *raft_at(view, node);
+  const auto* follower = std::get_if<Follower>(&raft.state);
+  if (follower == nullptr || !follower->has_fetched) return false;
+  const auto is_self = [&](const ReplicaKey& voter) { return voter == raft.self || voter == ReplicaKey{node, 0}; };
+  const RaftMemory* leader = raft_at(view, follower->leader);
+  return !has_any(voters_of(view.config, raft_disk_at(view, node)->log), is_self) &&
+         (leader == nullptr || !is_leader(*leader));
+}
+
+// A voter with a new disk is no voter (KIP-853).
+template <typename Refuses>
+bool has_running_majority(const View& view, const Voters& voters, Refuses refuses) {
+  const auto votes = [&](const ReplicaKey& voter) {
+    return raft_at(view, voter.node) != nullptr && !refuses(voter.node) &&
+           (voter.directory == 0 || voter.directory == raft_disk_at(view, voter.node)->directory);
   };
-  // Voters may have changed, and one with a new disk is none (KIP-853). Each process goes by those of its own log.
-  Voters committed;
-  for (const NodeId voter : view.history.quorum.voters) {
-    committed.push_back({voter, 0});
-    if (view.config.quorum.kraft_version == 0 || raft_at(view, voter) == nullptr) continue;
-    if (!has_majority(voters_of(view.config, raft_disk_at(view, voter)->log), voter)) return false;
-  }
-  return has_majority(committed, kNoNode);
+  return 2 * std::ranges::count_if(voters, votes) > std::ssize(voters);
+}
+bool never_refuses(NodeId /*voter*/) { return false; }
+
+Voters committed_voters(const View& view) {
+  if (!view.history.quorum.voter_keys.empty()) return view.history.quorum.voter_keys;
+  return view.config.quorum.kraft_version > 0 ? first_voters(view.config) : voters_of(view.config, {});
 }
 
 bool is_seen_as_it_is(const View& view, NodeId id) {
@@ -101,11 +108,29 @@ bool has_running_broker(const View& view) {
 }
 
 bool can_have_controller(const View& view) {
-  if (view.config.is_kraft()) return majority_of_voters_runs(view, false);
+  if (view.config.is_kraft()) return has_running_majority(view, committed_voters(view), never_refuses);
   return std::get<ZooKeeper>(view.nodes.front()).memory.running;
 }
 
-bool can_elect_quorum_leader(const View& view) { return majority_of_voters_runs(view, true); }
+// The voters are read from the disks, so that a node's wrong belief cannot excuse a missing controller. A log with an
+// outdated set of voters cannot win, so it excuses nothing either.
+GapId obstacle_to_controller(const View& view) {
+  if (!can_have_controller(view)) return GapId::no_controller;
+  if (!view.config.is_kraft() || view.config.quorum.kraft_version == 0) return GapId::none;
+  const Voters committed = committed_voters(view);
+  for (const NodeId candidate : nodes_of(committed)) {
+    if (raft_at(view, candidate) == nullptr) continue;
+    const LoggedVoters own = logged_voters(view.config, raft_disk_at(view, candidate)->log);
+    if (own.voters != committed && own.at < committed_end(view.history.quorum)) continue;
+    const auto has_left = [&](NodeId voter) { return has_left_unheard(view, voter, candidate); };
+    const auto refuses = [&](NodeId voter) { return has_left(voter) || clings_to_former_leader(view, voter); };
+    if (!has_running_majority(view, own.voters, never_refuses)) return GapId::uncommitted_voters;
+    if (!has_running_majority(view, own.voters, has_left)) return GapId::removed_leader;
+    if (has_gap(view.rules, GapId::added_voter) && !has_running_majority(view, own.voters, refuses))
+      return GapId::added_voter;
+  }
+  return GapId::none;
+}
 
 Duration longest(const ClusterConfig& config, Duration BrokerSettings::*setting) {
   Duration most;

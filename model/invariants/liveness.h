@@ -14,10 +14,10 @@ inline bool is_alive(const View& view, NodeId broker) {
 // The replica's broker is alive, and the scenario has not stopped the replica's fetcher.
 bool is_able_to_follow(const View& view, PartitionId p, NodeId replica);
 bool has_running_broker(const View& view);
-// Whether ZooKeeper runs, or a majority of the voters.
+// Whether ZooKeeper runs, or a majority of the committed voters.
 bool can_have_controller(const View& view);
-// KRaft mode: a majority of the voters runs, without a former leader that has removed itself and cannot vote.
-bool can_elect_quorum_leader(const View& view);
+// The gap that prevents the election of a controller; GapId::none: there is none.
+GapId obstacle_to_controller(const View& view);
 
 // Calls visit(batch) for each batch without an answer of the producer with that index, until one returns false; returns
 // whether none did.
@@ -50,6 +50,10 @@ bool is_at_work(const View& view);
 Duration longest(const ClusterConfig& config, Duration BrokerSettings::*setting);
 
 // --- how long after the last fault ------------------------------------------------------------------
+
+// A parked fetch of the metadata log gets the answer that it would have had when it came (KAFKA-15100), so a broker may
+// need two waits of 500 ms, and their round trips, to learn of a commit.
+inline constexpr Duration kCommitSpreads = milliseconds(1'100);
 
 // Until the controller has acted. Before that a session has to end, starting brokers have to register, and a connection
 // that hangs is closed after a request's time-out and opened again.

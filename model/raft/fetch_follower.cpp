@@ -19,7 +19,7 @@ LeaderEpoch asked_in(const RaftMemory& memory, NodeId node) {
 
 void fetched_well(const Context& context, Follower& follower) {
   follower.fetch_timed_out = false;
-  context.arm({TimerKind::quorum_fetch}, context.config.quorum.controller_quorum_fetch_timeout);
+  arm_fetch_timeout(context);
 }
 
 // KafkaMetadataLog.truncateToEndOffset.
@@ -64,6 +64,11 @@ std::optional<bool> take_common_of_fetch(const Context& context, Raft raft, Node
 }
 
 }  // namespace
+
+void arm_fetch_timeout(const Context& context) {
+  const Duration timeout = context.config.quorum.controller_quorum_fetch_timeout;
+  context.arm({TimerKind::quorum_fetch}, context.rules.timeouts.applied(TimeoutId::quorum_fetch, timeout));
+}
 
 void fetch_from(const Context& context, Raft raft, NodeId node) {
   const RaftMemory& memory = raft.memory;

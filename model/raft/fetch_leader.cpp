@@ -202,7 +202,8 @@ void heard_from_voter(const Context& context, Raft raft, ReplicaKey replica) {
 void arm_check_quorum(const Context& context, Raft raft) {
   std::get<Leader>(raft.memory.state).fetched.clear();
   if (!context.rules.quorum.check_quorum || raft.memory.voters.size() == 1) return;
-  context.arm({TimerKind::quorum_check}, context.config.quorum.controller_quorum_fetch_timeout * 3 / 2);
+  const Duration timeout = context.config.quorum.controller_quorum_fetch_timeout * 3 / 2;
+  context.arm({TimerKind::quorum_check}, context.rules.timeouts.applied(TimeoutId::check_quorum, timeout));
 }
 
 }  // namespace model

@@ -104,6 +104,7 @@ void arm_check_quorum(const Context& context, Raft raft);
 
 // --- fetch_follower.cpp --------------------------------------------------------------------------
 
+void arm_fetch_timeout(const Context& context);
 void fetch_from(const Context& context, Raft raft, NodeId node);
 void fetch_from_anybody(const Context& context, Raft raft);
 void poll_follower(const Context& context, Raft raft, const Follower& follower);

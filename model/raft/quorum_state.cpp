@@ -186,7 +186,7 @@ void become_follower(const Context& context, Raft raft, LeaderEpoch epoch, NodeI
   // Before pre-votes a member that knew the leader of an epoch had no vote in it.
   if (context.rules.quorum.pre_vote) next.voted = vote_for_next_role(context, memory, epoch);
   enter(context, raft, epoch, std::move(next), Kept::on_disk);
-  context.arm({TimerKind::quorum_fetch}, context.config.quorum.controller_quorum_fetch_timeout);
+  arm_fetch_timeout(context);
 }
 
 // How many elections in a row the member will have begun with the next one.
@@ -269,7 +269,7 @@ void take_role_from_disk(const Context& context, Raft raft) {
   // Also a leader that had removed itself from the voters: only this timer ends the role (QuorumState.initialize).
   if (std::holds_alternative<Resigned>(memory.state)) return arm_election(context, raft);
   if (!std::holds_alternative<Follower>(memory.state)) return wait_for_election(context, raft);
-  context.arm({TimerKind::quorum_fetch}, context.config.quorum.controller_quorum_fetch_timeout);
+  arm_fetch_timeout(context);
 }
 
 bool learn(const Context& context, Raft raft, NodeId leader, LeaderEpoch epoch) {

@@ -140,10 +140,13 @@ void find_voters(const Context& context, Raft raft) {
   raft.memory.voters_at = found.at;
 }
 
-void take_voters(const Context&, Raft raft, const Voters& voters, Offset at) {
+void take_voters(const Context& context, Raft raft, const Voters& voters, Offset at) {
+  const bool was_alone = raft.memory.voters.size() == 1;
   raft.memory.voters = voters;
   raft.memory.voters_at = at;
   if (auto* leader = std::get_if<Leader>(&raft.memory.state)) regroup(*leader, voters);
+  // Kafka's timer also runs for the only voter, which ignores it (LeaderState.timeUntilCheckQuorumExpires).
+  if (was_alone && is_leader(raft.memory)) arm_check_quorum(context, raft);
 }
 
 void finish_voter_change(const Context& context, Raft raft) {

@@ -17,5 +17,6 @@ std::span<const Defect> liveness_defects();
 std::span<const Defect> quorum_defects();
 std::span<const Defect> kraft_defects();
 std::span<const Defect> recovery_defects();
+std::span<const Defect> timeout_defects();
 
 }  // namespace model

@@ -203,7 +203,8 @@ Gap unused_leader_gap() {
       .id = GapId::unused_leader,
       .name = "gap-unused-leader",
       .kind = GapKind::by_design,
-      .what = "A producer has not used a broker since its machine died, and now makes its first attempt to reach it.",
+      .what =
+          "A broker's machine has died, and a producer's first request or attempt to connect since then is still open.",
       .harm = "Records wait for that attempt to time out, however long ago the broker was replaced.",
       .evidence = "NetworkClient renews its metadata only after a failure, or after metadata.max.age.ms",
       .scope = GapScope::node,
@@ -289,6 +290,51 @@ Gap removed_leader_gap() {
           .nearby_defect = "never-gives-up-leader"};
 }
 
+Gap added_voter_gap() {
+  return {.id = GapId::added_voter,
+          .name = "gap-added-voter",
+          .modes = Modes::kraft,
+          .is_present = [](const Rules& rules) { return rules.quorum.pre_vote; },
+          .what =
+              "A new voter has not read its own addition when the leader fails. As an observer, it never gives up that "
+              "leader, and refuses every pre-vote.",
+          .harm = "A quorum that needs this vote has no leader until the new voter or the old leader restarts.",
+          .grade = EvidenceGrade::real_cluster,
+          .evidence =
+              "FollowerState.canGrantVote and KafkaRaftClient.pollFollowerAsObserver; needs kraft.version=1; rehearsal "
+              "gap-added-voter (Kafka 4.4.0)",
+          .scope = GapScope::cluster,
+          .damages = {Property::controller},
+          .nearby_defect = "pre-votes-always-refused"};
+}
+
+Gap uncommitted_voters_gap() {
+  return {
+      .id = GapId::uncommitted_voters,
+      .name = "gap-uncommitted-voters",
+      .kind = GapKind::by_design,
+      .modes = Modes::kraft,
+      .what = "A change of the voters is in force as soon as it is written, and a majority of the new voters is down.",
+      .harm = "The quorum has no leader, although a majority of the committed voters runs.",
+      .evidence = "KRaftControlRecordStateMachine.lastVoterSet, KIP-853; needs kraft.version=1",
+      .scope = GapScope::cluster,
+      .damages = {Property::controller},
+      .nearby_defect = "never-gives-up-leader"};
+}
+
+Gap late_heartbeat_gap() {
+  return {.id = GapId::late_heartbeat,
+          .name = "gap-late-heartbeat",
+          .kind = GapKind::by_design,
+          .modes = Modes::kraft,
+          .what = "TCP delivers the heartbeat of a dead process long after a network cut has healed.",
+          .harm = "The controller unfences the dead broker for one more session.",
+          .evidence = "ReplicationControlManager.processBrokerHeartbeat checks only the broker epoch",
+          .scope = GapScope::node,
+          .damages = {Property::node_view},
+          .nearby_defect = "contacts-not-seeded"};
+}
+
 Gap vacancy_missed_gap() {
   return {.id = GapId::vacancy_missed,
           .name = "gap-vacancy-missed",
@@ -354,10 +400,10 @@ Gap expiry_order_gap() {
   return {.id = GapId::expiry_order,
           .name = "gap-expiry-order",
           .what =
-              "The retries of a producer without idempotence change the order of its queue, and only the first batch "
-              "of a queue can expire.",
+              "The retries of a producer without idempotence change the order of its batches. Only the first queued "
+              "batch of a partition can expire, and only the first one in flight.",
           .harm = "A batch outlives delivery.timeout.ms until the younger batch before it has gone.",
-          .evidence = "RecordAccumulator.reenqueue and expiredBatches",
+          .evidence = "RecordAccumulator.reenqueue and expiredBatches; Sender.getExpiredInflightBatches",
           .scope = GapScope::node,
           .damages = {Property::expiry},
           .nearby_defect = "produce-never-times-out"};
@@ -379,6 +425,9 @@ std::vector<Gap> cluster_gaps() {
           no_delivery_timeout_gap(),
           no_controller_gap(),
           removed_leader_gap(),
+          added_voter_gap(),
+          uncommitted_voters_gap(),
+          late_heartbeat_gap(),
           vacancy_missed_gap(),
           rebalance_waits_gap(),
           no_connect_timeout_gap(),

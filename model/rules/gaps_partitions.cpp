@@ -179,6 +179,22 @@ Gap unknown_creation_gap() {
           .nearby_defect = "broker-failure-ignored"};
 }
 
+Gap expired_lease_gap() {
+  return {.id = GapId::expired_lease,
+          .name = "gap-expired-lease",
+          .what =
+              "The lease of a read replica ends while a fetch is in flight. The consumer then takes that follower's "
+              "OFFSET_OUT_OF_RANGE for an answer of the leader.",
+          .harm = "The consumer applies auto.offset.reset, and so reads records again, skips records or fails.",
+          .grade = EvidenceGrade::real_cluster,
+          .evidence =
+              "FetchCollector.handleInitializeErrors and SubscriptionState.preferredReadReplica; rehearsal "
+              "gap-expired-lease (Kafka 4.4.0)",
+          .scope = GapScope::records,
+          .damages = {Property::consumer_position},
+          .nearby_defect = "follower-resets-consumer"};
+}
+
 Gap high_watermark_rests_gap() {
   return {.id = GapId::high_watermark_rests,
           .name = "gap-high-watermark-rests",
@@ -308,12 +324,25 @@ Gap removed_but_admitted_gap() {
 }  // namespace
 
 std::vector<Gap> partition_gaps() {
-  return {
-      given_up_leader_gap(),      zombie_reassignment_gap(),   elected_off_disk_gap(),       new_disk_gap(),
-      cleared_eligible_gap(),     stopping_leader_gap(),       pending_isr_change_gap(),     discarded_isr_change_gap(),
-      unknown_isr_change_gap(),   high_watermark_rests_gap(),  shrink_commits_nothing_gap(), forgotten_leader_gap(),
-      reassignment_unclean_gap(), reassignment_replaced_gap(), still_copying_gap(),          offset_not_available_gap(),
-      removed_but_admitted_gap(), unknown_creation_gap()};
+  return {expired_lease_gap(),
+          given_up_leader_gap(),
+          zombie_reassignment_gap(),
+          elected_off_disk_gap(),
+          new_disk_gap(),
+          cleared_eligible_gap(),
+          stopping_leader_gap(),
+          pending_isr_change_gap(),
+          discarded_isr_change_gap(),
+          unknown_isr_change_gap(),
+          high_watermark_rests_gap(),
+          shrink_commits_nothing_gap(),
+          forgotten_leader_gap(),
+          reassignment_unclean_gap(),
+          reassignment_replaced_gap(),
+          still_copying_gap(),
+          offset_not_available_gap(),
+          removed_but_admitted_gap(),
+          unknown_creation_gap()};
 }
 
 }  // namespace model

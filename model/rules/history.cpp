@@ -86,7 +86,10 @@ void before_kafka_7128(Rules& rules) {
   rules.may_join_isr = also_dead ? may_join_isr_dead_at_high_watermark : may_join_isr_at_high_watermark;
 }
 
-void before_kafka_7152(Rules& rules) { rules.must_leave_isr = must_leave_isr_by_time; }
+void before_kafka_7152(Rules& rules) {
+  rules.must_leave_isr = must_leave_isr_by_time;
+  rules.timeouts.idle_follower_is_in_sync = false;
+}
 
 void before_kafka_7164(Rules& rules) { rules.truncates_for_same_leader = false; }
 

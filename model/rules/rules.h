@@ -18,6 +18,7 @@
 #include "model/rules/modes.h"
 #include "model/rules/rules_kraft.h"
 #include "model/rules/rules_recovery.h"
+#include "model/rules/rules_timeouts.h"
 #include "model/time.h"
 
 namespace model {
@@ -227,6 +228,7 @@ struct Rules {
   QuorumRules quorum;
   KraftRules kraft;
   RecoveryRules recovery;
+  TimeoutRules timeouts;
   bool operator==(const Rules&) const = default;
 };
 

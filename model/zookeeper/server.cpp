@@ -267,7 +267,8 @@ void expire_sessions(const Context& context, ZooKeeper& server) {
   SmallVec<SessionId, 4> silent;
   for (const ZkSession& session : server.disk.sessions) {
     const ZkLiveSession* live = find_live(server, session.id);
-    if (live != nullptr && context.clock.has_elapsed(live->touched, session.timeout)) silent.push_back(session.id);
+    const Duration timeout = context.rules.timeouts.applied(TimeoutId::zookeeper_session, session.timeout);
+    if (live != nullptr && context.clock.has_elapsed(live->touched, timeout)) silent.push_back(session.id);
   }
   for (const SessionId id : silent) expire_session(context, server, id);
 }

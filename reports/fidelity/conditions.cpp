@@ -161,6 +161,21 @@ bool assigns_by_rack(const FinishedRun& run) {
   return std::ranges::any_of(brokers, [&](model::NodeId broker) { return run.was_absent(broker); });
 }
 
+bool truncates_old_follower(const FinishedRun& run) {
+  if (!run.is_before("2.0.1")) return false;
+  return std::ranges::any_of(run.outcome.impact.losses, [&](const sim::RecordedFact& told) {
+    const auto& lost = std::get<model::RecordLost>(told.fact);
+    const model::PartitionConfig& partition = run.config.partitions[index(lost.partition)];
+    const model::TopicConfig& topic = run.config.topics[index(partition.topic)];
+    const auto has_kept_log = [&](model::NodeId replica) {
+      return !run.had(replica, Impaired::empty_disk) && !run.had(replica, Impaired::no_power);
+    };
+    const model::Replicas& replicas = topic.assignment[static_cast<std::size_t>(partition.number)];
+    return !topic.unclean_leader_election_enable && model::has_any(replicas, has_kept_log) &&
+           !std::ranges::all_of(replicas, has_kept_log);
+  });
+}
+
 bool stalls_librdkafka_member(const FinishedRun& run) {
   for (std::size_t i = 0; i < run.config.consumers.size(); ++i) {
     const model::ConsumerConfig& consumer = run.config.consumers[i];

@@ -39,6 +39,7 @@ bool times_out_control_request(const FinishedRun& run);
 bool hangs_broker_disk(const FinishedRun& run);
 bool loses_zookeeper_site(const FinishedRun& run);
 bool reassigns_in_old_release(const FinishedRun& run);
+bool truncates_old_follower(const FinishedRun& run);
 bool disturbs_group(const FinishedRun& run);
 bool assigns_by_rack(const FinishedRun& run);
 bool stalls_librdkafka_member(const FinishedRun& run);

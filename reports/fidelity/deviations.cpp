@@ -209,6 +209,11 @@ void add_missing_features(std::vector<Deviation>& rows) {
                   "Kafka 3.9.1 can keep them, which blocks its replica state machine until the broker restarts.",
                   "If such a broker becomes controller again, real replicas may not learn their roles.",
                   kUnpredictableRace});
+  rows.push_back({"producer-id-blocks",
+                  "ZooKeeper mode: the controller reserves no blocks of producer ids in ZooKeeper.",
+                  "Such a write shifts the pings of a real controller, and so the end of its session, by up to a third "
+                  "of the session timeout.",
+                  NoCondition("A fault without a time, or with a window, tries many moments between two pings.")});
   rows.push_back({"log-directories", "One log directory for each broker (no JBOD).",
                   "Offline directories and moves between directories cannot be studied.", kNotExpressible});
   rows.push_back(
@@ -220,6 +225,15 @@ void add_missing_features(std::vector<Deviation>& rows) {
        LimitCondition{
            reassigns_in_old_release, "a partition is reassigned in a release before 2.4",
            "This release reassigns as 2.4 does here. Its real steps differ, and it cannot replace a running move."}});
+  rows.push_back(
+      {"follower-ahead", "A follower whose log is longer than its leader's always truncates.",
+       "Before 2.0.1, a real follower that is out of range exits instead, unless unclean elections are enabled "
+       "(ReplicaFetcherThread, KAFKA-7414).",
+       LimitCondition{
+           truncates_old_follower,
+           "a leader's machine loses records that another replica has kept, with clean elections in a release before "
+           "2.0.1",
+           "A real follower of this release may exit at every start and keep these records, instead of truncating."}});
   rows.push_back(
       {"topics", "Partitions are never added, topics never deleted.", "Neither can be studied.", kNotExpressible});
   rows.push_back({"quotas-and-security", "No quotas, no TLS, no SASL, no ACLs, one listener.",
@@ -261,6 +275,16 @@ void add_kraft(std::vector<Deviation>& rows) {
        "A new connection waits for the answer to ApiVersions as in Kafka, but the answer names no versions. All "
        "servers of a cluster run the same version, and metadata.version never changes.",
        "Rolling upgrades, downgrades and migration from ZooKeeper cannot be studied.", kNotExpressible});
+  rows.push_back({"kraft-leader-search",
+                  "KRaft mode: a node that looks for the quorum's leader asks another voter after an unreachable one.",
+                  "Kafka may draw the same voter again, and each draw costs controller.quorum.request.timeout.ms. In "
+                  "rare cases, a healthy broker is fenced meanwhile.",
+                  kUnpredictableRace});
+  rows.push_back({"kraft-directory-reports",
+                  "KRaft mode: a broker reports its new disk on the connection of its heartbeats.",
+                  "Kafka has another connection for that. If several wiped brokers wait for a controller, their "
+                  "reports can arrive in another order.",
+                  kUnpredictableRace});
   rows.push_back({"kraft-observers",
                   "KRaft mode: brokers, and controllers that are not voters, fetch the metadata log from the leader as "
                   "voters do, though nobody waits for them.",

@@ -98,7 +98,8 @@ struct MemberStory {
 struct ProcessStory {
   bool believes_controller = false;
   std::set<model::PartitionId> leads;
-  bool left_as_leader = false;  // it closed its session before the controller had moved all its leaderships
+  bool has_had_session = false;  // with ZooKeeper
+  bool left_as_leader = false;   // it closed its session before the controller had moved all its leaderships
 };
 // A reason in both forms. `plain` completes "because ...".
 struct Grounds {
@@ -224,7 +225,7 @@ class Narrator {
   void operator()(const model::ConsumerStarted&) {}
   void operator()(const model::ReadReplicaPreferred&) {}
   void operator()(const model::LatestOffsetAnswered&) {}
-  void operator()(const model::ZkSessionOpened&) {}
+  void operator()(const model::ZkSessionOpened& f) { process(f.owner).has_had_session = true; }
   void operator()(const model::ZnodeCreated&) {}
   void operator()(const model::ZnodeDeleted&) {}
   void operator()(const model::IsrCheckStarted&) {}

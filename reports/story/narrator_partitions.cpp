@@ -110,7 +110,12 @@ std::string Narrator::reason(PartitionId partition, const model::PartitionState&
   if (!lagging.empty() && before.leader != model::kNoNode) parts.push_back(lag_text(lagging, before.leader));
   for (const NodeId node : model::without(after.isr, before.isr)) {
     const bool is_new = partitions_[model::index(partition)].assignment.adding.contains(node);
-    parts.push_back(name(node) + (were_dead_.contains(node) && !is_new ? " is back" : " caught up"));
+    if (were_dead_.contains(node) && !is_new) {
+      parts.push_back(name(node) + " is back");
+    } else if (node != after.leader || !was_eligible(partition, node) || after.isr.size() > 1) {
+      // An eligible replica joins the ISR by its election, whatever its log holds.
+      parts.push_back(name(node) + " caught up");
+    }
   }
   const bool has_new_leader = after.leader != before.leader && after.leader != model::kNoNode;
   const bool gives_way =

@@ -192,6 +192,14 @@ void Narrator::operator()(const model::StartFailed&) {
         Ink::red);
     return;
   }
+  if (!process(now_->node).has_had_session) {
+    const std::string timeout = short_seconds(config_.broker(now_->node).zookeeper_connection_timeout());
+    say(teller(), fmt::format("could not reach ZooKeeper for {}; the process exits", timeout),
+        {"<who> [fails|fail] to start",
+         fmt::format("*<who> [exits|exit]*, because [it|they] could not reach ZooKeeper within {}.", timeout)},
+        Ink::red);
+    return;
+  }
   say(teller(),
       fmt::format("cannot register: an older session still owns /brokers/ids/{}; the process exits",
                   config_.kafka_id(now_->node)),

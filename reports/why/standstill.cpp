@@ -40,6 +40,8 @@ class RequestCounter final : public sim::Observer {
  public:
   struct Requests {
     std::int64_t arrived = 0, answered = 0, refused = 0;
+    std::int64_t denied = 0;     // votes
+    std::int64_t abandoned = 0;  // the connection closed before the answer
     model::ErrorCode last_error = model::ErrorCode::none;
   };
   using Way = std::tuple<model::NodeId, model::NodeId, std::string_view>;  // client, server, name of the request
@@ -50,16 +52,26 @@ class RequestCounter final : public sim::Observer {
     if (event.at < from_) return;
     const model::ConnectionId& via = event.via;
     if (event.kind == sim::EventKind::disconnected && event.node == via.client) ++broken_[{via.client, via.server}];
+    if (event.kind == sim::EventKind::disconnected) {
+      for (const auto& [name, count] : std::exchange(unanswered_[via], {}))
+        requests_[{via.client, via.server, name}].abandoned += std::max<std::int64_t>(count, 0);
+    }
     if (event.kind != sim::EventKind::message) return;
     if (!model::is_answer(*event.body)) {
       last_request_[via] = model::name_of(*event.body);
       ++requests_[{via.client, via.server, model::name_of(*event.body)}].arrived;
+      const auto* write = std::get_if<model::ProduceRequest>(event.body);
+      if (write == nullptr || write->acks != model::Acks::none) ++unanswered_[via][model::name_of(*event.body)];
     } else if (const auto asked = last_request_.find(via); asked != last_request_.end()) {
       // Several requests can be in flight. Most answers are named after their request.
       const std::string_view name = model::name_of(*event.body);
       const Way named{via.client, via.server, name.substr(0, name.rfind(" answer"))};
-      Requests& requests = requests_[requests_.contains(named) ? named : Way{via.client, via.server, asked->second}];
+      const Way way = requests_.contains(named) ? named : Way{via.client, via.server, asked->second};
+      Requests& requests = requests_[way];
       ++requests.answered;
+      --unanswered_[via][std::get<std::string_view>(way)];
+      const auto* vote = std::get_if<model::VoteResponse>(event.body);
+      if (vote != nullptr && !vote->granted) ++requests.denied;
       const model::ErrorCode error = error_in(*event.body);
       if (error == model::ErrorCode::none) return;
       ++requests.refused;
@@ -73,6 +85,7 @@ class RequestCounter final : public sim::Observer {
  private:
   sim::Time from_;
   std::map<model::ConnectionId, std::string_view> last_request_;
+  std::map<model::ConnectionId, std::map<std::string_view, std::int64_t>> unanswered_;
   std::map<Way, Requests> requests_;
   std::map<std::pair<model::NodeId, model::NodeId>, std::int64_t> broken_;
 };
@@ -80,6 +93,7 @@ class RequestCounter final : public sim::Observer {
 std::string repetitions(const sim::Plan& plan, const RequestCounter& counter, model::NodeId node,
                         model::Duration watched) {
   std::vector<std::string> failing, working;
+  const bool expects_answers = plan.config.is_producer(node) && plan.config.producer(node).acks != model::Acks::none;
   for (const auto& [way, requests] : counter.requests()) {
     const auto& [client, server, name] = way;
     if (client != node || requests.arrived < 2) continue;
@@ -88,8 +102,14 @@ std::string repetitions(const sim::Plan& plan, const RequestCounter& counter, mo
       failing.push_back(fmt::format("{} ({}, {} refused with {})", what, counted(requests.arrived, "time"),
                                     grouped(static_cast<std::uint64_t>(requests.refused)),
                                     model::name_of(requests.last_error)));
-    } else if (requests.answered == 0 && name != "Produce") {  // with acks=0 no answer is due
+    } else if (requests.denied > 1) {
+      failing.push_back(
+          fmt::format("{} ({}, {} not granted)", what, counted(requests.arrived, "time"), requests.denied));
+    } else if (requests.answered == 0 && (name != "Produce" || expects_answers)) {
       failing.push_back(fmt::format("{} ({}, never answered)", what, counted(requests.arrived, "time")));
+    } else if (requests.abandoned > 1) {
+      failing.push_back(
+          fmt::format("{} ({}, {} without an answer)", what, counted(requests.arrived, "time"), requests.abandoned));
     } else {
       working.push_back(what);
     }

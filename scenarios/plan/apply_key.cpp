@@ -253,7 +253,7 @@ Complaint apply(std::string_view key, std::string_view text, Owner& owner) {
 // heartbeat, and the controller moves every leader that is not the preferred one.
 constexpr std::string_view kZooKeeperKeys[] = {
     "controlled.shutdown.max.retries", "controlled.shutdown.retry.backoff.ms", "leader.imbalance.per.broker.percentage",
-    "zookeeper.session.timeout.ms"};
+    "zookeeper.connection.timeout.ms", "zookeeper.session.timeout.ms"};
 
 Complaint no_effect(std::string_view key, std::string_view mode) {
   return {true, true, "no-effect", "\"" + std::string(key) + "\" has no effect in " + std::string(mode) + " mode", {}};

@@ -367,7 +367,6 @@
 "unstable.metadata.versions.enable",
 "zookeeper.clientCnxnSocket",
 "zookeeper.connect",
-"zookeeper.connection.timeout.ms",
 "zookeeper.max.in.flight.requests",
 "zookeeper.metadata.migration.enable",
 "zookeeper.metadata.migration.min.batch.size",

@@ -24,6 +24,7 @@ namespace {
 
 constexpr auto kScenarioKeys = std::to_array<std::string_view>({
     "$schema",
+    "check_timeouts",
     "clients",
     "cluster",
     "defects",
@@ -350,6 +351,8 @@ void read_scenario(const Value& root, const LoadOptions& options, sim::Plan& pla
   if (const Value* faults = root.find("faults")) read_faults(*faults, names, plan, problems);
   const Value* expect = root.find("expect");
   if (expect != nullptr) read_expectations(*expect, names, plan, problems);
+  if (const Value* checks = root.find("check_timeouts"))
+    plan.config.checks_timeouts = read_boolean(*checks, "\"check_timeouts\"", problems).value_or(false);
   if (const Value* cluster = root.find("cluster")) read_start_state(*cluster, !options.mode.empty(), plan, problems);
   if (has_unread_topics(root, problems)) {
     problems.drop("unknown-partition");

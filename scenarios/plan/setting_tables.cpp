@@ -140,6 +140,7 @@ constexpr Setting<B> kBrokerSettings[] = {
     ms<B, &B::socket_connection_setup_timeout_max>("socket.connection.setup.timeout.max.ms"),
     ms<B, &B::socket_connection_setup_timeout>("socket.connection.setup.timeout.ms"),
     boolean<B, &B::unclean_leader_election_enable>("unclean.leader.election.enable"),
+    lenient(bytes<B, &B::zookeeper_connection_timeout_ms>("zookeeper.connection.timeout.ms", 1, kInt)),
     ms<B, &B::zookeeper_session_timeout>("zookeeper.session.timeout.ms"),
 };
 

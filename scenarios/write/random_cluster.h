@@ -9,7 +9,7 @@
 namespace scenarios {
 
 // Raise this number when a seed gives another cluster, so that a resumed search can say so.
-inline constexpr std::int64_t kClusterGenerator = 3;
+inline constexpr std::int64_t kClusterGenerator = 4;
 
 // What some invariants need, and few clusters would have by chance.
 enum class RareFeature : std::uint8_t {

@@ -91,6 +91,7 @@ inline constexpr auto kRareBrokerSettings = std::to_array<RandomSetting>({
     {"controller.quorum.election.timeout.ms", 15, {"500", "2000"}, kKraftOnly},
     {"controller.quorum.request.timeout.ms", 15, {"1000", "3000"}, kKraftOnly},
     {"controller.quorum.retry.backoff.ms", 15, {"100"}, kKraftOnly},
+    {"zookeeper.connection.timeout.ms", 30, {"18000"}, kZooKeeperOnly},
 });
 inline constexpr auto kRareClientSettings = std::to_array<RandomSetting>({
     {"metadata.recovery.strategy", 25, {R"("none")", R"("rebootstrap")"}},

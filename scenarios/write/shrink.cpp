@@ -8,6 +8,7 @@
 #include "scenarios/json/quantities.h"
 #include "scenarios/write/cuts.h"
 #include "scenarios/write/writer.h"
+#include "sim/run/event_limit.h"
 
 namespace scenarios {
 namespace {
@@ -30,11 +31,12 @@ std::optional<std::int64_t> time_in(const Value& object, std::string_view key) {
 
 class Shrinker {
  public:
-  Shrinker(Shrunk start, const sim::Goal& goal, std::uint64_t events, IsKnownFailure is_known)
+  Shrinker(Shrunk start, const sim::Goal& goal, std::uint64_t events, IsKnownFailure is_known, ShrinkEffort effort)
       : best_(std::move(start)),
         goal_(goal),
         is_known_(std::move(is_known)),
-        events_most_(std::max(kShrinkEvents, events * kShrinkRuns)) {}
+        events_most_(effort == ShrinkEffort::fixed ? kShrinkEvents : std::max(kShrinkEvents, events * kShrinkRuns)),
+        run_events_most_(std::max(kShrinkEvents / 10, events * 4)) {}
 
   Shrunk shrink(Shrinks how_far, FaultsAre origin, std::size_t fixed_faults) {
     fixed_faults_ = fixed_faults;
@@ -69,10 +71,12 @@ class Shrinker {
   using Edit = std::function<void(Value&)>;
 
   std::optional<sim::Reached> reach(const sim::Plan& plan) {
-    const sim::Outcome outcome = sim::run(plan, sim::options_for(goal_));
+    const auto ran = sim::run_within(run_events_most_, plan, sim::options_for(goal_));
+    const auto* outcome = std::get_if<sim::Outcome>(&ran);
     ++best_.runs;
-    events_ += outcome.events;
-    std::optional<sim::Reached> reached = sim::reached_by(goal_, plan, outcome);
+    events_ += outcome == nullptr ? run_events_most_ : outcome->events;
+    if (outcome == nullptr) return std::nullopt;
+    std::optional<sim::Reached> reached = sim::reached_by(goal_, plan, *outcome);
     return reached && reached->cause == best_.reached.cause ? reached : std::nullopt;
   }
 
@@ -320,18 +324,19 @@ class Shrinker {
   std::size_t fixed_faults_ = 0;
   bool keeps_faults_ = false;  // each that is left has to stay necessary
   std::uint64_t events_ = 0, events_most_;
+  std::uint64_t run_events_most_;  // a much longer run is no simplification
 };
 
 }  // namespace
 
 std::optional<Shrunk> shrink(const Value& scenario, const sim::Goal& goal, Shrinks how_far, FaultsAre origin,
-                             std::size_t fixed_faults, const IsKnownFailure& is_known) {
+                             std::size_t fixed_faults, const IsKnownFailure& is_known, ShrinkEffort effort) {
   std::optional<sim::Plan> plan = plan_of_tree(scenario);
   if (!plan) return std::nullopt;
   const sim::Outcome outcome = sim::run(*plan, sim::options_for(goal));
   std::optional<sim::Reached> reached = sim::reached_by(goal, *plan, outcome);
   if (!reached) return std::nullopt;
-  return Shrinker({scenario, std::move(*plan), std::move(*reached), 1}, goal, outcome.events, is_known)
+  return Shrinker({scenario, std::move(*plan), std::move(*reached), 1}, goal, outcome.events, is_known, effort)
       .shrink(how_far, origin, fixed_faults);
 }
 

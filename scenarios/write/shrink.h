@@ -26,6 +26,9 @@ enum class Shrinks : std::uint8_t {
 // goes.
 enum class FaultsAre : std::uint8_t { kept, drawn };
 
+// A large cluster needs more events than a small one. But in the gate, a long run is the work of a defect.
+enum class ShrinkEffort : std::uint8_t { by_size, fixed };
+
 struct Shrunk {
   Value scenario;
   sim::Plan plan;
@@ -41,7 +44,7 @@ using IsKnownFailure = std::function<bool(const Shrunk&)>;
 // known, and needs its planted defects if `scenario` needs them.
 std::optional<Shrunk> shrink(const Value& scenario, const sim::Goal& goal, Shrinks how_far,
                              FaultsAre origin = FaultsAre::kept, std::size_t fixed_faults = 0,
-                             const IsKnownFailure& is_known = {});
+                             const IsKnownFailure& is_known = {}, ShrinkEffort effort = ShrinkEffort::by_size);
 
 // The text of its file, with a title and a story that say what happens.
 std::string file_text(const Shrunk& shrunk);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/rules/gaps.h"
 #include "scenarios/plan/release.h"
 #include "scenarios/write/random_cluster.h"
 #include "scenarios/write/writer.h"
@@ -24,6 +25,19 @@ bool has_newest_release(const sim::Plan& plan) {
   return model::release_of(plan.version) == model::release_of(newest_version(plan.config.is_kraft()));
 }
 
+// Whether the node ever has a replica of the partition, writes to it or reads it.
+bool has_part_in(const sim::Plan& plan, model::NodeId node, model::PartitionId p) {
+  const model::ClusterConfig& config = plan.config;
+  const auto [topic, number] = config.partitions[index(p)];
+  if (config.is_producer(node)) return config.producer(node).topic == topic;
+  if (config.is_consumer(node)) return config.consumer(node).topic == topic || config.consumer(node).group_offsets == p;
+  const auto assigns_it = [&](const sim::Fault& fault) {
+    return fault.partition == p && fault.replicas.contains(node);
+  };
+  return config.topics[index(topic)].assignment[static_cast<std::size_t>(number)].contains(node) ||
+         model::has_any(plan.faults, assigns_it);
+}
+
 HitClass tier_in(const sim::Plan& plan, const sim::Outcome& outcome) {
   for (std::size_t i = 0; i < plan.expectations.size(); ++i) {
     const sim::ExpectationResult& result = outcome.expectations[i];
@@ -36,7 +50,8 @@ HitClass tier_in(const sim::Plan& plan, const sim::Outcome& outcome) {
     const model::Invariant& row = model::invariants()[i];
     if (row.is_absolute) return HitClass::absolute;
     const bool follows_gap = model::has_any(outcome.gaps, [&](const model::OpenGap& gap) {
-      return gap.what.gap != model::GapId::lost_records && gap.since.us <= result.at.us;
+      return gap.what.gap != model::GapId::lost_records && gap.since.us <= result.at.us &&
+             shares_scope(plan, gap.what, result.breach);
     });
     if (row.relies_on.is_empty() || (!follows_gap && has_newest_release(plan))) worst = HitClass::strict;
   }
@@ -88,6 +103,22 @@ Triage against_baseline(const Shrunk& hit, const IsKnownFailure& baseline_has) {
 
 }  // namespace
 
+bool shares_scope(const sim::Plan& plan, const model::GapOpened& gap, const model::Breach& breach) {
+  const model::ClusterConfig& config = plan.config;
+  const bool is_of_consumer = config.is_consumer(breach.broker);
+  const bool is_of_client = is_of_consumer || config.is_producer(breach.broker);
+  if (gap.has_partition) {
+    if (is_of_consumer && config.consumer(breach.broker).group_offsets == gap.partition) return true;
+    return breach.has_partition ? breach.partition == gap.partition
+                                : is_of_client && has_part_in(plan, breach.broker, gap.partition);
+  }
+  if (model::row_of(gap.gap).scope == model::GapScope::cluster || gap.broker == breach.broker) return true;
+  if (is_of_consumer && model::is_among(config.members_with(breach.broker), gap.broker)) return true;
+  // Any client may ask any broker for metadata.
+  return config.is_broker(gap.broker) &&
+         (is_of_client || (breach.has_partition && has_part_in(plan, gap.broker, breach.partition)));
+}
+
 HitClass tier_of(const sim::Plan& plan) { return tier_in(plan, sim::run(plan, {.decides_liveness = true})); }
 
 bool occurs_without_defects(const Shrunk& hit) {
@@ -105,7 +136,7 @@ bool occurs_without_defects(const Shrunk& hit) {
 }
 
 Shrunk shrunk_hit(const Shrunk& hit, const IsKnownFailure& is_refused) {
-  return shrink(hit.scenario, {}, Shrinks::cluster, FaultsAre::drawn, 0, is_refused).value_or(hit);
+  return shrink(hit.scenario, {}, Shrinks::cluster, FaultsAre::drawn, 0, is_refused, ShrinkEffort::fixed).value_or(hit);
 }
 
 Triage triage(const Shrunk& hit, const IsKnownFailure& baseline_has) {

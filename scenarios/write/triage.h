@@ -17,11 +17,15 @@ inline constexpr std::uint64_t kBaselineSeeds = 100;
 enum class HitClass : std::uint8_t {
   finding,
   // The invariant relies on nothing. Or the cluster has the newest release of its mode, and no gap except
-  // gap-lost-records had opened.
+  // gap-lost-records had opened in the breach's scope.
   strict,
   regression,  // the baseline does not have it
   absolute,    // see Invariant::is_absolute; the user's own invariants count too
 };
+
+// Whether the gap is about the whole cluster, or about the breach's partition or node, or about a node that serves
+// them.
+bool shares_scope(const sim::Plan& plan, const model::GapOpened& gap, const model::Breach& breach);
 
 // Runs the plan, and returns the class of its worst breach as if there were no baseline.
 HitClass tier_of(const sim::Plan& plan);

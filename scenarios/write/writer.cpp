@@ -251,6 +251,7 @@ Value scenario_of(const sim::Plan& plan, const Value& origin) {
   if (scenario.find("pins") != nullptr) erase_member(member_in(scenario, "cluster"), "boots_first");
   spell_out_topics(plan.config, member_in(scenario, "cluster"));
   if (!plan.defects.empty()) member_in(scenario, "defects") = strings_value(plan.defects);
+  if (plan.config.checks_timeouts) member_in(scenario, "check_timeouts") = tree_of_json("true");
   Value& faults = member_in(scenario, "faults") = tree_of_json("[]");
   for (const sim::Fault& fault : plan.faults) {
     if (!fault.is_old_topic) faults.items.push_back(fault_value(fault, plan.config));
@@ -274,7 +275,7 @@ void write_options(const sim::Plan& plan, const LoadOptions& options, Value& sce
 std::string file_text(Value scenario, const std::string& title, const std::string& story) {
   constexpr auto kOrder =
       std::to_array<std::string_view>({"$schema", "title", "story", "note", "cluster", "defects", "clients", "faults",
-                                       "until", "seed", "expect", "exposes", "pins"});
+                                       "until", "seed", "check_timeouts", "expect", "exposes", "pins"});
   member_in(scenario, "$schema") = string_value(std::string(kSchemaFile));
   member_in(scenario, "title") = string_value(title);
   member_in(scenario, "story") = string_value(story.substr(0, kStringBytesMax));

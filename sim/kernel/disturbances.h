@@ -21,6 +21,9 @@ class Disturbances {
   bool any() const { return !ways_.empty() || !disks_.empty(); }
   bool any_way() const { return !ways_.empty(); }
   void list_ways(std::vector<Impairment>& all) const;
+  bool has_slow_disk(model::NodeId node) const {
+    return model::has_any(disks_, [node](const Disk& disk) { return disk.node == node; });
+  }
   void list_disks(std::vector<Impairment>& all) const;
 
   // `id` is the AppliedFault::number of fault `row`, whose by, jitter and per_mille count. A node's way to itself is

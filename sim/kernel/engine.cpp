@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/invariants/timeouts/timeouts.h"
 #include "sim/kernel/delays.h"
 #include "sim/kernel/faults.h"
 #include "sim/kernel/prefetch.h"
@@ -28,6 +29,7 @@ Engine::Engine(const Plan& run, Observer* watcher)
       observer(watcher),
       wants_events(watcher != nullptr && watcher->wants_events()),
       wants_causes(wants_events && watcher->wants_causes()),
+      watches_steps(watcher != nullptr && run.config.checks_timeouts),
       ring(watcher == nullptr ? nullptr : watcher->trace_ring()),
       seed(run.boot_draw == 0 ? run.seed : mix(run.seed ^ mix(run.boot_draw))),
       now_us(run.begins.us),
@@ -248,9 +250,29 @@ void Engine::take_step(model::NodeId node, const model::Input& input) {
   effects.clear();
   if (&context->rules != there.rules) [[unlikely]]
     renew_context(*there.rules);
-  model::step(*context, nodes[static_cast<std::size_t>(node)], input);
+  if (watches_steps) [[unlikely]] {
+    take_watched_step(node, input);
+  } else {
+    model::step(*context, nodes[static_cast<std::size_t>(node)], input);
+  }
   if (effects.writes_election) [[unlikely]]
     wait_for_election_write(node, input);
+}
+
+bool Engine::is_impaired(model::NodeId node) {
+  const Process& there = process(node);
+  return there.paused || there.has_disk_fault || there.causes.stopping != 0 || !there.stalls.empty() ||
+         there.raft_waits_until_us > now_us || connections.disturbances().has_slow_disk(node);
+}
+
+[[gnu::noinline]] void Engine::take_watched_step(model::NodeId node, const model::Input& input) {
+  const bool is_impaired_now = is_impaired(node);
+  const bool was_impaired = std::exchange(process(node).was_impaired, is_impaired_now);
+  model::WatchedStep step{node, clock.now(), was_impaired || is_impaired_now, &input};
+  observer->on_watched_step(now(), step);
+  model::step(*context, nodes[static_cast<std::size_t>(node)], input);
+  step.effects = &effects;
+  observer->on_watched_step(now(), step);
 }
 
 // The member's only thread syncs the file before it continues (QuorumState.durableTransitionTo).

@@ -68,6 +68,7 @@ struct Process {
   std::vector<Hold> holds;
   std::vector<std::uint32_t> stalls;  // the numbers of the AppliedFaults
   std::int64_t paused_at_us = 0;
+  bool was_impaired = false;    // since its last step; kept only if the steps are watched
   bool awaits_release = false;  // it would have started by now, but for its holds
   void note_timers() { has_plain_timers = clock.is_as_usual() && !pins.any(); }
 };
@@ -95,7 +96,7 @@ struct Engine {
 
   const Plan& plan;
   Observer* observer;
-  bool wants_events, wants_causes;
+  bool wants_events, wants_causes, watches_steps;
   TraceRing* ring;
   std::uint64_t seed;  // of every stream
 
@@ -136,6 +137,9 @@ struct Engine {
   Process& process(model::NodeId node) { return processes[static_cast<std::size_t>(node)]; }
   Time now() const { return {now_us}; }
   ClusterView view() const { return {nodes, plan.config, committed ? &*committed : nullptr, &plan.places}; }
+
+  // Whether a fault may delay the node's own timers now.
+  bool is_impaired(model::NodeId node);
 
   // Carries out the next event at or before `limit`. False: there is none.
   bool advance(std::int64_t limit_us);
@@ -180,6 +184,7 @@ struct Engine {
   void begin(const EventView& view);
   void show(EventView view);
   void take_step(model::NodeId node, const model::Input& input);
+  void take_watched_step(model::NodeId node, const model::Input& input);
   void wait_for_election_write(model::NodeId node, const model::Input& input);
   void carry_out(model::NodeId node);
   void open_and_close(model::NodeId node);

@@ -379,7 +379,8 @@ constexpr auto kTraits = std::to_array<FaultTraits>({
      .description =
          "A consumer's application stops calling poll(), as when one record takes very long. Its heartbeats go on, so "
          "it keeps its partitions and holds up rebalances. After max.poll.interval.ms it leaves its group, or lets its "
-         "session expire if it is a static member. Only librdkafka goes on committing.",
+         "session expire if it is a static member. The application holds its last poll uncommitted; if everything is "
+         "committed, it stalls on the next records. Only librdkafka goes on committing automatically.",
      .undoing = "lets the application poll again",
      .vacuous_if = "the consumer was not running",
      .example = R"j({"at": "10s", "stall": "app", "for": "30s"})j"},

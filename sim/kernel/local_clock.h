@@ -18,8 +18,9 @@ class LocalClock {
       return now_us + ahead_us_;
     return now_us + ahead_us_ + (now_us - changed_us_) * (per_mille_ - kAsUsual) / kAsUsual;
   }
-  // How much virtual time passes until this clock has advanced by `local_us`.
-  std::int64_t takes_us(std::int64_t local_us) const { return local_us * kAsUsual / per_mille_; }
+  // How much virtual time passes until this clock has advanced by `local_us`. It is rounded up, so that no timer fires
+  // early.
+  std::int64_t takes_us(std::int64_t local_us) const { return (local_us * kAsUsual + per_mille_ - 1) / per_mille_; }
   void set_rate(std::int64_t now_us, std::int32_t per_mille) {
     ahead_us_ = shows_us(now_us) - now_us;
     changed_us_ = now_us;

@@ -10,6 +10,10 @@
 #include "sim/kernel/impairments.h"
 #include "sim/kernel/plan.h"
 
+namespace model {
+struct WatchedStep;
+}
+
 namespace sim {
 
 // What a fault did, counted until the run ends.
@@ -110,6 +114,8 @@ class Observer {
   // These enclose the step in which a broker receives a message of the ZooKeeper controller.
   virtual void before_control_request(model::NodeId, const model::Body&) {}
   virtual void after_control_request(Time) {}
+  // Before and after every step, if ClusterConfig::checks_timeouts. The facts of the step are told afterwards.
+  virtual void on_watched_step(Time, const model::WatchedStep&) {}
   virtual void on_fault(const AppliedFault&) {}
   // An earlier fault has a late effect: a process halts, or log recovery begins or ends.
   virtual void on_aftermath(Time) {}

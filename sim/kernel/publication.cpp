@@ -27,6 +27,8 @@ void publish_difference(Engine& engine, std::vector<Impairment>& before, std::ve
 }  // namespace
 
 [[gnu::noinline, gnu::cold]] void publish_machines(Engine& engine) {
+  for (std::size_t i = 0; engine.watches_steps && i < engine.processes.size(); ++i)
+    engine.processes[i].was_impaired |= engine.is_impaired(model::node_id(i));
   if (!engine.published) return;
   using Kind = Impairment::Kind;
   std::vector<Impairment> now;

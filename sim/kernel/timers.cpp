@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/kernel/local_clock.h"
 #include "sim/kernel/pool.h"
 
 namespace sim {
@@ -84,7 +85,10 @@ std::int64_t Timers::rescale(std::int64_t now_us, model::NodeId node, std::int32
   for (const std::uint32_t slot : tables_[static_cast<std::size_t>(node)].slots) {
     Timer& timer = at(slot);
     if (!timer.armed || timer.deadline.at_us <= now_us) continue;  // overdue ones wait for a paused process
-    const std::int64_t at_us = now_us + (timer.deadline.at_us - now_us) * before / after;
+    // Both steps round up, so that the timer does not fire early on the node's clock.
+    constexpr std::int64_t kUsual = LocalClock::kAsUsual;
+    const std::int64_t local_us = ((timer.deadline.at_us - now_us) * before + kUsual - 1) / kUsual;
+    const std::int64_t at_us = now_us + (local_us * kUsual + after - 1) / after;
     timer.grid_us = at_us;
     set_deadline(timer, slot, at_us);
     ++moved;

@@ -45,6 +45,7 @@ std::optional<Time> World::due(model::NodeId node, model::TimerKey timer) const 
   const std::optional<std::int64_t> at_us = engine_->timers.due_us(node, timer);
   return at_us ? std::optional(Time{*at_us}) : std::nullopt;
 }
+bool World::was_impaired(model::NodeId node) const { return engine_->process(node).was_impaired; }
 bool World::is_disturbed() const {
   const auto& processes = engine_->processes;
   Connections& connections = engine_->connections;

@@ -37,6 +37,7 @@ class World {
   const std::vector<model::Node>& nodes() const;
   bool is_running(model::NodeId node) const;  // paused included
   bool is_paused(model::NodeId node) const;
+  bool was_impaired(model::NodeId node) const;  // as in model::WatchedStep
   bool has_power(model::NodeId node) const;
   bool is_cut(model::NodeId from, model::NodeId to) const;  // every packet in this direction is lost now
   const LocalClock& clock_of(model::NodeId node) const;

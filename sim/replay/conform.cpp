@@ -253,6 +253,19 @@ std::size_t best_of(const std::vector<Judgement>& judgements) {
   return best;
 }
 
+std::optional<std::string> refutation_of(const Recording& recording, std::uint64_t seeds) {
+  const Plan plan = replay_plan(recording.setup);
+  const Reference reference(recording);
+  std::vector<Judgement> judgements;
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
+    judgements.push_back(judge(reference, replay(recording.setup, plan, seed, false)));
+    if (judgements.back().reproduces()) return std::nullopt;
+  }
+  const Judgement& closest = judgements[best_of(judgements)];
+  return text_of(first_miss(closest), recording.setup.config,
+                 "the closest run (seed " + std::to_string(closest.seed) + ")");
+}
+
 Conformance conform(const Recording& recording, const ConformOptions& options) {
   Conformance result;
   if (!recording.not_supported.empty()) {

@@ -68,6 +68,10 @@ struct Conformance {
 // time, then the lowest. Index into `judgements`, which holds at least one.
 std::size_t best_of(const std::vector<Judgement>& judgements);
 
+// Tries the seeds in their order, and stops at the first one that reproduces the recording. Returns the first
+// difference of the closest run if none does. The recording must be supported, and have observations.
+std::optional<std::string> refutation_of(const Recording& recording, std::uint64_t seeds);
+
 Conformance conform(const Recording& recording, const ConformOptions& options);
 
 }  // namespace sim

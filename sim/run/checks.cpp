@@ -67,7 +67,8 @@ void add_fault_checks(const Plan& plan, const Outcome& outcome, std::vector<Chec
 }
 
 std::string need_of(const model::Invariant& row, const Plan& plan, const Outcome& outcome) {
-  if (!model::applies_to(row, plan.config)) return plan.config.is_kraft() ? "ZooKeeper mode" : "KRaft mode";
+  if (!model::applies_in(row.modes, plan.config.is_kraft()))
+    return plan.config.is_kraft() ? "ZooKeeper mode" : "KRaft mode";
   if (row.kind == model::InvariantKind::safety) return std::string(row.precondition);
   const bool is_undecided = outcome.invariants[static_cast<std::size_t>(model::id_of(row))].is_undecided;
   if (is_undecided && outcome.quiet.us < 0) return "all faults to end";

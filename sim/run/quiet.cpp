@@ -58,7 +58,7 @@ bool is_calm(const World& world, const model::View& view) {
   for (std::size_t i = view.config.is_kraft() ? 1 : 0; i < view.config.first_consumer(); ++i) {
     if (!view.config.is_producer(model::node_id(i)) && !world.is_running(model::node_id(i))) return false;
   }
-  if (view.config.is_kraft() && !model::can_elect_quorum_leader(view)) return false;
+  if (view.config.is_kraft() && model::obstacle_to_controller(view) != model::GapId::none) return false;
   return std::ranges::none_of(view.history.gaps.open, [&](std::uint32_t number) {
     const model::OpenGap& gap = view.history.gaps.all[number];
     const model::Gap& row = model::row_of(gap.what.gap);

@@ -4,16 +4,14 @@
 #include <map>
 
 #include "model/data/sizes.h"
+#include "model/invariants/liveness.h"
+#include "model/invariants/timeouts/timeouts.h"
 #include "model/rules/gaps.h"
 #include "model/rules/rules.h"
 #include "sim/kernel/session.h"
 
 namespace sim {
 namespace {
-
-// A parked fetch of the metadata log gets the answer that it would have had when it came (KAFKA-15100), so a broker may
-// need two waits of 500 ms, and their round trips, to learn of a commit.
-constexpr model::Duration kCommitSpreads = model::milliseconds(1'100);
 
 // They come with each record and would fill memory.
 bool is_record_fact(const model::Fact& fact) {
@@ -163,6 +161,12 @@ void Recorder::after_control_request(Time at) {
   if (judge_->has_news()) take_news(at);
 }
 
+void Recorder::on_watched_step(Time at, const model::WatchedStep& step) {
+  if (is_past_end_) return;
+  judge_->on_watched_step(step);
+  if (judge_->history().timeouts.breach) take_verdicts(at, !at_end_);
+}
+
 void Recorder::on_fault(const AppliedFault& applied) {
   tell(*judge_, plan_, applied);
   // A trigger aims at the middle of a change, when liveness cannot be expected. A late packet is a fault at work.
@@ -194,7 +198,7 @@ bool Recorder::has_recovered() {
 
 // The metadata can change long after the last fault, for example when a throttled replica joins the ISR.
 model::RowSet Recorder::awaiting_last_commit() const {
-  if (!plan_.config.is_kraft() || Time{history().quorum.changed_at.us} + kCommitSpreads <= plan_.until) return 0;
+  if (!plan_.config.is_kraft() || Time{history().quorum.changed_at.us} + model::kCommitSpreads <= plan_.until) return 0;
   const model::Invariant& row = *model::find_invariant("metadata-arrives");
   model::Breach unused;
   if (outcome_.quiet < row.settles(plan_.config) || row.holds_everywhere(judge_->view(), unused)) return 0;
@@ -206,6 +210,11 @@ void Recorder::conclude() {
   const Time at = plan_.until;
   outcome_.quiet = quiet_.lasts(at, *world_);
   judge_->on_time(quiet_.at(at, *world_));
+  for (std::size_t i = 0; plan_.config.checks_timeouts && i < plan_.config.machine_count(); ++i) {
+    const model::NodeId node = model::node_id(i);
+    if (world_->is_running(node))
+      on_watched_step(at, {node, {world_->clock_of(node).shows_us(at.us)}, world_->was_impaired(node)});
+  }
   deferred_ = awaiting_last_commit();
   undecided_ = judge_->conclude(outcome_.quiet, deferred_);
   take_news(at);
@@ -237,7 +246,7 @@ void Recorder::decide_liveness(World& world) {
   figures_.reset();
   Time from = plan_.until;
   if (deferred_ != 0) {
-    from = Time{history().quorum.changed_at.us} + kCommitSpreads;
+    from = Time{history().quorum.changed_at.us} + model::kCommitSpreads;
     world.run_past_end(from);
     judge_->on_time(quiet_.at(from, world));
     undecided_ = (undecided_ & ~deferred_) | judge_->judge_liveness(quiet_.lasts(from, world), deferred_);

@@ -52,6 +52,7 @@ class Recorder final : public Observer {
     judge_->before_control_request(broker, request);
   }
   void after_control_request(Time at) override;
+  void on_watched_step(Time at, const model::WatchedStep& step) override;
   bool wants_impairments() const override { return options_.keep_facts || options_.keep_figures; }
   void on_impairments(std::span<const ImpairmentChange> changes) override;
   void on_reports(Time at, model::NodeId client, const model::ClientReports& reports) override {

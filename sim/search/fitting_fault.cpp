@@ -7,6 +7,7 @@
 #include "model/node.h"
 #include "sim/search/draw.h"
 #include "sim/search/ephemeral_voters.h"
+#include "sim/search/setting_concerns.h"
 
 namespace sim {
 namespace {
@@ -154,6 +155,8 @@ class FaultDraw {
     if (chance(50)) return cut_from(client, {one_of(replicas())});
     if (is_consumer && config_.consumer(client).subscribes && chance(30))
       return lasting(on_nodes(FaultKind::stop, {client}));
+    if (is_consumer && config_.consumer(client).subscribes && chance(25))
+      return lasting(on_nodes(FaultKind::stall, {client}));
     return lasting(on_nodes(is_consumer && chance(50) ? FaultKind::crash : FaultKind::pause, {client}));
   }
 
@@ -342,6 +345,41 @@ constexpr auto kWeightedKinds = std::to_array<WeightedKind>({
     {&FaultDraw::blind, 4},
 });
 
+using DrawOfKind = decltype(WeightedKind::draw);
+std::array<DrawOfKind, 3> kinds_for(Concern concern) {
+  switch (concern) {
+    case Concern::shutdowns:
+      return {&FaultDraw::stop, &FaultDraw::power_loss, &FaultDraw::cut_from_controllers};
+    case Concern::restarts:
+      return {&FaultDraw::crash, &FaultDraw::power_loss, &FaultDraw::wipe};
+    case Concern::lost_isr:
+      return {&FaultDraw::cut_from_replicas, &FaultDraw::outage, &FaultDraw::elect};
+    case Concern::lagging_replicas:
+      return {&FaultDraw::cut_from_replicas, &FaultDraw::pause, &FaultDraw::crash};
+    case Concern::moved_replicas:
+      return {&FaultDraw::reassign, &FaultDraw::stop, &FaultDraw::wipe};
+    case Concern::lost_controllers:
+      return {&FaultDraw::cut_from_controllers, &FaultDraw::crash, &FaultDraw::pause};
+    case Concern::lost_requests:
+      break;
+  }
+  return {&FaultDraw::client_fault, &FaultDraw::reset, &FaultDraw::pause};
+}
+
+// Half of the foci favour the faults that one of the cluster's uncommon settings concerns.
+void favour_a_setting(const model::ClusterConfig& config, Dice& dice, FaultFocus& focus) {
+  constexpr std::uint64_t kFavouredWeight = 60, kControllerPercent = 50;
+  const std::vector<Concern> concerns = concerns_of(config);
+  if (concerns.empty()) return;
+  const std::uint64_t drawn = dice.below(2 * concerns.size());
+  if (drawn >= concerns.size()) return;
+  for (std::size_t i = 0; i < kWeightedKinds.size(); ++i) {
+    if (model::is_among(kinds_for(concerns[drawn]), kWeightedKinds[i].draw)) focus.weights[i] += kFavouredWeight;
+  }
+  if (concerns[drawn] == Concern::lost_controllers)
+    focus.controller_percent = std::max(focus.controller_percent, kControllerPercent);
+}
+
 }  // namespace
 
 model::Duration draw_magnitude(Dice& dice, model::Duration least, model::Duration most) {
@@ -370,6 +408,7 @@ FaultFocus draw_focus(const Space& space, Dice& dice) {
   // so.
   if (config.quorum.kraft_version > 0 && config.voters.size() > 1)
     focus.wiped_voter = config.voters[dice.below(config.voters.size())];
+  favour_a_setting(config, dice, focus);
   return focus;
 }
 

@@ -24,7 +24,7 @@ ROOMS = {
     "scenarios/lab": ["model", "sim/kernel", "sim/why", "scenarios/json", "scenarios/plan"],
     "scenarios": ["model", "sim/kernel", "scenarios/json", "scenarios/plan", "scenarios/lab"],
     "scenarios/recording": ["model", "sim/replay", "scenarios/json", "scenarios/plan"],
-    "scenarios/write": ["model", "sim/kernel", "sim/search", "scenarios/json", "scenarios/plan", "scenarios"],
+    "scenarios/write": ["model", "sim/kernel", "sim/run", "sim/search", "scenarios/json", "scenarios/plan", "scenarios"],
     "scenarios/precompiled": ["sim/run"],
 
     "reports/text": ["model", "sim/kernel"],

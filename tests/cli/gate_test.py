@@ -41,7 +41,7 @@ def test_findings():
     baseline = flawed_build(SMALL, OLD_DEFECT)
     ended = SMALL.run("test", "--protocol", "--defect", OLD_DEFECT, "--baseline", baseline, "--junit", "gate.xml")
     files = [case.get("file") for case in ElementTree.parse(SMALL.path("gate.xml")).findall(".//testcase[skipped]")]
-    same((ended.returncode, ended.out.splitlines()[-1]), (0, f"15 passed, 0 failed, {len(files)} findings"))
+    same((ended.returncode, ended.out.splitlines()[-1]), (0, f"16 passed, 0 failed, {len(files)} findings"))
     assert {SMALL.run("run", file).returncode for file in files} <= {10, 11}
 
 
@@ -51,6 +51,19 @@ def test_regression():
         ended = SMALL.run("test", "--protocol", "--defect", OLD_DEFECT, *options)
         has((10, 11), ended.returncode)
         has(ended.out, "FAIL  random clusters", reason)
+
+
+def test_recordings():
+    """A recording that no seed reproduces fails the gate, and the printed command refutes it too"""
+    place = small_installation(sys.argv[1])
+    recording = json.loads(source("tests/recordings/z02-controller-pause.json"))
+    last = [fact for fact in recording["metadata_facts"] if fact["fact"] == "partition_state"][-1]
+    last["isr"] = last["isr"][:1]
+    place.write("tests/recordings/z99-altered.json", json.dumps(recording))
+    ended = place.run("test", "--protocol")
+    same(ended.returncode, 11)
+    has(ended.out, "FAIL  recordings of real clusters")
+    same(place.run("conform", re.search(r" conform (\S*z99\S*)", ended.out)[1]).returncode, 10)
 
 
 def test_absolute():

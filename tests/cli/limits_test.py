@@ -32,6 +32,8 @@ def question(options="", clients=(WRITER,), until="8s", **cluster):
 
 LARGE = topic(holds="2GB", record_size="1MB")
 OFFSETS = topic() | {"__consumer_offsets": {"partitions": [[1, 2, 3]], "holds": "60GB"}}
+CLEAN_PAIR = topic(partitions=[[1, 2]], config={"unclean.leader.election.enable": False})
+AHEAD = "--fault 'stop b2 at 2s for 20s' --fault 'wipe b1 at 5s for 10s'"
 UNEQUAL = {"per_broker": {"b2": {"message.max.bytes": 2000}}}
 CROWD = [WRITER | {"producer": f"p{number}"} for number in range(1, 9)]
 # The limit, the question, a value of @ that meets the condition, and a nearby value that does not.
@@ -83,6 +85,7 @@ CASES = [
     ),
     ("follower-size-limit", question(version="@", topics=topic(record_size="5kB"), **UNEQUAL), "2.5", "2.6"),
     ("follower-size-limit", question(version="2.5", topics=topic(record_size="@"), **UNEQUAL), "5kB", "1kB"),
+    ("follower-ahead", question(AHEAD, until="30s", version="@", topics=CLEAN_PAIR), "2.0.0", "2.1"),
     ("held-records", question("--fault 'wipe @ at 1s for 1s'", topics=topic(holds="1MB")), "brokers", "b1"),
     ("zookeeper-server", question("--fault 'crash rack(@) at 1s'", racks=RACKS | {"a": [1, "zookeeper"]}), "a", "b"),
     ("consumers", question("--set group.id=g --fault '@ app at 2s for 1s'", [READER]), "crash", "pause"),

@@ -8,7 +8,7 @@ called += ['docs_links', 'impact', 'incidents', 'own_invariants', 'protocol', 'r
 called += ['answers', 'blame', 'laws', 'set_owners', 'guards', 'one_input', 'what_if', 'groups', 'gate', 'teachers']
 called += ['audit_patch', 'drill', 'from_files', 'equal_answers', 'gate_script', 'outputs', 'group_promises']
 called += ['blind_spots', 'limits', 'measures', 'moments', 'one_answer', 'races']
-called += ['questions', 'rehearse_virtual', 'remedies', 'translations']
+called += ['questions', 'rehearse_virtual', 'remedies', 'timeouts', 'translations']
 foreach area : called
   test(
     area,

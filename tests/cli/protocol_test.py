@@ -10,11 +10,12 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 import tap
-from place import LIBRARY, ROOT, Place
+from place import LIBRARY, ROOT, Place, source
 from small_gate import flawed_build, small_installation
 from tap import has, same
 
 PLACE = Place(sys.argv[1])
+RACY_FINDING = "newer-broker-epoch-refused"  # only some seeds exercise it
 PAUSE = {"at": "10s", "pause": "b2", "for": "15s"}
 
 
@@ -89,6 +90,23 @@ def test_stale():
     del found["defects"]
     same(PLACE.run("test", PLACE.write("kept.json", json.dumps(found))).returncode, 0)
     same(PLACE.run("test", "kept.json", "--set", "controller.quorum.fetch.timeout.ms=9000").returncode, 12)
+
+
+def test_renewal():
+    """The gate tries other seeds for a stale finding, and counts one that no seed renews"""
+    place, defect = small_installation(PLACE.program), "follower-resets-consumer"
+    finding = json.loads(source(f"scenarios/findings/{defect}.json"))
+    del finding["faults"]
+    place.write("scenarios/findings/b.json", json.dumps(finding))
+    finding = json.loads(source(f"scenarios/findings/{RACY_FINDING}.json"))
+    file = place.write("scenarios/findings/a.json", json.dumps(finding))
+    seed = next(seed for seed in range(1, 30) if place.run("test", file, "--seed", str(seed)).returncode == 12)
+    place.write(file, json.dumps({**finding, "seed": seed}))
+    # The failing scenario ends the gate before its long searches.
+    ended = place.run("test", "--protocol", place.write("failing.json", "no scenario"))
+    same(re.findall(r"VACUOUS  (\w+) is stale", ended.out), ["b"])
+    has(ended.out, "saved findings: 4 scenarios", "1 failed, 1 stale\n")
+    has(place.run("test", "--protocol", "failing.json", "--defect", RACY_FINDING).out, "FAIL  saved findings")
 
 
 def test_gate():

@@ -4,7 +4,7 @@ import shlex
 import shutil
 from pathlib import Path
 
-from place import LIBRARY, Place
+from place import LIBRARY, Place, source
 
 
 def small_installation(program: str) -> Place:
@@ -13,6 +13,8 @@ def small_installation(program: str) -> Place:
     for folder in ("library", "history", "findings"):
         for file in Path(LIBRARY).glob("election-of-*.json"):
             place.write(f"scenarios/{folder}/{file.name}", file.read_text())
+    recording = "tests/recordings/z02-controller-pause.json"
+    place.write(recording, source(recording))
     return place
 
 

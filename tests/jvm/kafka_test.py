@@ -94,7 +94,7 @@ def test_serious_bugs():
         (GAPS / "forgotten-isr-change-wide.json", loses),
         (GAPS / "raised-min-isr-wide.json", loses),
         (GAPS / "removed-leader.json", has_no_controller),
-        (SCENARIOS / "other/added-voter-refuses-pre-vote.json", has_no_controller),
+        (GAPS / "added-voter.json", has_no_controller),
     ]:
         assert any(shows(*plays(path, "--kafka-version", "4.4", "--seed", seed)) for seed in (1, 2, 3)), path.name
 

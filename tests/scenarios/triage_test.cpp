@@ -69,8 +69,24 @@ TEST_CASE("a hit in an old release is strict if the newest release has it too") 
   CHECK(triage(stored_hit("isr-read-back-skipped"), {}).kind == HitClass::finding);
 }
 
-TEST_CASE("a gap that a hit does not need does not keep it out of the strict tier") {
+TEST_CASE("a gap of another partition does not keep a hit out of the strict tier") {
   const scenarios::Shrunk hit = stuck_follower("3.9", R"({"at": "4s", "wipe": "b3", "for": "30s"},)");
+  const auto is_loss = [](const model::OpenGap& gap) { return gap.what.gap == model::GapId::power_loss; };
+  REQUIRE(model::has_any(sim::run(hit.plan, {}).gaps, is_loss));
+  CHECK(scenarios::tier_of(hit.plan) == HitClass::strict);
+}
+
+TEST_CASE("a gap of a node shares the scope of that node's partitions, and a gap of the cluster every scope") {
+  const sim::Plan plan = stuck_follower("3.9").plan;
+  const model::Breach breach{model::node_id(2), true, model::partition_id(0), ""};
+  CHECK(scenarios::shares_scope(plan, gap_of(model::GapId::late_metadata, model::node_id(1)), breach));
+  CHECK_FALSE(scenarios::shares_scope(plan, gap_of(model::GapId::late_metadata, model::node_id(3)), breach));
+  CHECK(scenarios::shares_scope(plan, gap_of(model::GapId::no_controller), breach));
+}
+
+TEST_CASE("a gap that a hit does not need does not keep it out of the strict tier") {
+  const scenarios::Shrunk hit = zookeeper_hit("3.9", R"("defects": ["never-rejoins-isr"], "faults": [
+    {"at": "5s", "crash": "b2", "for": "90s"}, {"at": "40s", "wipe": "b1", "for": "30s"}])");
   REQUIRE(scenarios::tier_of(hit.plan) == HitClass::finding);
   CHECK(triage(hit, {}).kind == HitClass::strict);
 }

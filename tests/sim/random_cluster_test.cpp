@@ -107,13 +107,32 @@ TEST_CASE("random clusters draw every modelled setting") {
                {"librdkafka consumer fetch.message.max.bytes", alias}});
 }
 
+TEST_CASE("an uncommon setting draws more of the faults that it concerns") {
+  const auto stops_with = [](const std::string& config) {
+    const std::string text = R"({"until": "60s", "clients": [{"producer": "p1"}],
+        "cluster": {"topics": {"t": {"partitions": [[1, 2, 3]]}}, "config": {)";
+    const sim::Space space = sim::space_of(sim::test::plan_of_text(text + config + "}}}"), {});
+    sim::World world(space.plan);
+    world.run_until(space.first);
+    const sim::Schedule none;
+    sim::Dice dice(1);
+    int stops = 0;
+    for (int i = 0; i < 4'000; ++i) {
+      const sim::FaultFocus focus = draw_focus(space, dice);
+      const sim::Fault fault = fitting_fault({space, focus, world, none, std::nullopt, space.first}, dice);
+      if (fault.kind == sim::FaultKind::stop) ++stops;
+    }
+    return stops;
+  };
+  CHECK(2 * stops_with(R"("controlled.shutdown.enable": false)") > 3 * stops_with(""));
+}
+
 TEST_CASE("random clusters draw every kind of fault") {
   Names modelled;
   for (std::size_t kind = 0; kind < sim::kFaultKinds; ++kind)
     modelled.emplace(name_of(static_cast<sim::FaultKind>(kind)));
   const std::string ends = "a drawn fault ends by its length instead";
-  check_drawn(modelled, drawn_faults(),
-              {{"resume", ends}, {"heal", ends}, {"stall", "only tests/cli/drawn.py draws it"}});
+  check_drawn(modelled, drawn_faults(), {{"resume", ends}, {"heal", ends}});
 }
 
 }  // namespace random_cluster_test

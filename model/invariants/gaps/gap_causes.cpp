@@ -239,6 +239,10 @@ void open_gaps_of_assignment(History& history, const View& view, PartitionId p) 
   const PartitionHistory& past = history_of(view, p);
   if (without(past.given_up, past.stored.isr) != past.given_up)
     open_gap(history, view, gap_of(GapId::given_up_replica, p));
+  // The controller has reported this too early, if the replica's removal was not committed yet.
+  if (without(past.never_in_sync, past.eligible_leader_replicas) != past.never_in_sync &&
+      find_open_gap(history, gap_of(GapId::removed_but_eligible, p)) != nullptr)
+    open_gap(history, view, gap_of(GapId::eligible_replicas, p));
   if (view.config.is_kraft() || !has_gap(view.rules, GapId::zombie_reassignment)) return;
   const Replicas unassigned = without(without(past.stored.isr, past.assignment.replicas), past.given_up);
   if (!unassigned.empty() && has_deposed_controller(view))

@@ -128,6 +128,20 @@ bool are_clients_current(const View& view, PartitionId p, Instant since) {
   return true;
 }
 
+// No consumer can notice that an epoch was used twice. It reads on in the other log once that has reached its position.
+bool has_reader_on_other_fork(const View& view, PartitionId p, const Log& log) {
+  const PartitionConfig& partition = view.config.partitions[index(p)];
+  return has_any(view.history.readers.validating, [&](NodeId consumer) {
+    if (view.config.consumer(consumer).topic != partition.topic) return false;
+    const ReaderProgress& read = progress_of(view.history.readers, view.config, consumer, p);
+    const auto& held = std::get<Consumer>(view.nodes[static_cast<std::size_t>(consumer)]).memory.partitions;
+    const auto number = static_cast<std::size_t>(partition.number);
+    if (number >= held.size() || held[number].state != PositionState::fetching) return false;
+    return read.last_epoch != kNoEpoch && log.start < read.next && read.next <= log.end() &&
+           log.batches[first_batch_at(log, read.next - 1)].epoch > read.last_epoch;
+  });
+}
+
 bool are_records_healthy(const View& view, OpenGap& gap) {
   const PartitionId p = gap.what.partition;
   if (!are_logs_healthy(view, p)) {
@@ -139,6 +153,9 @@ bool are_records_healthy(const View& view, OpenGap& gap) {
     gap.healthy_since = view.history.writes.moment.now;
     gap.healthy_end = log_at(view, p, leader).end();
   }
+  if (row_of(gap.what.gap).damages.overlaps({Property::log_agreement}) &&
+      has_reader_on_other_fork(view, p, log_at(view, p, leader)))
+    return false;
   return leader_at(view, p, leader)->high_watermark >= gap.healthy_end &&
          are_clients_current(view, p, *gap.healthy_since);
 }

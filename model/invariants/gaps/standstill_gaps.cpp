@@ -1,5 +1,6 @@
 #include "model/invariants/gaps/standstill_gaps.h"
 
+#include "model/client/libraries.h"
 #include "model/invariants/gaps/gap_history.h"
 #include "model/invariants/history/copy_history.h"
 #include "model/invariants/liveness.h"
@@ -73,6 +74,16 @@ void open_forgotten_replicas(History& history, const View& view, PartitionId p) 
   }
 }
 
+template <typename Matches>
+bool has_batch_in_flight(const ProducerMemory& memory, Matches matches) {
+  for (const ProducerLink& link : memory.links) {
+    for (const ProducerRequest& request : link.in_flight) {
+      if (has_any(request.batches, [&](const ProducerBatch& batch) { return matches(request, batch); })) return true;
+    }
+  }
+  return false;
+}
+
 bool has_batch_behind_younger(const View& view, NodeId producer) {
   const Clock clock(view.history.writes.moment.now);
   const ProducerConfig& config = view.config.producer(producer);
@@ -83,7 +94,17 @@ bool has_batch_behind_younger(const View& view, NodeId producer) {
     const auto& queue = partition.accumulated;
     return !queue.empty() && queue.front().attempts > 0 && !is_overdue(queue.front()) && has_any(queue, is_overdue);
   };
-  return !config.enable_idempotence && has_any(producer_at(view, producer).memory.partitions, is_blocked);
+  if (config.enable_idempotence) return false;
+  const ProducerMemory& memory = producer_at(view, producer).memory;
+  const auto is_sent_after_younger = [&](const ProducerRequest& later, const ProducerBatch& batch) {
+    return has_batch_in_flight(memory, [&](const ProducerRequest& request, const ProducerBatch& other) {
+      return request.number < later.number && other.partition == batch.partition && !is_overdue(other);
+    });
+  };
+  return has_any(memory.partitions, is_blocked) ||
+         has_batch_in_flight(memory, [&](const ProducerRequest& request, const ProducerBatch& batch) {
+           return is_overdue(batch) && is_sent_after_younger(request, batch);
+         });
 }
 
 bool is_buffer_held_by_offline_partition(const View& view, std::size_t producer) {
@@ -95,14 +116,26 @@ bool is_buffer_held_by_offline_partition(const View& view, std::size_t producer)
          !all_open_batches(view, producer, can_be_written);
 }
 
+// A producer's thread may go to sleep just before a request times out, and for as long again (NetworkClient.poll).
 bool first_tries_dead_broker(const View& view, NodeId producer) {
   const Clock clock(view.history.writes.moment.now);
+  const ProducerConfig& config = view.config.producer(producer);
+  const Duration limit = config.request_timeout + timeout_check(library_rules(config.library), config.request_timeout);
   return has_any(producer_at(view, producer).memory.links, [&](const ProducerLink& link) {
-    const bool is_trying = link.in_flight.empty() ? link.state == LinkState::connecting
-                                                  : !clock.has_elapsed(link.in_flight.front().sent,
-                                                                       view.config.producer(producer).request_timeout);
-    return is_trying && link.failures == 0 && broker_at(view, link.broker).memory.phase == BrokerPhase::down;
+    const BrokerMemory& broker = broker_at(view, link.broker).memory;
+    if (link.failures > 0) return false;
+    if (link.in_flight.empty()) return link.state == LinkState::connecting && broker.phase == BrokerPhase::down;
+    // A new process knows nothing of the connections of the dead one.
+    const auto is_link = [&](const Served& served) { return served.via == connection_of(producer, link); };
+    return !has_any(broker.served, is_link) && !clock.has_elapsed(link.in_flight.front().sent, limit);
   });
+}
+
+bool is_unfenced_after_death(const View& view, NodeId broker) {
+  const BrokerHistory& past = view.history.brokers[static_cast<std::size_t>(broker)];
+  const Duration session = view.config.quorum.broker_session_timeout * 5 / 4;
+  return past.is_registered && broker_at(view, broker).memory.phase == BrokerPhase::down &&
+         !Clock(view.history.writes.moment.now).has_elapsed(past.unfenced_at, session);
 }
 
 void open_standstills_of_cluster(History& history, const View& view) {
@@ -113,17 +146,17 @@ void open_standstills_of_cluster(History& history, const View& view) {
     if (is_buffer_held_by_offline_partition(view, i))
       open_standstill(history, view, gap_of(GapId::shared_buffer, producer));
   }
-  const bool has_majority = can_have_controller(view);
-  const bool is_blocked = has_majority && view.config.is_kraft() && !can_elect_quorum_leader(view);
-  if (!has_majority) open_standstill(history, view, gap_of(GapId::no_controller));
-  if (is_blocked) open_standstill(history, view, gap_of(GapId::removed_leader));
-  if (!has_majority || !view.config.is_kraft()) return;
+  const GapId obstacle = obstacle_to_controller(view);
+  if (obstacle != GapId::none) open_standstill(history, view, gap_of(obstacle));
+  if (obstacle == GapId::no_controller || !view.config.is_kraft()) return;
   const auto votes = [&](NodeId id) { return history.quorum.voters.contains(id) && raft_at(view, id) != nullptr; };
   if (!has_any(view.config.bootstrap_servers(), votes))
     open_standstill(history, view, gap_of(GapId::no_bootstrap_voter));
   for (std::size_t id = 1; id <= view.config.brokers.size(); ++id) {
     if (has_epoch_of_dead_candidate(view, node_id(id)))
       open_standstill(history, view, gap_of(GapId::dead_candidate, node_id(id)));
+    if (is_unfenced_after_death(view, node_id(id)))
+      open_standstill(history, view, gap_of(GapId::late_heartbeat, node_id(id)));
   }
 }
 

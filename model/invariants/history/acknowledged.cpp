@@ -126,7 +126,12 @@ bool has_unwritten_record(const View& view, PartitionId p) {
   SmallVec<NodeId, 4> holders = past.hosts;
   holders.push_back(kCommitted);
   const std::vector<AcknowledgedRange> held = values_in(view, p, {holders.begin(), holders.size()});
+  // A deposed leader may acknowledge records beyond the committed log, and a machine may lose them. Without
+  // idempotence, such a record can be older than the committed ones.
+  const bool has_lost_tail =
+      has_any(past.hosts, [&](NodeId host) { return history_of(view, p, host).lost_end > past.committed.end(); });
   return has_any(past.acknowledged, [&](const AcknowledgedRange& range) {
+    if (has_lost_tail && !view.config.producer(range.producer).enable_idempotence) return false;
     const std::int32_t end = std::min(range.end, past.committed_values[view.config.producer_index(range.producer)]);
     if (view.config.producer(range.producer).acks != Acks::all || end <= range.first) return false;
     bool present = false;

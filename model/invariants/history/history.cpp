@@ -34,7 +34,10 @@ void note_state(History& history, const View& view, NodeId teller, const Partiti
     const auto epoch = static_cast<std::size_t>(state.leader_epoch);
     if (past.leader_of_epoch.size() <= epoch) past.leader_of_epoch.resize(epoch + 1, kNoNode);
     if (past.leader_of_epoch[epoch] == kNoNode) past.leader_of_epoch[epoch] = state.leader;
-    if (state.leader != past.before.leader) past.elected_in = state.leader_epoch;
+    if (state.leader != past.before.leader) {
+      past.elected_in = state.leader_epoch;
+      history.elected_at = history.writes.moment.now;
+    }
   }
   if (is_election) open_gaps_of_election(history, view, told.partition, ground);
   if (ground == ElectionGround::unclean && past.unclean_requests > 0) --past.unclean_requests;
@@ -302,8 +305,10 @@ struct Fold {
     for_replicas_of(
         gone, [](ReplicaHistory& replica) { replica.noticed_under = std::numeric_limits<ControllerEpoch>::max(); });
   }
+  void operator()(const ZnodeCreated&) { history.notified_at = history.writes.moment.now; }
   void operator()(const BrokerChanged& f) {
     BrokerHistory& changed = broker(f.broker);
+    if (!changed.is_registered && !f.fenced) changed.unfenced_at = history.writes.moment.now;
     changed.is_registered = !f.fenced;
     changed.is_stopping = f.in_controlled_shutdown;
     if (f.fenced) return note_gone(f.broker);

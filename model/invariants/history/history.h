@@ -18,6 +18,7 @@
 #include "model/invariants/history/quorum_history.h"
 #include "model/invariants/history/reader_history.h"
 #include "model/invariants/history/write_history.h"
+#include "model/invariants/timeouts/timeout_history.h"
 
 namespace model {
 
@@ -150,6 +151,7 @@ struct BrokerHistory {
   SessionId session = 0;        // that owns its registration
   BrokerEpoch registered = -1;  // of its last registration
   bool is_registered = false;   // in KRaft mode: and not fenced
+  Instant unfenced_at;          // KRaft mode: when that was last committed
   std::int32_t registrations = 0;
   Incarnation incarnation = 0;  // KRaft mode: of its last registration
   bool is_stopping = false;     // KRaft mode: the metadata log says that it is in controlled shutdown
@@ -174,12 +176,15 @@ struct History {
   ControllerEpoch controller_epoch = 0;      // stored
   NodeId controller = kNoNode;               // the broker that holds /controller
   std::vector<NodeId> controller_of_epoch;   // by epoch
+  Instant elected_at;                        // when any partition last got another leader
+  Instant notified_at;                       // when a notification was last created in ZooKeeper
   std::vector<CommittedCut> cuts;
   CopyHistory copies;
   GapHistory gaps;
   GroupHistory groups;
   QuorumHistory quorum;
   ReaderHistory readers;
+  TimeoutHistory timeouts;
   WriteHistory writes;
 };
 

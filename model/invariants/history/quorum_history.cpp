@@ -56,6 +56,7 @@ void commit(QuorumHistory& history, const View& view, NodeId teller, Offset high
         history.idle_since = batch.end();
         history.changed_at = view.history.writes.moment.now;
       }
+      if (const auto* changed = std::get_if<VotersRecord>(&record)) history.voter_keys = changed->voters;
       if (!replay(history.image, record, offset++)) continue;  // its process ends: QuorumFailed says so
     }
     history.images.push_back({batch.end(), hash_of(history.image)});

@@ -46,6 +46,7 @@ struct QuorumHistory {
   std::vector<NodeId> leader_of_epoch;  // by epoch: the first member that was named as its leader
   LeaderEpoch highest_led = -1;
   Replicas voters;                       // as last committed
+  Voters voter_keys;                     // the same with their disks; empty: no VotersRecord is committed
   std::vector<MetadataPlace> appended;   // each (epoch, base offset) as its leader appended it, in that order
   std::vector<MetadataPlace> committed;  // by offset: below some leader's high watermark
   MetadataImage image;                   // of what is committed

@@ -18,7 +18,7 @@ std::vector<Invariant> all_rows() {
   add({quorum_rows(), kraft_rows()});
   for (std::size_t i = first; i < rows.size(); ++i) rows[i].modes = Modes::kraft;
   add({consumer_rows(), write_rows(), vote_rows(), durability_rows(), group_rows(), group_progress_rows(),
-       derived_state_rows()});
+       derived_state_rows(), timeout_rows()});
   ENSURE(rows.size() < kBits);  // Judge keeps sets of them
   return rows;
 }
@@ -40,7 +40,9 @@ const Invariant* find_invariant(std::string_view name) {
 
 InvariantId id_of(const Invariant& row) { return InvariantId(static_cast<std::uint16_t>(&row - invariants().data())); }
 
-bool applies_to(const Invariant& row, const ClusterConfig& config) { return applies_in(row.modes, config.is_kraft()); }
+bool applies_to(const Invariant& row, const ClusterConfig& config) {
+  return applies_in(row.modes, config.is_kraft()) && (!row.needs_timeout_check || config.checks_timeouts);
+}
 
 Duration quiet_needed(const Invariant& row, const ClusterConfig& config, bool had_faults) {
   return !had_faults && row.settles_without_fault != nullptr ? row.settles_without_fault(config) : row.settles(config);

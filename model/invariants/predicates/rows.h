@@ -26,6 +26,7 @@ std::span<const Invariant> durability_rows();
 std::span<const Invariant> group_rows();
 std::span<const Invariant> group_progress_rows();
 std::span<const Invariant> derived_state_rows();
+std::span<const Invariant> timeout_rows();
 std::span<const Invariant> quorum_rows();  // KRaft mode: the metadata quorum and its log
 std::span<const Invariant> kraft_rows();   // KRaft mode: the controller above it, and brokers
 

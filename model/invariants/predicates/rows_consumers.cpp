@@ -213,7 +213,7 @@ const std::array kConsumersRows{
         .occurs = loses_position,
         .allows = position_is_kept,
         .broken_by = "consumers-see-uncommitted",
-        .relies_on = {Property::committed_log},
+        .relies_on = {Property::committed_log, Property::consumer_position},
     },
     Invariant{
         .name = "truncation-noticed",

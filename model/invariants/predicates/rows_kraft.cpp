@@ -169,16 +169,8 @@ bool metadata_has_arrived(const View& view, Breach& breach) {
   return true;
 }
 
-// TCP can deliver a dead process's heartbeat a minute after the last cut. That heartbeat begins a whole session.
-bool has_just_been_unfenced(const View& view, NodeId broker) {
-  const Duration session = view.config.quorum.broker_session_timeout * 5 / 4;
-  if (Clock(view.history.writes.moment.now).has_elapsed(quorum(view).changed_at, session)) return false;
-  const MetadataLog& log = raft_disk_at(view, view.history.controller)->log;
-  const std::size_t last = first_batch_at(log, quorum(view).idle_since - 1);
-  return last < log.batches.size() && has_any(log.batches[last].records, [&](const MetadataRecord& record) {
-           const auto* changed = std::get_if<BrokerRegistrationChangeRecord>(&record);
-           return changed != nullptr && changed->broker == broker;
-         });
+bool has_fresh_commit(const View& view) {
+  return view.history.writes.moment.now.us < quorum(view).changed_at.us + kCommitSpreads.us;
 }
 
 bool brokers_are_seen_as_they_are(const View& view, Breach& breach) {
@@ -188,7 +180,6 @@ bool brokers_are_seen_as_they_are(const View& view, Breach& breach) {
     const bool runs = phase == BrokerPhase::running || phase == BrokerPhase::loading;
     const bool is_gone = phase == BrokerPhase::down;
     if ((!runs || !registration.fenced) && (!is_gone || registration.fenced)) continue;
-    if (is_gone && view.history.controller != kNoNode && has_just_been_unfenced(view, registration.broker)) continue;
     breach.broker = registration.broker;
     breach.what = name_of(view, registration.broker) +
                   (runs ? " is alive, but is still fenced" : " has been down for a long time, but is not fenced");
@@ -316,6 +307,7 @@ const std::array kKraftRows{
         .kind = InvariantKind::liveness,
         .holds_everywhere = metadata_has_arrived,
         .settles = fencing_time,
+        .is_under_way = has_fresh_commit,
         .broken_by = "broker-stops-reading",
         .relies_on = {Property::controller, Property::node_view},
     },

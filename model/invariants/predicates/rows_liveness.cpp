@@ -81,6 +81,11 @@ bool one_controller_acts(const View& view, Breach& breach) {
   return false;
 }
 
+// The controller needs a few round trips to read and delete a notification.
+bool has_fresh_notification(const View& view) {
+  return !Clock(view.history.writes.moment.now).has_elapsed(view.history.notified_at, seconds(1));
+}
+
 bool notifications_are_gone(const View& view, Breach& breach) {
   if (!has_running_broker(view)) return true;
   const std::size_t left = children_of(zookeeper(view).disk.tree, paths::isr_changes()).size();
@@ -95,6 +100,11 @@ bool notifications_are_gone(const View& view, Breach& breach) {
 const Replicas& candidates_of(const PartitionHistory& past) {
   if (!past.stored.isr.empty()) return past.stored.isr;
   return past.eligible_leader_replicas.empty() ? past.last_known_elr : past.eligible_leader_replicas;
+}
+
+// A preferred election comes long after the last fault.
+bool has_fresh_leader(const View& view) {
+  return !Clock(view.history.writes.moment.now).has_elapsed(view.history.elected_at, kCommitSpreads);
 }
 
 bool partition_is_led(const View& view, PartitionId p, Breach& breach) {
@@ -222,6 +232,7 @@ const std::array kLivenessRows{
         .kind = InvariantKind::liveness,
         .holds = partition_is_led,
         .settles = failover_time,
+        .is_under_way = has_fresh_leader,
         .broken_by = "broker-failure-ignored",
         .relies_on = {Property::controller, Property::node_view, Property::leadership},
     },
@@ -265,6 +276,7 @@ const std::array kLivenessRows{
         .modes = Modes::zookeeper,
         .holds_everywhere = notifications_are_gone,
         .settles = failover_time,
+        .is_under_way = has_fresh_notification,
         .broken_by = "isr-notifications-kept",
         .relies_on = {Property::controller},
     },

@@ -3,7 +3,22 @@
 
 #include "sim/run/impact/diagnosis.h"
 
+#include "model/client/libraries.h"
+
 namespace sim {
+namespace {
+
+Phase pending_request_timeout(const model::ClusterConfig& config, model::NodeId client) {
+  const auto limit_for = [](const auto& own, auto key) {
+    return model::limit_of(library_rules(own.library).*key, own.request_timeout);
+  };
+  const model::Limit limit = config.is_producer(client)
+                                 ? limit_for(config.producer(client), &model::LibraryRules::producer_timeout_key)
+                                 : limit_for(config.consumer(client), &model::LibraryRules::consumer_timeout_key);
+  return {PhaseKind::request_timeout, {}, kNoEnd, client, limit.setting, limit.value};
+}
+
+}  // namespace
 
 const Route& Diagnosis::route_of(model::NodeId client, model::PartitionId partition) const {
   const auto route = evidence_.routes.find({client, partition});
@@ -76,6 +91,11 @@ std::optional<Phase> Diagnosis::until_answer(const Moment& now, model::NodeId li
     now.causes.insert(span->what);
     if (state->state == model::LinkState::connecting && span->until > harmed.until)
       return Phase{PhaseKind::connection_timeout, {}, kNoEnd, harmed.node};
+    // Another broker leads, so the request's timeout would end the wait, although not within the run.
+    const bool is_replaced = link != model::kNoNode && now.status.is_led && state->broker != now.status.leader;
+    if (is_replaced && span->until > harmed.until && state->state == model::LinkState::open &&
+        span->what.touches(state->broker) && !config_.is_real(harmed.node))
+      return pending_request_timeout(config_, harmed.node);
     return until_repair(span->what, state->broker);
   }
   // TCP repeats an attempt to connect at growing intervals, too.

@@ -147,14 +147,17 @@ std::optional<Phase> Diagnosis::without_candidate(Time at, Causes& causes) const
 }
 
 // Whether some voter runs, and reaches enough running voters.
-bool Diagnosis::has_majority(const Spans& impairments) const {
+bool Diagnosis::has_majority(Time at, const Spans& impairments) const {
+  Time next = kNoEnd;
+  const model::Replicas* changed = value_at(evidence_.voters, at, next);
+  const model::Replicas& voters = changed == nullptr ? config_.voters : *changed;
   const Spans obstacles = only(blocks, impairments);
-  return std::ranges::any_of(config_.voters, [&](model::NodeId candidate) {
+  return std::ranges::any_of(voters, [&](model::NodeId candidate) {
     const auto is_reached = [&](model::NodeId voter) {
       return std::ranges::none_of(obstacles,
                                   [&](const ImpairmentSpan* span) { return span->what.separates(candidate, voter); });
     };
-    return 2 * std::ranges::count_if(config_.voters, is_reached) > std::ssize(config_.voters);
+    return 2 * std::ranges::count_if(voters, is_reached) > std::ssize(voters);
   });
 }
 
@@ -188,7 +191,7 @@ std::optional<Phase> Diagnosis::without_controller(Time at, Causes& causes) cons
     const Time last_ping = expiry - config_.broker(former).zookeeper_session_timeout - config_.zookeeper_tick - kLate;
     return at < last_ping ? Phase{PhaseKind::fault_end, {}, last_ping, former} : session_phase(former, expiry);
   }
-  if (!has_majority(found)) return open_phase(PhaseKind::quorum_majority);
+  if (!has_majority(at, found)) return open_phase(PhaseKind::quorum_majority);
   // Followers wait for their fetch timeout only if the leader has disappeared without resigning.
   const auto is_sudden = [&](const ImpairmentSpan* span) { return span->from == vacancy->from; };
   const bool has_timed_out = at > vacancy->from + config_.quorum.controller_quorum_fetch_timeout;

@@ -54,7 +54,7 @@ class Diagnosis {
   Phase without_replicas(const Moment& now, Phase phase) const;
   std::optional<Phase> without_controller(Time at, Causes& causes) const;
   std::optional<Phase> without_candidate(Time at, Causes& causes) const;
-  bool has_majority(const Spans& impairments) const;
+  bool has_majority(Time at, const Spans& impairments) const;
   Phase session_phase(model::NodeId broker, Time until) const;
   Phase eviction_phase(model::NodeId leader, model::NodeId follower, Time until) const;
 

@@ -55,6 +55,8 @@ void Evidence::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
       fetch_timeouts.push_back(at);
   } else if (std::holds_alternative<model::BelievesController>(fact)) {
     controllers[at] = node;
+  } else if (const auto* quorum = std::get_if<model::VotersChanged>(&fact)) {
+    voters[at] = quorum->voters;
   } else if (std::holds_alternative<model::StartFailed>(fact)) {
     of(node).failed_starts.push_back(at);
   } else if (std::holds_alternative<model::MetadataLogLost>(fact)) {

@@ -144,6 +144,7 @@ class Evidence {
   std::map<std::pair<model::NodeId, model::PartitionId>, Route> routes;
   std::map<std::pair<model::NodeId, model::PartitionId>, ReplicaEvents> replicas;
   std::map<Time, model::NodeId> controllers;  // from each time on
+  std::map<Time, model::Replicas> voters;     // as committed, from each change on
   // The long ones, by the two nodes in ascending order.
   std::map<std::pair<model::NodeId, model::NodeId>, std::vector<Retransmission>> retransmissions;
   std::map<model::GroupId, GroupEvents> groups;

@@ -95,6 +95,9 @@ std::vector<std::string> errors_of(const model::ClusterConfig& config, const Evi
     for (const auto& [error, times] : own.errors)
       add(error == model::ErrorCode::network_exception && !is_java ? "_TRANSPORT" : logged_name(error), times);
     add(is_java ? "consumer poll timeout has expired" : "_MAX_POLL_EXCEEDED", own.poll_expiries);
+    // The commit of the records in hand comes after the member has left (ConsumerCoordinator.sendOffsetCommitRequest).
+    if (is_java && config.is_consumer(client) && config.consumer(client).commits_each_poll())
+      add("CommitFailedException", own.poll_expiries);
     auto next = std::ranges::lower_bound(own.failures, episode.from, {}, [](const auto& one) { return one.first; });
     for (; next != own.failures.end() && next->first <= episode.until; ++next)
       ++counts[name_of_failure(next->second, library)];

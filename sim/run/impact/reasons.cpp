@@ -190,6 +190,14 @@ std::vector<EpisodeReason> Diagnosis::reasons_of(const Episode& episode) const {
         add_reason(reasons, {.kind = ReasonKind::open_gap, .partition = gap.what.partition, .gap = gap.what.gap});
     }
   }
+  for (const model::OpenGap& gap : gaps_) {
+    const model::Gap& row = model::row_of(gap.what.gap);
+    const bool prevents_election = row.kind == model::GapKind::kafka_bug && row.scope == model::GapScope::cluster &&
+                                   row.damages.overlaps({model::Property::controller});
+    if (episode.kind == EpisodeKind::no_controller && prevents_election && Time{gap.since.us} <= episode.until &&
+        (!gap.until || Time{gap.until->us} > middle))
+      add_reason(reasons, {.kind = ReasonKind::open_gap, .gap = gap.what.gap});
+  }
   if (limit.count > 0) reasons.push_back(limit);
   return reasons;
 }

@@ -236,7 +236,7 @@ TEST_CASE("whoever leads again after another knows nothing of its followers") {
   broker.rules.new_leader_notes_its_epoch = false;  // before KAFKA-7415
   broker.commit({led_by(kP0, kBroker, {kThree, kBroker})});
   CHECK(model::find_remote(broker.partition(), kOne)->log_end == model::kUnknownOffset);
-  CHECK(model::find_remote(broker.partition(), kOne)->broker_epoch == -1);
+  CHECK_FALSE(model::find_remote(broker.partition(), kOne)->broker_epoch.has_value());
   CHECK(broker.log().latest_epoch() == 0);
 }
 

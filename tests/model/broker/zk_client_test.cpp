@@ -180,7 +180,7 @@ TEST_CASE("a read time-out that fires although something has just been heard is 
   bench.now_ms += 1'000;
   bench.give(TimerFired{kReadTimeout});
   CHECK(bench.out.closes.empty());
-  CHECK(bench.timers.at(kReadTimeout).from_ms == bench.now_ms + 12'000);
+  CHECK(bench.timers.at(kReadTimeout).from_ms == bench.now_ms + 11'000);  // the rest of the timeout
   bench.now_ms += 10'999;
   bench.give(TimerFired{kReadTimeout});
   CHECK(bench.out.closes.empty());

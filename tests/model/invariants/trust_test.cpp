@@ -23,6 +23,7 @@
 
 #include "model/invariants/invariant.h"
 #include "model/invariants/sightings.h"
+#include "model/rules/defects.h"
 #include "model/rules/rules.h"
 #include "scenarios/loader.h"
 #include "tests/support/sim/campaign.h"
@@ -104,6 +105,9 @@ bool is_chosen(const model::Defect& defect) {
 using Scenarios = std::vector<std::string>;
 
 Scenarios scenarios_of(const model::Defect& defect) {
+  // Only these scenarios check the timeouts.
+  if (model::has_any(model::timeout_defects(), [&](const model::Defect& one) { return one.name == defect.name; }))
+    return {defect.modes == model::Modes::kraft ? "timeouts-kraft" : "timeouts-zookeeper"};
   // No other scenario flushes or commits offsets.
   if (defect.name.starts_with("flush-") || defect.name == "commit-not-loaded" ||
       defect.name == "commit-answered-at-append")

@@ -31,6 +31,8 @@ constexpr std::array kKnownBugs{
              "replicas, and a leader can miss it."},
     KnownBug{model::GapId::removed_leader, "quorum leader removes itself", has_dynamic_quorum,
              sim::Remedy::spread_controllers, "Remove a voter only while all others run."},
+    KnownBug{model::GapId::added_voter, "new voter refuses pre-votes", has_dynamic_quorum,
+             sim::Remedy::spread_controllers, "Stop no controller until a new voter has caught up."},
     KnownBug{model::GapId::admitted_after_loss, "delayed ISR change (KAFKA-14139)"},
     KnownBug{model::GapId::given_up_leader, "second reassignment (KAFKA-14808)"},
     KnownBug{model::GapId::lost_isr_write, "lost ISR write (KIP-497)"},

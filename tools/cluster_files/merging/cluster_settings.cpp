@@ -69,12 +69,15 @@ void merge_brokers(const std::vector<const NodeFile*>& brokers, const std::vecto
       sketch.config.push_back(setting_of(row, controllers.front()->broker));
       continue;
     }
-    const SketchSetting common = setting_of(row, brokers.front()->broker);
+    SketchSetting common = setting_of(row, brokers.front()->broker);
+    // A value that is inherited from another setting has no text, so it could not override a common value.
+    if (std::ranges::any_of(brokers, [&](const NodeFile* node) { return value_text(row, node->broker).empty(); }))
+      common.value.clear();
     for (const NodeFile* node : brokers) {
       SketchSetting own = setting_of(row, node->broker);
       if (node->is_broker && node->id && own.value != common.value) add_per_broker(*node->id, std::move(own), sketch);
     }
-    sketch.config.push_back(common);
+    if (!common.value.empty()) sketch.config.push_back(common);
   }
   std::sort(sketch.per_broker.begin(), sketch.per_broker.end(),
             [](const auto& a, const auto& b) { return a.first < b.first; });

@@ -201,7 +201,7 @@ bool is_own_class(const Property& property) {
 bool has_effect(std::string_view key, bool is_kraft, const NodeFile& node) {
   if (find_quorum_setting(key) != nullptr) return is_kraft;
   if (!node.is_broker && !is_of_controller(key)) return false;
-  return !is_kraft || (key != "zookeeper.session.timeout.ms" && key != "controller.socket.timeout.ms");
+  return !is_kraft || (!key.starts_with("zookeeper.") && key != "controller.socket.timeout.ms");
 }
 
 bool is_without_effect(const std::string& key) {
