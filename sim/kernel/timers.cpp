@@ -84,7 +84,7 @@ std::int64_t Timers::rescale(std::int64_t now_us, model::NodeId node, std::int32
   if (before == after) return moved;
   for (const std::uint32_t slot : tables_[static_cast<std::size_t>(node)].slots) {
     Timer& timer = at(slot);
-    if (!timer.armed || timer.deadline.at_us <= now_us) continue;  // overdue ones wait for a paused process
+    if (!timer.armed || timer.grid_us <= now_us) continue;  // overdue ones wait for a paused process or a hung disk
     // Both steps round up, so that the timer does not fire early on the node's clock.
     constexpr std::int64_t kUsual = LocalClock::kAsUsual;
     const std::int64_t local_us = ((timer.deadline.at_us - now_us) * before + kUsual - 1) / kUsual;

@@ -34,10 +34,8 @@ void note_state(History& history, const View& view, NodeId teller, const Partiti
     const auto epoch = static_cast<std::size_t>(state.leader_epoch);
     if (past.leader_of_epoch.size() <= epoch) past.leader_of_epoch.resize(epoch + 1, kNoNode);
     if (past.leader_of_epoch[epoch] == kNoNode) past.leader_of_epoch[epoch] = state.leader;
-    if (state.leader != past.before.leader) {
-      past.elected_in = state.leader_epoch;
-      history.elected_at = history.writes.moment.now;
-    }
+    if (state.leader != past.before.leader) past.elected_in = state.leader_epoch;
+    if (is_election || state.leader != past.before.leader) history.elected_at = history.writes.moment.now;
   }
   if (is_election) open_gaps_of_election(history, view, told.partition, ground);
   if (ground == ElectionGround::unclean && past.unclean_requests > 0) --past.unclean_requests;

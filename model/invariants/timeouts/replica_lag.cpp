@@ -1,6 +1,7 @@
 // A follower's lag, from the fetches that its leader receives. A follower is caught up when it fetches at the leader's
 // log end. It was caught up at its previous fetch if it has reached the log end of that time (KAFKA-4485).
 #include <algorithm>
+#include <set>
 
 #include "model/invariants/timeouts/decider.h"
 #include "model/rules/rules.h"
@@ -101,7 +102,11 @@ void note_fetch_answer(const Decider& decider, const ConnectionId& via, const Fe
 
 // Each leader epoch gives the members of the ISR the whole time again (Replica.resetReplicaState).
 void note_new_epoch(const Decider& decider, const BecameLeader& told) {
-  for (const NodeId follower : history_of(decider.view, told.partition).hosts) {
+  // The ISR of an outdated request can name a replica that has been deleted since.
+  const auto& hosts = history_of(decider.view, told.partition).hosts;
+  std::set<NodeId> followers(hosts.begin(), hosts.end());
+  followers.insert(told.isr.begin(), told.isr.end());
+  for (const NodeId follower : followers) {
     if (follower == decider.step.node) continue;
     const WatchKey key = lag_key(follower, told.partition);
     const TimeoutWatch before = decider.find(key) == nullptr ? TimeoutWatch{} : *decider.find(key);
@@ -145,6 +150,22 @@ void review_followers(const Decider& decider) {
 }
 
 }  // namespace
+
+// A watch knows only the follower's latest session. A delayed request of an older connection or an earlier leadership
+// repeats partitions too, and only its session says which.
+void watch_older_sessions(const Decider& decider) {
+  const FetchRequest& request = *decider.received<FetchRequest>();
+  if (request.kind != FetchKind::incremental || request.replica == kNoNode) return;
+  for (const Served& served : broker_at(decider.view, decider.step.node).memory.served) {
+    if (served.via != decider.via()) continue;
+    for (const FetchPartition& asked : served.session.woken) {
+      TimeoutWatch* watch = decider.find(lag_key(request.replica, asked.partition));
+      if (watch == nullptr || watch->via == decider.via()) continue;
+      if (!watch->via) watch->fetch.asked = asked;
+      note_doubtful_fetch(decider, *watch);
+    }
+  }
+}
 
 void watch_followers(const Decider& decider) {
   const auto* request = decider.received<FetchRequest>();
