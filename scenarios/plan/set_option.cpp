@@ -222,8 +222,17 @@ std::vector<std::vector<Problem>> apply_settings(sim::Plan& plan, const std::vec
   const auto is_refused = [](const std::vector<Problem>& some) {
     return std::ranges::count(some, Problem::Severity::error, &Problem::severity) > 0;
   };
-  const std::vector<std::vector<Problem>> first = apply_all();
-  return std::ranges::any_of(first, is_refused) ? apply_all() : first;
+  std::vector<std::vector<Problem>> problems = apply_all();
+  if (std::ranges::any_of(problems, is_refused)) problems = apply_all();
+  // A later setting may have resolved the conflict of an earlier one.
+  const auto is_resolved = [&](const Problem& problem) {
+    return problem.severity == Problem::Severity::warning && problem.code == "conflict" &&
+           model::has_any(plan.config.consumers, [&](const ConsumerConfig& consumer) {
+             return problem.message.starts_with(consumer.name + ": ") && consumer_refusal(consumer).empty();
+           });
+  };
+  for (std::vector<Problem>& some : problems) std::erase_if(some, is_resolved);
+  return problems;
 }
 
 }  // namespace scenarios
