@@ -13,6 +13,7 @@
 #include "cli/paths.h"
 #include "cli/standard_input.h"
 #include "model/rules/defect.h"
+#include "model/rules/defects.h"
 #include "model/rules/rules.h"
 #include "reports/run/settings.h"
 #include "reports/text/escape.h"
@@ -111,6 +112,11 @@ bool plant(const RunArguments& arguments, sim::Plan& plan) {
     if (std::find(plan.defects.begin(), plan.defects.end(), name) != plan.defects.end()) continue;  // by the file
     const std::string idle = idle_defect(*defect, plan.config.is_kraft());
     if (!idle.empty() && !is_shared) print_error(option + ": warning[no-effect]: " + idle + "\n");
+    const bool is_mistiming = std::ranges::count(model::timeout_defects(), name, &model::Defect::name) > 0;
+    if (is_mistiming && !plan.config.checks_timeouts && !arguments.checks_timeouts) {
+      plan.notes.sentences.push_back(
+          name + " breaks timeouts-kept, which needs test --protocol, or \"check_timeouts\": true in the scenario");
+    }
     sim::plant(*defect, plan);
     plan.defects.push_back(name);
   }
@@ -124,6 +130,7 @@ bool set(const RunArguments& arguments, sim::Plan& plan) {
     const bool is_shared = i < arguments.shared_settings;
     for (scenarios::Problem& problem : problems[i]) {
       const bool is_warning = problem.severity == scenarios::Problem::Severity::warning;
+      if (is_warning && arguments.is_on_kafka && problem.code == "not-modelled") continue;
       if (!is_shared) problem.file += arguments.suffix;
       if (!is_warning || !is_shared) print_error(scenarios::text_of(problem) + "\n");
       is_good = is_good && is_warning;
@@ -411,7 +418,7 @@ std::string repeat_command(const RunArguments& arguments, std::string_view comma
   std::string text = shell_word(arguments.program) + " " + std::string(command) + file + " --seed " +
                      std::to_string(seed) + changes_of(arguments);
   // The others judge no expectation.
-  if (command != "run") return text;
+  if (command != "run" && command != "test") return text;
   for (const std::string& words : arguments.expect) text += " --expect " + shell_word(words);
   for (const std::string& words : arguments.never) text += " --never " + shell_word(words);
   return text;

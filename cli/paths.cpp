@@ -210,7 +210,10 @@ std::string python_folder() {
   return is_there(python / "fencepost/rehearse") ? python.generic_string() : "";
 }
 
-std::string scenario_named(const std::string& word) { return file_named(word, kScenarios, kLibrary); }
+std::string scenario_named(const std::string& word) {
+  const std::string in_library = file_named(word, kScenarios, kLibrary);
+  return in_library != word ? in_library : file_named(word, kScenarios, "scenarios/kafka");
+}
 
 std::string recording_named(const std::string& word) {
   const std::string folder = word == "recordings" && !is_there(word) ? recordings_folder() : "";

@@ -4,6 +4,7 @@ share = get_option('datadir') / 'fencepost'
 install_subdir('../scenarios/library', install_dir: share / 'scenarios')
 install_subdir('../scenarios/history', install_dir: share / 'scenarios')
 install_subdir('../scenarios/findings', install_dir: share / 'scenarios')
+install_subdir('../scenarios/kafka', install_dir: share / 'scenarios')
 install_subdir('../scenarios/lessons', install_dir: share / 'scenarios')
 install_data('../scenarios/scenario.schema.json', install_dir: share / 'scenarios')
 install_subdir('../tests/recordings', install_dir: share / 'tests', exclude_files: 'meson.build')
@@ -11,7 +12,7 @@ install_subdir('../tests/recordings', install_dir: share / 'tests', exclude_file
 install_subdir(
   '../python/fencepost',
   install_dir: share / 'python',
-  exclude_directories: ['__pycache__', 'rehearse/__pycache__', 'rehearse/virtual/__pycache__'],
+  exclude_directories: ['__pycache__', 'rehearse/__pycache__', 'rehearse/invariants/__pycache__', 'rehearse/virtual/__pycache__'],
 )
 install_subdir('../jvm', install_dir: share)
 

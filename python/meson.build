@@ -7,6 +7,7 @@ interpreter.install_sources(
   'fencepost/__main__.py',
   'fencepost/_compat.py',
   'fencepost/audits.py',
+  'fencepost/kafka_tests.py',
   'fencepost/late_failures.py',
   'fencepost/options.py',
   'fencepost/program.py',
@@ -20,7 +21,7 @@ interpreter.install_sources(
 install_subdir(
   'fencepost/rehearse',
   install_dir: interpreter.get_install_dir() / 'fencepost',
-  exclude_directories: ['__pycache__', 'virtual/__pycache__'],
+  exclude_directories: ['__pycache__', 'invariants/__pycache__', 'virtual/__pycache__'],
   install_tag: 'python-runtime',
 )
 install_subdir('../jvm', install_dir: interpreter.get_install_dir() / 'fencepost', install_tag: 'python-runtime')
@@ -31,6 +32,7 @@ in_wheel = get_option('datadir') / 'share'
 install_subdir('../scenarios/library', install_dir: in_wheel / 'fencepost' / 'scenarios')
 install_subdir('../scenarios/history', install_dir: in_wheel / 'fencepost' / 'scenarios')
 install_subdir('../scenarios/findings', install_dir: in_wheel / 'fencepost' / 'scenarios')
+install_subdir('../scenarios/kafka', install_dir: in_wheel / 'fencepost' / 'scenarios')
 install_subdir('../scenarios/lessons', install_dir: in_wheel / 'fencepost' / 'scenarios')
 install_data('../scenarios/scenario.schema.json', install_dir: in_wheel / 'fencepost' / 'scenarios')
 install_subdir('../tests/recordings', install_dir: in_wheel / 'fencepost' / 'tests', exclude_files: 'meson.build')

@@ -121,6 +121,7 @@ reports_sources = with_nodes + with_rules + files(
   'story/wording.cpp',
   'test/github.cpp',
   'test/junit.cpp',
+  'test/kafka_text.cpp',
   'test/test_report.cpp',
   'text/colour.cpp',
   'text/escape.cpp',

@@ -1,6 +1,5 @@
 #include <algorithm>
 #include <cstdint>
-#include <filesystem>
 #include <optional>
 #include <set>
 #include <string>
@@ -14,11 +13,11 @@
 #include "cli/paths.h"
 #include "cli/rehearse/application.h"
 #include "cli/rehearse/folders.h"
+#include "cli/rehearse/kafka_options.h"
 #include "cli/rehearse/play_queue.h"
 #include "cli/rehearse/player.h"
 #include "cli/rehearse/rehearsed_file.h"
 #include "cli/targets.h"
-#include "scenarios/plan/release.h"
 #include "tools/rehearse/report/play.h"
 
 namespace cli {
@@ -129,8 +128,10 @@ class Rehearsals {
   int collect() {
     std::optional<EndedPlay> ended = queue_.poll();
     if (!ended) return kGood;
+    print_error(ended->messages);
     if (ended->exit == kInterrupted || ended->exit == kUsage) return ended->exit;
     if (ended->exit == sim::kMissingTool) files_without_tool_.insert(ended->play.file);
+    judge_play(ended->exit, arguments_, ended->play);
     return report(std::move(ended->play));
   }
 
@@ -220,10 +221,7 @@ void add_rehearse_options(Options& options, RehearseArguments& rehearse) {
   add_scenario_options(options, run);
   options.named("--kafka-version").about = "run this Kafka version instead of the scenario's";
   options.add({"--virtual", &rehearse.is_virtual, "", "run Kafka's code on a virtual clock, repeatably"});
-  options.add({"--kafka-home", &rehearse.kafka_home, "DIR",
-               "run the Kafka in this folder: a download or your own build", FileKind::any});
-  options.add({"--classpath", &rehearse.classpath_text, "PATH",
-               "put these folders or jars, joined by ':', before Kafka's jars", FileKind::any});
+  add_kafka_options(options, rehearse);
   options.add({"--client", &rehearse.client, "COMMAND", "run this shell command against the real cluster"});
   add_version(options, "--model-version", rehearse.model_version, "judge by the rules of this Kafka version");
   options.named("--defect").about = "judge by a model with this bug (fencepost describe defects)";
@@ -238,39 +236,6 @@ void add_rehearse_options(Options& options, RehearseArguments& rehearse) {
   options.add({"--junit", &rehearse.junit, "FILE", "also write a JUnit report to this file", FileKind::any});
   add_jobs(options, "judge with N threads, and run N virtual plays at once; 0 means one per core (default 0)");
   add_colour(options);
-}
-
-// The prediction needs the version of the Kafka in --kafka-home. The player reports a folder without a Kafka.
-Wrong read_kafka_home(RehearseArguments& rehearse) {
-  const std::string release = rehearse.kafka_home.empty() ? "" : release_in(rehearse.kafka_home);
-  if (release.empty()) return std::nullopt;
-  std::string& version = rehearse.run.version;
-  if (scenarios::is_known_version(release)) {
-    const bool fits = version.empty() || (release + ".").starts_with(version + ".");
-    if (!fits)
-      return "--kafka-home has Kafka " + release + ", not " + version +
-             "; --model-version names other rules to judge by";
-    version = release;
-    return std::nullopt;
-  }
-  if (rehearse.model_version.empty()) rehearse.model_version = version;
-  if (version.empty()) version = rehearse.model_version;
-  if (!version.empty()) return std::nullopt;
-  return "--kafka-home has Kafka " + release +
-         ", for which the model has no rules; name the nearest version with --model-version";
-}
-
-Wrong read_classpath(RehearseArguments& rehearse) {
-  const std::string& text = rehearse.classpath_text;
-  for (std::size_t from = 0; from < text.size();) {
-    const std::string entry = text.substr(from, text.find(':', from) - from);
-    from += entry.size() + 1;
-    std::error_code error;
-    if (!std::filesystem::exists(entry, error))
-      return "--classpath: \"" + entry + "\" does not exist; name each jar or folder of classes, joined by ':'";
-    rehearse.classpath.push_back(entry);
-  }
-  return std::nullopt;
 }
 
 Wrong read_client(RehearseArguments& rehearse) {
@@ -294,15 +259,13 @@ Wrong read_rehearse(const Texts& texts, RehearseArguments& rehearse) {
   if (auto wrong = read_version("--model-version", rehearse.model_version)) return wrong;
   if (auto wrong = read_count("--repeat", rehearse.repeat_text, 1, kRepeatsMax, rehearse.repeat)) return wrong;
   if (rehearse.out.empty()) return "--out takes a folder";
-  if (auto wrong = read_kafka_home(rehearse)) return wrong;
-  if (!rehearse.run.without.empty()) return "Kafka's own code cannot undo a change; use an older --kafka-version";
+  if (auto wrong = read_kafka_options(rehearse)) return wrong;
   if (rehearse.run.files.empty() && !rehearse.run.describes_scenario()) {
     if (rehearse.client.empty()) return "DIR|FILE is required, or else --from or --fault";
     rehearse.run.files.emplace_back();  // the default cluster
   } else if (auto wrong = choose_scenario(rehearse.run)) {
     return wrong;
   }
-  if (auto wrong = read_classpath(rehearse)) return wrong;
   if (auto wrong = read_format(texts, rehearsal_formats(), rehearse.run.format)) return wrong;
   return read_client(rehearse);
 }

@@ -8,6 +8,8 @@
 #include "cli/output.h"
 #include "cli/paths.h"
 #include "cli/question.h"
+#include "cli/rehearse/kafka_options.h"
+#include "cli/rehearse/kafka_test.h"
 #include "cli/scenario_file.h"
 #include "cli/targets.h"
 #include "reports/run/answer.h"
@@ -16,6 +18,7 @@
 #include "reports/test/junit.h"
 #include "reports/test/test_report.h"
 #include "reports/text/words.h"
+#include "scenarios/plan/release.h"
 #include "sim/kernel/fault_moment.h"
 #include "sim/run/event_limit.h"
 #include "sim/run/run.h"
@@ -30,6 +33,7 @@ struct TestArguments {
   std::string junit;    // a report for GitLab or Jenkins beside the one of `out`; empty: none
   bool is_gate = false;
   GateOptions gate;
+  RehearseArguments kafka;  // of --on-kafka
 };
 
 const std::vector<std::string>& report_formats() {
@@ -144,9 +148,14 @@ int test_command(const TestArguments& arguments) {
     return test_files(run, files, events_most, meter);
   };
   std::optional<GateResult> result;
-  if (arguments.is_gate) {
+  const bool prints_text = arguments.run.format == Format::text || !arguments.out.empty();
+  if (arguments.run.is_on_kafka) {
+    KafkaTestResult played = test_on_kafka(arguments.kafka, found.files, {arguments.is_gate, prints_text});
+    if (played.exit != kGood) return played.exit;
+    result = {std::move(played.scenarios), std::move(played.text)};
+  } else if (arguments.is_gate) {
     GateOptions gate = arguments.gate;
-    gate.shows_stages = !arguments.run.quiet && (arguments.run.format == Format::text || !arguments.out.empty());
+    gate.shows_stages = !arguments.run.quiet && prints_text;
     result = run_gate(arguments.run, gate, found.files, test);
   } else if (const auto tested = test(arguments.run, found.files, 0)) {
     result = {*tested,
@@ -156,7 +165,8 @@ int test_command(const TestArguments& arguments) {
   int exit = kGood;
   for (const reports::TestedScenario& scenario : result->scenarios) exit = worse_of(exit, reports::exit_of(scenario));
   if (!deliver(arguments, result->scenarios, result->text)) return kUsage;
-  if (!arguments.is_gate && !arguments.run.quiet && shows_wall_clock(arguments.run.verbose)) meter.report();
+  const bool has_speed = !arguments.is_gate && !arguments.run.is_on_kafka;
+  if (has_speed && !arguments.run.quiet && shows_wall_clock(arguments.run.verbose)) meter.report();
   return exit;
 }
 
@@ -188,9 +198,16 @@ baseline, a hit fails in the strict tier: no gap ("describe fidelity") can suspe
 it occurs on the newest release before a gap of its scope opens. Hits in more than five clusters
 fail too. The remaining hits are findings: they are saved, and counted in the last line.
 
+--on-kafka plays the scenarios as written on Kafka's own code, with a virtual clock. It checks the
+expectations and the invariants on what Kafka stored and answered; the model has no part in the
+verdict. The default is one seed, or three moments of a window. A play that does not pass keeps its
+logs in rehearsals/. With --protocol, it plays a suite of elections and of Kafka's known bugs.
+It needs Python, JDK 17 or 21, and Maven or --kafka-home.
+
 Examples:
   fencepost test --fault 'crash leader(t-0)' --expect 'writes_stopped <= 15s'
   fencepost test --protocol --defect votes-twice
+  fencepost test --protocol --on-kafka --kafka-version 4.4 --classpath my-change
   fencepost test scenarios/library --jobs 0
   fencepost test scenarios/library --seeds 1:20 --junit junit.xml
   fencepost test scenarios/library --format github --summary "$GITHUB_STEP_SUMMARY"
@@ -202,6 +219,8 @@ void add_test_options(Options& options, TestArguments& test) {
   add_baseline(options, test.gate.baseline);
   options.add(
       {"--no-baseline", &test.gate.has_no_baseline, "", "do not compare --defect with this build without the defect"});
+  options.add({"--on-kafka", &test.run.is_on_kafka, "", "test Kafka's own code instead of the model"});
+  add_kafka_options(options, test.kafka);
   add_expectations(options, test.run);
   add_invariants(options, test.run);
   add_format(options, report_formats(), "text for people, json for programs, junit or github for CI");
@@ -214,12 +233,35 @@ void add_test_options(Options& options, TestArguments& test) {
       {"--verbose,-v", &test.run.verbose, "", "print the speed on standard error, even if that is not a terminal"});
 }
 
+// The cluster of --from depends on the version, so this comes before choose_scenario().
+Wrong read_tested_kafka(TestArguments& test) {
+  RunArguments& run = test.run;
+  if (!run.is_on_kafka) {
+    const bool names_kafka = !test.kafka.kafka_home.empty() || !test.kafka.classpath_text.empty();
+    return names_kafka ? Wrong("--kafka-home and --classpath need --on-kafka") : Wrong();
+  }
+  if (!run.defects.empty() || !test.gate.baseline.empty() || test.gate.has_no_baseline)
+    return "--defect and the baseline are about the model; with --on-kafka, put changed classes into --classpath";
+  const bool adds_checks = !run.never.empty() || !run.expect.empty() || !run.invariants.empty();
+  if (test.is_gate && (run.describes_scenario() || !run.settings.empty() || adds_checks))
+    return "--protocol chooses its own clusters and checks; with --on-kafka, it takes a Kafka, --mode and seeds";
+  test.kafka.run = run;
+  test.kafka.is_test = test.kafka.is_virtual = true;
+  if (auto wrong = read_kafka_options(test.kafka)) return wrong;
+  run.version = test.kafka.run.version;
+  if (test.is_gate && run.version.empty())
+    run.version = run.mode == "zookeeper" ? "3.9" : scenarios::known_versions().back();
+  return std::nullopt;
+}
+
 Wrong read_test(const Texts& texts, TestArguments& test) {
   RunArguments& run = test.run;
   if (test.out == "-") test.out.clear();  // the report replaces the text
-  if (test.is_gate) run.jobs = 0;
-  run.skips_unfit = run.checks_timeouts = test.is_gate;
+  if (test.is_gate || run.is_on_kafka) run.jobs = 0;
+  const bool searches = test.is_gate && !run.is_on_kafka;
+  run.skips_unfit = run.checks_timeouts = searches;
   if (auto wrong = read_runs(texts, run)) return wrong;
+  if (auto wrong = read_tested_kafka(test)) return wrong;
   if (!test.is_gate && run.files.empty() && !run.describes_scenario())
     return "DIR|FILE is required, or else --protocol, --from or --fault";
   if (!test.is_gate && !test.gate.baseline.empty()) return "--baseline needs --protocol";
@@ -227,11 +269,12 @@ Wrong read_test(const Texts& texts, TestArguments& test) {
     return "--no-baseline needs --protocol, and excludes --baseline";
   const bool changes_clusters = run.describes_scenario() || !run.mode.empty() || !run.version.empty() ||
                                 !run.settings.empty() || !run.without.empty();
-  if (test.is_gate && (run.seeds || run.seed > UINT32_MAX))
+  if (searches && (run.seeds || run.seed > UINT32_MAX))
     return "--protocol takes one --seed of at most 32 bits; run it once for each seed";
-  if (test.is_gate && (changes_clusters || !run.never.empty() || !run.expect.empty()))
+  if (searches && (changes_clusters || !run.never.empty() || !run.expect.empty()))
     return "--protocol chooses its own clusters and checks; it takes --defect, --invariants, --baseline and --seed";
   if (auto wrong = test.is_gate ? Wrong() : choose_scenario(run)) return wrong;
+  test.kafka.run = run;
   return read_format(texts, report_formats(), test.run.format);
 }
 

@@ -96,7 +96,7 @@ int rehearse_application(const RehearseArguments& arguments) {
   const PlayerRefusals refusals = check_scripts(*player, {script});
   if (refusals.exit != kGood) return refusals.exit;
   if (!refusals.by_script.front().empty()) return refuse_application(refusals.by_script.front());
-  const std::optional<std::string> folder = make_play_folder(arguments.out, play_name(*file));
+  const std::optional<std::string> folder = make_play_folder(arguments.out, play_name(file->path));
   if (!folder || !write_file(*folder + "/script.json", script)) return kUsage;
   const int exit = play_script(*player, *folder);
   if (exit == kInterrupted || exit == kUsage || exit == sim::kMissingTool) return exit;

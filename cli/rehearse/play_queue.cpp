@@ -29,7 +29,7 @@ void PlayQueue::start(reports::Play play) {
   if (jobs_ == 1) announce(play);
   if (!signals_) signals_.emplace();
   ProcessOptions options = play_call(player_, play.folder, play.virtual_seed);
-  if (jobs_ > 1) options.err = ProcessOutput::captured;
+  if (jobs_ > 1 || player_.inspects) options.err = ProcessOutput::captured;
   entries_.push_back({std::move(play), std::make_unique<Process>(std::move(options))});
 }
 
@@ -51,14 +51,11 @@ std::optional<EndedPlay> PlayQueue::poll() {
   entries_.pop_front();
   if (entries_.empty()) signals_.reset();
   if (jobs_ > 1) announce(oldest.play);
-  print_error(oldest.process->result().err);
-  const int exit = exit_of(player_, oldest.process->result());
-  judge_play(exit, arguments_, oldest.play);
-  return EndedPlay{std::move(oldest.play), exit};
+  return EndedPlay{std::move(oldest.play), exit_of(player_, oldest.process->result()), oldest.process->result().err};
 }
 
 void PlayQueue::announce(const reports::Play& play) const {
-  print_error(reports::text_before_play(play, columns(), arguments_.run.verbose));
+  if (play.preparation) print_error(reports::text_before_play(play, columns(), arguments_.run.verbose));
 }
 
 void PlayQueue::await_players() {

@@ -1,4 +1,4 @@
-// Plays scripts, several at a time, and returns the judged plays in the order of their starts.
+// Plays scripts, several at a time, and returns the plays in the order of their starts.
 #pragma once
 
 #include <deque>
@@ -15,12 +15,13 @@ namespace cli {
 
 struct EndedPlay {
   reports::Play play;
-  int exit = 0;  // the player's
+  int exit = 0;            // the player's
+  std::string messages{};  // its standard error, if that was held back
 };
 
 class PlayQueue {
  public:
-  // With more than one job, a player's progress is printed only when its play has ended.
+  // A player's messages are held back if it inspects, or if there is more than one job.
   PlayQueue(Player player, const RehearseArguments& arguments, int jobs);
   ~PlayQueue();  // stops the remaining players, and waits until they have cleaned up
   PlayQueue(const PlayQueue&) = delete;

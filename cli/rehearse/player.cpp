@@ -49,6 +49,7 @@ ProcessOptions player_call(const Player& player, const std::string& call, const 
                            ProcessOutput out) {
   std::vector<std::string> words{"-m", "fencepost.rehearse", call};
   if (player.is_virtual) words.emplace_back("--virtual");
+  if (player.inspects) words.emplace_back("--inspect");
   if (!player.kafka_home.empty()) words.insert(words.end(), {"--kafka-home", player.kafka_home});
   for (const std::string& entry : player.classpath) words.insert(words.end(), {"--classpath", absolute_path(entry)});
   words.insert(words.end(), rest.begin(), rest.end());

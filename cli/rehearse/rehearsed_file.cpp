@@ -42,25 +42,8 @@ scenarios::Result<sim::Plan> load_for_play(const std::string& path, const Rehear
 
 scenarios::Script script_for(const RehearsedFile& file, const sim::Plan& plan, const RehearseArguments& arguments) {
   const sim::Plan stopped = arguments.client.empty() ? sim::stopped_at_end(plan) : plan;
-  return scenarios::script_of(play_name(file), stopped,
+  return scenarios::script_of(play_name(file.path), stopped,
                               scenarios::played_scenario(stopped, file.origin, arguments.run.settings));
-}
-
-// nullopt: the play's reasons say what is wrong with the recording.
-std::optional<sim::Recording> load_played(const RehearseArguments& arguments, reports::Play& play) {
-  const std::string path = play.folder + "/recording.json";
-  const scenarios::Result<std::string> text = scenarios::read_file(path, scenarios::kTextBytesMax);
-  scenarios::Result<sim::Recording> loaded{{}, text.errors, {}};
-  if (text.value) loaded = scenarios::load_recording(path, *text.value, arguments.model_version);
-  for (const scenarios::Problem& problem : loaded.errors) play.reasons.push_back(scenarios::headline_of(problem));
-  if (!loaded.value) return std::nullopt;
-  const sim::Recording& recording = *loaded.value;
-  if (!recording.not_supported.empty()) {
-    play.reasons.push_back(recording.not_supported + "; --model-version names the rules to judge by");
-  } else if (!recording.setup.is_rehearsal || !recording.has_observations) {
-    play.reasons.push_back(path + " is not the complete recording of a rehearsal");
-  }
-  return play.reasons.empty() ? std::move(loaded.value) : std::nullopt;
 }
 
 // The judge pairs the partitions and clients of the recording with those of the prediction.
@@ -123,8 +106,8 @@ std::optional<RehearsedFile> read_rehearsed_file(const std::string& path, const 
 
 }  // namespace
 
-std::string play_name(const RehearsedFile& file) {
-  return file.path.empty() || file.path == kStandardInput ? "scenario" : name_of(file.path);
+std::string play_name(const std::string& path) {
+  return path.empty() || path == kStandardInput ? "scenario" : name_of(path);
 }
 
 std::optional<RehearsedFile> load_rehearsed_file(const std::string& path, const RehearseArguments& arguments) {
@@ -144,7 +127,7 @@ std::string script_as_written(const RehearsedFile& file, const RehearseArguments
 
 reports::Play refused_play(const RehearsedFile& file) {
   reports::Play play;
-  play.name = play_name(file);
+  play.name = play_name(file.path);
   play.file = file.path.empty() ? shown_name("") : file.path;
   play.reasons = file.refusals;
   return play;
@@ -169,13 +152,29 @@ PreparedPlay prepare_play(const RehearsedFile& file, const RehearseArguments& ar
   return {std::move(play), std::move(script.text)};
 }
 
-void judge_play(int exit, const RehearseArguments& arguments, reports::Play& play) {
-  play.verdict = reports::PlayVerdict::not_played;
+std::optional<sim::Recording> load_played(int exit, const RehearseArguments& arguments, reports::Play& play) {
   if (exit != kGood) {
     play.reasons.push_back(failure_of_player(exit, play.folder));
-    return;
+    return std::nullopt;
   }
-  std::optional<sim::Recording> recording = load_played(arguments, play);
+  const std::string path = play.folder + "/recording.json";
+  const scenarios::Result<std::string> text = scenarios::read_file(path, scenarios::kTextBytesMax);
+  scenarios::Result<sim::Recording> loaded{{}, text.errors, {}};
+  if (text.value) loaded = scenarios::load_recording(path, *text.value, arguments.model_version);
+  for (const scenarios::Problem& problem : loaded.errors) play.reasons.push_back(scenarios::headline_of(problem));
+  if (!loaded.value) return std::nullopt;
+  const sim::Recording& recording = *loaded.value;
+  if (!recording.not_supported.empty()) {
+    play.reasons.push_back(recording.not_supported + "; --model-version names the rules to judge by");
+  } else if (!recording.setup.is_rehearsal || !recording.has_observations) {
+    play.reasons.push_back(path + " is not the complete recording of a rehearsal");
+  }
+  return play.reasons.empty() ? std::move(loaded.value) : std::nullopt;
+}
+
+void judge_play(int exit, const RehearseArguments& arguments, reports::Play& play) {
+  play.verdict = reports::PlayVerdict::not_played;
+  std::optional<sim::Recording> recording = load_played(exit, arguments, play);
   if (!recording || !play.preparation) return;
   const reports::Preparation& preparation = *play.preparation;
   if (!is_recording_of(preparation.written, *recording)) {

@@ -22,6 +22,7 @@ struct RehearseArguments {
   std::vector<std::string> client;  // the command line of the user's application; there is at most one
   int repeat = 1;
   bool as_written = false, dry_run = false, is_virtual = false;
+  bool is_test = false;  // the command is `test --on-kafka`
 };
 
 struct RehearsedFile {
@@ -42,7 +43,7 @@ std::optional<RehearsedFile> with_seed(const RehearsedFile& file, const Rehearse
                                        std::uint64_t seed);
 
 // Returns the name that the folders of the file's plays begin with.
-std::string play_name(const RehearsedFile& file);
+std::string play_name(const std::string& path);
 
 // The text of script.json with the timing as written.
 std::string script_as_written(const RehearsedFile& file, const RehearseArguments& arguments);
@@ -55,6 +56,9 @@ struct PreparedPlay {
 };
 // Checks the timing and makes the prediction.
 PreparedPlay prepare_play(const RehearsedFile& file, const RehearseArguments& arguments);
+
+// Reads the recording in the play's folder. `exit` is the player's. nullopt: the play's reasons say what is wrong.
+std::optional<sim::Recording> load_played(int exit, const RehearseArguments& arguments, reports::Play& play);
 
 // Gives the play its verdict, from the player's exit code and the recording in the play's folder.
 void judge_play(int exit, const RehearseArguments& arguments, reports::Play& play);

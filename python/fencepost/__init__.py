@@ -7,6 +7,7 @@
 from importlib import metadata as _metadata
 
 from fencepost.audits import Audit, audit
+from fencepost.kafka_tests import KafkaResult, on_kafka
 from fencepost.program import FencepostError, ProgramNotFoundError, ScenarioError, ScenarioWarning
 from fencepost.result import Run, Runs, library, run, runs
 from fencepost.sessions import Session, serve
@@ -19,6 +20,7 @@ except _metadata.PackageNotFoundError:  # imported from a clone
 __all__ = [
     "Audit",
     "FencepostError",
+    "KafkaResult",
     "ProgramNotFoundError",
     "Run",
     "Runs",
@@ -27,6 +29,7 @@ __all__ = [
     "Session",
     "audit",
     "library",
+    "on_kafka",
     "run",
     "runs",
     "serve",

@@ -45,7 +45,7 @@ std::vector<Annotation> annotations_of(const TestedScenario& scenario) {
   }
   const std::string again = scenario.repeat.empty() ? "" : "\nagain: " + scenario.repeat;
   for (const sim::WorstCheck& check : scenario.summary.checks) {
-    if (!prevents_pass(check)) continue;
+    if (!prevents_pass(check) || scenario.is_known_bug()) continue;
     // An invariant has no line of its own; without one GitHub would not show the annotation in the file.
     annotations.push_back({false, std::max(check.line, 1), std::max(column_of(scenario, check), 1),
                            title_of(scenario, check), sentence_of(scenario, check) + again});

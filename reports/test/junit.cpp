@@ -91,6 +91,10 @@ JunitSuite suite_of(const TestedScenario& scenario) {
                   : scenario.is_bad() ? case_of_bad(scenario)
                                       : case_of_failed(scenario);
   own.output = output_of(scenario);
+  if (scenario.is_known_bug()) {
+    own.result = JunitResult::skipped;
+    own.message = "known bug of Kafka: " + figures_of(scenario);
+  }
   JunitSuite suite{scenario.file, {own}};
   for (const GateFinding& finding : scenario.findings)
     suite.cases.push_back({"findings", finding.file, finding.file, 1, JunitResult::skipped, "", finding.sentence});

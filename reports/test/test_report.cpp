@@ -10,6 +10,7 @@
 #include "reports/run/harm_table.h"
 #include "reports/run/settings.h"
 #include "reports/run/verdict.h"
+#include "reports/test/kafka_text.h"
 #include "reports/text/colour.h"
 #include "reports/text/escape.h"
 #include "reports/text/json_writer.h"
@@ -24,13 +25,18 @@ using Subject = sim::Check::Subject;
 
 bool is_single(const TestedScenario& scenario) { return scenario.summary.runs.size() == 1; }
 
-std::size_t count_passed(const std::vector<TestedScenario>& scenarios) {
-  return static_cast<std::size_t>(std::count_if(scenarios.begin(), scenarios.end(),
-                                                [](const TestedScenario& scenario) { return is_good(scenario); }));
+std::int64_t count_passed(const std::vector<TestedScenario>& scenarios) {
+  return std::ranges::count_if(scenarios,
+                               [](const TestedScenario& one) { return is_good(one) && !one.is_known_bug(); });
+}
+
+std::int64_t count_failed(const std::vector<TestedScenario>& scenarios) {
+  return std::ranges::count_if(scenarios, [](const TestedScenario& one) { return !is_good(one); });
 }
 
 std::string details(const TestedScenario& scenario, std::size_t columns) {
   std::string text;
+  if (scenario.kafka && scenario.kafka->is_in_suite && is_good(scenario)) return text;
   for (const FileProblem& problem : scenario.problems) text += text_of(problem, 2);
   if (const std::string loss = loss_text(scenario); !loss.empty()) {
     text += with_broken_lines(fmt::format("  {}: {}\n", one_line(scenario.file), loss), columns);
@@ -47,6 +53,8 @@ std::string details(const TestedScenario& scenario, std::size_t columns) {
             text_of_check(check, scenario.file, is_single(scenario) ? "" : moment_text(check.moment), columns - 2));
     }
   }
+  if (scenario.kafka && !scenario.kafka->folders.empty())
+    text += fmt::format("  Kafka's logs: {}\n", one_line(joined(scenario.kafka->folders, ", ")));
   if (!is_good(scenario) && !scenario.repeat.empty()) text += fmt::format("  again: {}\n", one_line(scenario.repeat));
   return text + indented(scenario.race_commands);
 }
@@ -82,6 +90,16 @@ void write_checks(JsonWriter& json, std::string_view key, const TestedScenario& 
   json.end_array();
 }
 
+void write_kafka(JsonWriter& json, const KafkaTest& kafka, const sim::Summary& summary) {
+  json.key("kafka");
+  json.begin_object();
+  json.member("version", kafka.version);
+  json.list("folders", kafka.folders);
+  json.list("notes", std::vector(summary.caveats.begin(), summary.caveats.end()));
+  if (!kafka.bug.empty()) json.member("bug", kafka.bug);
+  json.end_object();
+}
+
 void write_scenario(JsonWriter& json, const TestedScenario& scenario) {
   const sim::Summary& summary = scenario.summary;
   json.begin_object();
@@ -109,6 +127,7 @@ void write_scenario(JsonWriter& json, const TestedScenario& scenario) {
     write_spread(json, summary);
     json.member("repeat", scenario.repeat);
   }
+  if (scenario.kafka) write_kafka(json, *scenario.kafka, summary);
   write_problems(json, scenario.problems);
   json.end_object();
 }
@@ -120,7 +139,8 @@ void add_summary(TestedScenario& scenario, const sim::Plan& plan, sim::Summary s
   scenario.dropped_expectations = plan.notes.dropped_expectations;
   scenario.expects_harms =
       std::ranges::count(plan.expectations, sim::Expectation::Form::harm, &sim::Expectation::form) > 0;
-  scenario.harm_text = joined(harms_in_brief(plan, summary.worst, lost_with_reason(summary.worst)), " · ");
+  if (!scenario.kafka)
+    scenario.harm_text = joined(harms_in_brief(plan, summary.worst, lost_with_reason(summary.worst)), " · ");
   for (const std::string& line : note_lines(plan)) summary.caveats.insert("note: " + line);
   // Entries may share a line, and the plan has them in the order of the file.
   std::map<Subject, std::multimap<std::int32_t, std::int32_t>> unused;
@@ -146,10 +166,13 @@ std::int32_t column_of(const TestedScenario& scenario, const sim::WorstCheck& ch
 bool is_good(const TestedScenario& scenario) { return exit_of(scenario) == 0; }
 
 int exit_of(const TestedScenario& scenario) {
+  if (scenario.is_known_bug()) return sim::kGood;
   return scenario.is_bad() ? sim::kBadScenario : sim::exit_code(scenario.summary.worst.verdict);
 }
 
 std::string_view word_of(const TestedScenario& scenario) {
+  if (scenario.kafka && !scenario.kafka->bug.empty()) return scenario.kafka->bug;
+  if (scenario.kafka && scenario.kafka->is_in_suite && is_good(scenario)) return "PASS";  // its losses are intended
   return scenario.is_bad() ? "BAD" : word_of(scenario.summary);
 }
 
@@ -161,6 +184,7 @@ std::string figures_of(const TestedScenario& scenario) {
   if (scenario.is_bad()) {
     return counted(static_cast<std::int64_t>(count_errors(scenario.problems)), "error") + ", not run";
   }
+  if (scenario.kafka) return kafka_figures(scenario, *scenario.kafka);
   const sim::Summary& summary = scenario.summary;
   std::vector<std::string> parts;
   if (word_of(scenario) == "FAIL") parts.emplace_back(verdict_of(scenario));
@@ -207,11 +231,25 @@ std::string sentence_of(const TestedScenario& scenario, const sim::WorstCheck& c
 }
 
 std::string text_of_totals(const std::vector<TestedScenario>& scenarios) {
-  const std::size_t passed = count_passed(scenarios);
   std::int64_t findings = 0;
   for (const TestedScenario& scenario : scenarios) findings += std::ssize(scenario.findings);
-  return fmt::format("{} passed, {} failed{}", passed, scenarios.size() - passed,
+  const std::int64_t known = std::ranges::count_if(scenarios, &TestedScenario::is_known_bug);
+  return fmt::format("{} passed, {} failed{}{}", count_passed(scenarios), count_failed(scenarios),
+                     known == 0 ? "" : ", " + counted(known, "known bug"),
                      findings == 0 ? "" : ", " + counted(findings, "finding"));
+}
+
+std::string text_of_scenario(const TestedScenario& scenario, bool colour, std::size_t columns, std::size_t width) {
+  const std::string_view word = word_of(scenario);
+  const bool is_in_suite = scenario.kafka && scenario.kafka->is_in_suite;
+  width = std::max({width, word.size(), is_in_suite ? std::string_view("not seen").size() : 0});
+  std::string text = paint(word, ink_of_word(word), colour) + std::string(width + 2 - word.size(), ' ');
+  // An answer has the harms.
+  std::string figures = scenario.answer.empty() ? figures_of(scenario) : score_text(scenario.summary);
+  if (!scenario.answer.empty() && !is_single(scenario)) figures += " · " + passed_text(scenario.summary);
+  append_parts(text, one_line(is_in_suite ? scenario.name : scenario.file) + "  " + figures, " · ", width + 4, columns,
+               width + 2);
+  return text + details(scenario, columns);
 }
 
 std::string text_of_test(const std::vector<TestedScenario>& scenarios, bool colour, std::size_t columns,
@@ -220,14 +258,8 @@ std::string text_of_test(const std::vector<TestedScenario>& scenarios, bool colo
   for (const TestedScenario& scenario : scenarios) width = std::max(width, word_of(scenario).size());
   std::string text;
   for (const TestedScenario& scenario : scenarios) {
-    const std::string_view word = word_of(scenario);
-    if (omits_passes && word == "PASS" && scenario.summary.caveats.empty()) continue;
-    text += paint(word, ink_of_word(word), colour) + std::string(width + 2 - word.size(), ' ');
-    // An answer has the harms.
-    std::string figures = scenario.answer.empty() ? figures_of(scenario) : score_text(scenario.summary);
-    if (!scenario.answer.empty() && !is_single(scenario)) figures += " · " + passed_text(scenario.summary);
-    append_parts(text, one_line(scenario.file) + "  " + figures, " · ", width + 4, columns, width + 2);
-    text += details(scenario, columns);
+    if (omits_passes && word_of(scenario) == "PASS" && scenario.summary.caveats.empty()) continue;
+    text += text_of_scenario(scenario, colour, columns, width);
   }
   return text + text_of_totals(scenarios) + "\n";
 }
@@ -241,9 +273,8 @@ std::string json_of_test(const std::vector<TestedScenario>& scenarios) {
   json.begin_array();
   for (const TestedScenario& scenario : scenarios) write_scenario(json, scenario);
   json.end_array();
-  const std::size_t passed = count_passed(scenarios);
-  json.member("passed", passed);
-  json.member("failed", scenarios.size() - passed);
+  json.member("passed", count_passed(scenarios));
+  json.member("failed", count_failed(scenarios));
   json.key("findings");
   json.begin_array();
   for (const TestedScenario& scenario : scenarios) {

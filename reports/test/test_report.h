@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -25,6 +26,14 @@ struct EntryPlaces {
   std::vector<std::pair<std::int32_t, std::int32_t>> expectations, faults, exposes;  // line, column
 };
 
+// The runs were plays of Kafka's own code.
+struct KafkaTest {
+  std::string version{};
+  std::vector<std::string> folders{};  // of the plays that did not pass
+  bool is_in_suite = false;
+  std::string bug{};  // "known" or "not seen" for the suite's test of a known bug, which then does not fail
+};
+
 // A file, and the summary of its runs.
 struct TestedScenario {
   std::string file{};  // as given or found
@@ -40,7 +49,9 @@ struct TestedScenario {
   std::string repeat{}, why_lost{};  // commands for the worst run and for the worst loss
   std::string race_commands{};       // whole lines
   std::vector<GateFinding> findings{};
+  std::optional<KafkaTest> kafka{};
 
+  bool is_known_bug() const { return kafka && kafka->bug == "known"; }
   bool is_bad() const { return summary.runs.empty(); }  // there are errors among the problems
 };
 // Adds the summary, and what the reports need of its plan.
@@ -52,7 +63,7 @@ const sim::RunResult& largest_loss(const TestedScenario& scenario);
 
 bool is_good(const TestedScenario& scenario);
 int exit_of(const TestedScenario& scenario);  // 0, 10, 11, 12; 65 if it is bad
-// "PASS", "PASS WITH LOSS", "LOST", "FAIL", "VACUOUS", "BAD"
+// "PASS", "PASS WITH LOSS", "LOST", "FAIL", "VACUOUS", "BAD", or KafkaTest::bug
 std::string_view word_of(const TestedScenario& scenario);
 // "passed", "safety violated", "not met", "vacuous", "bad"
 std::string_view verdict_of(const TestedScenario& scenario);
@@ -66,7 +77,9 @@ std::string sentence_of(const TestedScenario& scenario, const sim::WorstCheck& c
 // "8 passed, 0 failed", and ", 2 findings" if there are any; what is vacuous or bad has failed.
 std::string text_of_totals(const std::vector<TestedScenario>& scenarios);
 
-// One line for each scenario, below it what failed with its place and how to repeat it, then the totals.
+// One line, whose first word is padded to `width`. Below it comes what failed, with its place and how to repeat it.
+std::string text_of_scenario(const TestedScenario& scenario, bool colour, std::size_t columns, std::size_t width = 0);
+// The text of each scenario, and then the totals.
 std::string text_of_test(const std::vector<TestedScenario>& scenarios, bool colour, std::size_t columns = 100,
                          bool omits_passes = false);
 // {"version": 1, "scenarios": [{"name", "file", "title", "verdict", "exit", "seeds": [first, last], "seed", "events",

@@ -79,6 +79,9 @@ struct HidingSetting {
   std::string_view feature;  // of the rows with one feature, Kafka obeys the first that is set
   bool (*matters)(const SettingInUse&);
   std::uint64_t harms;
+
+  // Kafka would then delete records or withhold them from consumers.
+  bool hides_records() const { return harms == kSkips || harms == kAllTraffic; }
 };
 // isolation.level has no row, because it changes nothing without a transactional producer.
 constexpr auto kHidingSettings = std::to_array<HidingSetting>({
@@ -96,8 +99,14 @@ constexpr auto kHidingSettings = std::to_array<HidingSetting>({
     {"transactional.id", "transactions", is_given, kAllTraffic},
 });
 
-void add_ignored_settings(const Plan& plan, std::vector<BlindSpot>& spots) {
-  if (plan.origins.ignored.empty()) return;
+struct FeatureInUse {
+  HidingSetting row;
+  std::string words;  // "compaction (cleanup.policy=compact)"
+};
+
+std::vector<FeatureInUse> ignored_features(const Plan& plan, bool counts_unread_topics) {
+  std::vector<FeatureInUse> features;
+  if (plan.origins.ignored.empty()) return features;
   std::set<model::TopicId> read, used;
   for (const model::ConsumerConfig& consumer : plan.config.consumers) read.insert(consumer.topic);
   used = read;
@@ -109,7 +118,7 @@ void add_ignored_settings(const Plan& plan, std::vector<BlindSpot>& spots) {
       if (setting.key != row.key) continue;
       std::string value = model::lower_case(setting.value);
       std::erase(value, ' ');
-      for (const model::TopicId topic : row.harms == kAllTraffic ? used : read) {
+      for (const model::TopicId topic : counts_unread_topics || row.harms == kAllTraffic ? used : read) {
         if (!setting.topic.empty() && setting.topic != plan.config.topics[index(topic)].name) continue;
         const std::string_view first = obeyed.try_emplace({topic, row.feature}, row.key).first->second;
         // The topics of a sample stand for others, which may not override the brokers' default.
@@ -117,10 +126,9 @@ void add_ignored_settings(const Plan& plan, std::vector<BlindSpot>& spots) {
         if (applies && row.matters({plan, topic, value})) example = setting.key + "=" + setting.value;
       }
     }
-    if (!example.empty())
-      spots.push_back({fmt::format("the model does not simulate {} ({})", row.feature, example),
-                       "remove the setting, or test this limit on a real cluster", row.harms});
+    if (!example.empty()) features.push_back({row, fmt::format("{} ({})", row.feature, example)});
   }
+  return features;
 }
 
 // --- faults on empty brokers ---------------------------------------------------------------------
@@ -172,8 +180,20 @@ void add_empty_brokers(const Plan& plan, const Outcome& outcome, std::vector<Bli
 std::vector<BlindSpot> blind_spots(const Plan& plan, const Outcome& outcome) {
   std::vector<BlindSpot> spots;
   add_empty_brokers(plan, outcome, spots);
-  add_ignored_settings(plan, spots);
+  for (const auto& [row, words] : ignored_features(plan, false)) {
+    const char* cure = row.hides_records() ? "remove the setting, or test this limit on a real cluster"
+                                           : "remove the setting, or use test --on-kafka";
+    spots.push_back({"the model does not simulate " + words, cure, row.harms});
+  }
   return spots;
+}
+
+std::vector<std::string> features_that_hide_records(const Plan& plan) {
+  std::vector<std::string> features;
+  for (const auto& [row, words] : ignored_features(plan, true)) {
+    if (row.hides_records()) features.push_back(words);
+  }
+  return features;
 }
 
 bool can_hide_harm(std::string_view key) { return std::ranges::count(kHidingSettings, key, &HidingSetting::key) > 0; }

@@ -18,6 +18,10 @@ struct BlindSpot {
 // ignored setting that matters in this plan.
 std::vector<BlindSpot> blind_spots(const Plan& plan, const Outcome& outcome);
 
+// Returns the ignored settings with which Kafka would delete or withhold a client's records before the plan's end, as
+// in "compaction (cleanup.policy=compact)".
+std::vector<std::string> features_that_hide_records(const Plan& plan);
+
 // Whether the table of the ignored settings that can matter has this key.
 bool can_hide_harm(std::string_view key);
 

@@ -11,20 +11,19 @@
 namespace sim {
 namespace {
 
-Check check_expectation(const Plan& plan, const Outcome& outcome, std::size_t i) {
-  const Expectation& row = plan.expectations[i];
-  const ExpectationResult& result = outcome.expectations[i];
-  Check check{Check::Subject::expectation, i, row.text, CheckState::undecided, result.found, result.cure};
-  check.line = row.line;
-  check.needs_later_end = result.needs_later_end;
-  if (result.decided) check.state = result.met ? CheckState::held : CheckState::broken;
-  if (check.state == CheckState::broken && check.reason.empty()) check.reason = "none";
-  const std::optional<std::size_t> harm = limited_harm(row);
-  if (!harm) return check;
-  const std::int64_t value = outcome.impact.harms[*harm].value,
-                     most = row.form == Expectation::Form::never ? 0 : row.most;
-  check.amount = most == INT64_MAX || value < row.least ? row.least - value : value - most;
-  return check;
+// "12", "at least 23.516 s in total (the longest episode took 8.004 s)", or "" if the value says nothing.
+std::string amount_text(std::size_t harm, const Impact& impact) {
+  const Measure measure = impact.harms[harm];
+  if (!measure.is_exact() && (measure.value == 0 || measure.doubt == Doubt::never_succeeded)) return "";
+  std::string text = measure.is_exact() ? "" : "at least ";
+  if (!kHarmMeasures[harm].is_time()) return text + std::to_string(measure.value);
+  text += measure.value > 0 && measure.value < 10'000 ? std::to_string(measure.value) + " µs"
+                                                      : seconds_text(measure.value) + " s";
+  if (measure.most != INT64_MAX) text += " and at most " + seconds_text(measure.most) + " s";
+  const model::Duration longest = longest_episode(impact.episodes, harm);
+  if (longest.us > 0 && measure.value - longest.us >= kNoticed.us)
+    text += " in total (the longest episode took " + seconds_text(longest.us) + " s" + ")";
+  return text;
 }
 
 DoubtWords why_absent(const Fault& fault) {
@@ -102,6 +101,42 @@ Check check_invariant(const Plan& plan, const Outcome& outcome, std::size_t i) {
 }
 
 }  // namespace
+
+ExpectationResult judge_limit(const Expectation& row, const Impact& impact, DoubtWords doubt) {
+  const Measure measure = impact.harms[row.harm];
+  const CheckState state = check_limit(measure, row.least, row.most);
+  const std::string amount = amount_text(row.harm, impact);
+  ExpectationResult result{
+      state != CheckState::undecided,
+      state == CheckState::held,
+      {},
+      amount + (amount.empty() || doubt.reason.empty() ? "" : ", and ") + std::string(doubt.reason)};
+  if (!result.decided) {
+    result.cure = doubt.cure;
+    result.needs_later_end = needs_later_end(measure.doubt);
+  }
+  const bool counts_late_records = row.harm == harm_index("longest_wait_us") ||
+                                   (row.harm < kEpisodeKinds && is_client_wait(static_cast<EpisodeKind>(row.harm)));
+  if (result.met && counts_late_records && 0 < row.most && row.most < kLate.us - 1)
+    result.found += ", but a wait below 1 s does not count; write_p99 and read_p99 show such waits";
+  return result;
+}
+
+Check check_expectation(const Plan& plan, const Outcome& outcome, std::size_t i) {
+  const Expectation& row = plan.expectations[i];
+  const ExpectationResult& result = outcome.expectations[i];
+  Check check{Check::Subject::expectation, i, row.text, CheckState::undecided, result.found, result.cure};
+  check.line = row.line;
+  check.needs_later_end = result.needs_later_end;
+  if (result.decided) check.state = result.met ? CheckState::held : CheckState::broken;
+  if (check.state == CheckState::broken && check.reason.empty()) check.reason = "none";
+  const std::optional<std::size_t> harm = limited_harm(row);
+  if (!harm) return check;
+  const std::int64_t value = outcome.impact.harms[*harm].value,
+                     most = row.form == Expectation::Form::never ? 0 : row.most;
+  check.amount = most == INT64_MAX || value < row.least ? row.least - value : value - most;
+  return check;
+}
 
 std::optional<Time> end_for_liveness(const model::Invariant& row, const Plan& plan, const Outcome& outcome) {
   if (plan.config.data_takes_time && row.was_tested != nullptr) return std::nullopt;

@@ -7,6 +7,11 @@
 
 namespace sim {
 
+// Judges an expectation that limits a harm. `doubt` has the words for a measure that is not exact.
+ExpectationResult judge_limit(const Expectation& row, const Impact& impact, DoubtWords doubt);
+// Returns the check of one of the outcome's expectations.
+Check check_expectation(const Plan& plan, const Outcome& outcome, std::size_t i);
+
 // Returns the checks of the ledger, the expectations, the faults and the invariants. An invariant that the run has not
 // exercised is required only if the plan exposes it. Faults of the boot are listed only if they had no effect.
 std::vector<Check> checks_of(const Plan& plan, const Outcome& outcome);

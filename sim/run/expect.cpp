@@ -6,6 +6,7 @@
 
 #include "model/text.h"
 #include "sim/kernel/number_words.h"
+#include "sim/run/checks.h"
 #include "sim/run/impact/impact.h"
 #include "sim/run/record_guards.h"
 
@@ -38,21 +39,6 @@ std::string fact_text(const model::ClusterConfig& config, Time at, model::NodeId
     text += separator + std::string(field.name) + " " + field.text;
     separator = ", ";
   }
-  return text;
-}
-
-// "12", "at least 23.516 s in total (the longest episode took 8.004 s)", or "" if the value says nothing.
-std::string amount_text(std::size_t harm, const Impact& impact) {
-  const Measure measure = impact.harms[harm];
-  if (!measure.is_exact() && (measure.value == 0 || measure.doubt == Doubt::never_succeeded)) return "";
-  std::string text = measure.is_exact() ? "" : "at least ";
-  if (!kHarmMeasures[harm].is_time()) return text + std::to_string(measure.value);
-  text +=
-      measure.value > 0 && measure.value < 10'000 ? std::to_string(measure.value) + " µs" : time_text({measure.value});
-  if (measure.most != INT64_MAX) text += " and at most " + time_text({measure.most});
-  const model::Duration longest = longest_episode(impact.episodes, harm);
-  if (longest.us > 0 && measure.value - longest.us >= kNoticed.us)
-    text += " in total (the longest episode took " + time_text({longest.us}) + ")";
   return text;
 }
 
@@ -285,24 +271,6 @@ void Expectations::judge_state(std::size_t i, Time at, bool is_last, const World
   if (is_last || is_so != row.always) decide(i, is_so, at);
 }
 
-void Expectations::judge_harm(std::size_t i, const Impact& impact) {
-  const Expectation& row = plan_.expectations[i];
-  const Measure measure = impact.harms[row.harm];
-  const CheckState state = check_limit(measure, row.least, row.most);
-  const std::string amount = amount_text(row.harm, impact);
-  const std::string_view doubt = words_of(measure.doubt).reason;
-  if (state == CheckState::undecided) {
-    leave_open(measure.doubt, results_[i]);
-  } else {
-    decide(i, state == CheckState::held, plan_.until);
-  }
-  results_[i].found = amount + (amount.empty() || doubt.empty() ? "" : ", and ") + std::string(doubt);
-  const bool counts_late_records = row.harm == harm_index("longest_wait_us") ||
-                                   (row.harm < kEpisodeKinds && is_client_wait(static_cast<EpisodeKind>(row.harm)));
-  if (state == CheckState::held && counts_late_records && 0 < row.most && row.most < kLate.us - 1)
-    results_[i].found += ", but a wait below 1 s does not count; write_p99 and read_p99 show such waits";
-}
-
 std::vector<ExpectationResult> Expectations::conclude(const Impact& impact) {
   for (std::size_t i = 0; i < results_.size(); ++i) {
     const Expectation& row = plan_.expectations[i];
@@ -310,7 +278,10 @@ std::vector<ExpectationResult> Expectations::conclude(const Impact& impact) {
       results_[i].found = row.why_vacuous;
       continue;
     }
-    if (row.form == Expectation::Form::harm) judge_harm(i, impact);
+    if (row.form == Expectation::Form::harm) {
+      results_[i] = judge_limit(row, impact, words_of(impact.harms[row.harm].doubt));
+      if (results_[i].decided) results_[i].at = plan_.until;
+    }
     if (is_lasting_state(row) && results_[i].is_exercised && !results_[i].decided) decide(i, true, plan_.until);
     // Every run could have had the fact that a "never" forbids.
     if (row.form == Expectation::Form::never) results_[i].is_exercised = row.from <= plan_.until;

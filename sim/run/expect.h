@@ -54,7 +54,6 @@ class Expectations {
   void restart_groups(std::size_t i, model::NodeId teller, const model::Fact& fact);
   // kNoDeadline: it does not run now.
   Time deadline_of(const Expectation& row, Time at) const;
-  void judge_harm(std::size_t i, const Impact& impact);
   void look_for_overdue(std::size_t i, Time now);
   void note_nearest(std::size_t i, Time at, model::NodeId teller, const model::Fact& fact);
   void judge_states(Time at, bool is_complete, const World& world);

@@ -7,7 +7,7 @@ called += ['audit_commands', 'audit_folders', 'compose_rules', 'rehearse_scaling
 called += ['docs_links', 'impact', 'incidents', 'own_invariants', 'protocol', 'rehearse_prediction', 'serve', 'workloads']
 called += ['answers', 'blame', 'laws', 'set_owners', 'guards', 'one_input', 'what_if', 'groups', 'gate', 'teachers']
 called += ['audit_patch', 'drill', 'from_files', 'equal_answers', 'gate_script', 'outputs', 'group_promises']
-called += ['blind_spots', 'limits', 'measures', 'moments', 'one_answer', 'races']
+called += ['blind_spots', 'limits', 'measures', 'moments', 'on_kafka', 'one_answer', 'races']
 called += ['questions', 'rehearse_virtual', 'remedies', 'timeouts', 'translations']
 foreach area : called
   test(
@@ -52,7 +52,7 @@ test(
 test('the manual is current', python, args: [files('../../packaging/manual.py'), fencepost], suite: 'lint')
 
 # The player of `rehearse`, without Java.
-foreach area : ['overlaps', 'parts', 'saved_logs', 'virtual']
+foreach area : ['invariants', 'overlaps', 'parts', 'saved_logs', 'virtual']
   test(
     'player_' + area,
     python,

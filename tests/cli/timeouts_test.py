@@ -33,6 +33,18 @@ def written(scenario):
     return PLACE.write("ours.json", json.dumps(scenario))
 
 
+def test_unchecked_defect():
+    """A run that does not check the timeouts says so beside a defect of a timeout"""
+    has(answer("test", "--fault", "crash b1 at 10s", "--defect", "broker-session-early")[1], '"check_timeouts": true')
+
+
+def test_order_of_timeouts():
+    """Only the final timeouts of a consumer must fit each other"""
+    question = ["test", "--consumers", "1", "--until", "1s", "--set", "session.timeout.ms=3000"]
+    has(PLACE.run(*question).err, "does not start")
+    assert "does not start" not in PLACE.run(*question, "--set", "heartbeat.interval.ms=1000").err
+
+
 def test_every_row():
     """Each timeout fails when it is early or late, and the result names its setting and the direction"""
     same(answer("test", f"{RANDOM}/timeouts-zookeeper.json", f"{RANDOM}/timeouts-kraft.json", "--seeds", "1:5")[0], 0)

@@ -20,6 +20,7 @@ sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
 import tap  # noqa: E402
 from fencepost.rehearse.distribution import from_maven  # noqa: E402
 from fencepost.rehearse.virtual.jdk import find_jdk, installed_homes  # noqa: E402
+from kafka_edits import SKIPPED_EPOCH_FIX, write_classes  # noqa: E402
 from place import Place  # noqa: E402
 from tap import has, same  # noqa: E402
 
@@ -71,10 +72,8 @@ def test_skipped_epoch():
 
 def test_fix():
     """The loss disappears with a fixed class before the jars of --kafka-home"""
-    jars = shutil.copytree(from_maven("4.4").jars[0].parent, PLACE.path("my kafka/libs"))
-    asm = [f"--add-exports=java.base/jdk.internal.org.objectweb.asm{part}=ALL-UNNAMED" for part in ("", ".tree")]
-    java = [find_jdk(installed_homes()).tool("java"), *asm, "-cp", f"{jars}/*"]
-    subprocess.run([*java, ROOT / "tests/jvm/fixes/SkippedEpochFix.java", PLACE.path("fix")], check=True)
+    shutil.copytree(from_maven("4.4").jars[0].parent, PLACE.path("my kafka/libs"))
+    write_classes("4.4", SKIPPED_EPOCH_FIX, PLACE.path("fix"))
     (play,) = plays("skipped-epoch-wide", "--kafka-home", "my kafka", "--classpath", "fix")
     same((play["verdict"], play["harm_occurred"], play["recorded"]["lost"]), ("differs", False, 0))
     assert play["recorded"]["acknowledged"] > 200

@@ -5,7 +5,8 @@ play FOLDER      plays FOLDER/script.json, and writes FOLDER/recording.json and 
                  (FOLDER/result.json instead of the recording, if the script has an application,
                  and FOLDER/failure.txt if the play has failed)
 
-With --virtual, both calls are about the virtual clock, and `play` takes a --seed.
+With --virtual, both calls are about the virtual clock, and `play` takes a --seed. With --inspect as well, `play`
+checks invariants, and writes FOLDER/findings.json even if the play fails.
 """
 
 from __future__ import annotations
@@ -23,6 +24,7 @@ from fencepost.rehearse.application import play_application, with_offsets_topic
 from fencepost.rehearse.cluster import Cluster, hosts_of
 from fencepost.rehearse.distribution import Kafka
 from fencepost.rehearse.errors import RehearsalError
+from fencepost.rehearse.inspection import Inspection
 from fencepost.rehearse.own_classes import replaced_classes
 from fencepost.rehearse.player import Play, Player
 from fencepost.rehearse.progress import Progress
@@ -92,11 +94,11 @@ def _play_inside(folder: Path, home: Path | None, own_classes: list[Path]) -> in
         result = {"kafka_version": release, **play_application(script.application, cluster, progress, logs)}
         (folder / "result.json").write_text(text_of(result))
         return 0
-    _record(folder, script, release, replaced, _boot_and_play(cluster, progress))
+    _record(folder, script, release, replaced, _boot(cluster, progress).run())
     return 0
 
 
-def _play_virtual(folder: Path, home: Path | None, own_classes: list[Path], seed: int) -> int:
+def _play_virtual(folder: Path, home: Path | None, own_classes: list[Path], seed: int, inspects: bool) -> int:
     isolation.interrupt_at_end_of_parent()
     script = read_script(folder / "script.json")
     releases = _releases(script, home, own_classes)
@@ -107,19 +109,28 @@ def _play_virtual(folder: Path, home: Path | None, own_classes: list[Path], seed
     progress = Progress(script.end)
     with launch.launched(jdk, releases[None], hosts_of(script), seed, logs / "jvm.log") as virtual:
         progress.say(f"starting Kafka {release} on a virtual clock, with seed {seed}: {' '.join(script.processes)}")
-        play = _boot_and_play(Cluster(script, releases, virtual, logs), progress)
+        cluster = Cluster(script, releases, virtual, logs)
+        play = _inspect(cluster, progress, folder) if inspects else _boot(cluster, progress).run()
         play.virtual = {"seed": seed, "jdk": jdk.version, **virtual.identity()}
         _record(folder, script, release, replaced, play)
     return 0
 
 
-def _boot_and_play(cluster: Cluster, progress: Progress) -> Play:
+def _inspect(cluster: Cluster, progress: Progress, folder: Path) -> Play:
+    inspection = Inspection(cluster, folder / "logs")
+    try:
+        return inspection.play(_boot(cluster, progress))
+    finally:
+        (folder / "findings.json").write_text(text_of(inspection.findings()))
+
+
+def _boot(cluster: Cluster, progress: Progress) -> Player:
     cluster.boot()
     player, script = Player(cluster, progress), cluster.script
     zero = datetime.fromtimestamp(player.zero, timezone.utc).time().isoformat("milliseconds")
     progress.say(f"playing {script.name} for {script.until_ms / 1000:g} s; 0 s is {zero} in the logs")
     progress.event(0, f"  {cluster.state.controller} is the controller")
-    return player.run()
+    return player
 
 
 def _record(folder: Path, script: Script, release: str, replaced: dict[str, str], play: Play) -> None:
@@ -137,6 +148,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(prog="python -m fencepost.rehearse", description="Use `fencepost rehearse`.")
     parser.add_argument("call", choices=["check", "play", "play-inside"])
     parser.add_argument("--virtual", action="store_true")
+    parser.add_argument("--inspect", action="store_true")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--kafka-home", type=lambda text: Path(text).absolute())
     parser.add_argument("--classpath", action="append", default=[], type=lambda text: Path(text).absolute())
@@ -147,11 +159,13 @@ def main() -> int:
         if arguments.call == "check":
             return _check(arguments.paths, arguments.kafka_home, arguments.virtual)
         if arguments.virtual:
-            return _play_virtual(arguments.paths[0], arguments.kafka_home, arguments.classpath, arguments.seed)
+            return _play_virtual(
+                arguments.paths[0], arguments.kafka_home, arguments.classpath, arguments.seed, arguments.inspect
+            )
         play = _play if arguments.call == "play" else _play_inside
         return play(arguments.paths[0], arguments.kafka_home, arguments.classpath)
     except (RehearsalError, OSError) as error:
-        print(f"fencepost rehearse: {error}", file=sys.stderr)
+        print(f"fencepost {'test' if arguments.inspect else 'rehearse'}: {error}", file=sys.stderr)
         if arguments.call != "check":
             with contextlib.suppress(OSError):
                 (arguments.paths[0] / "failure.txt").write_text(f"{error}\n", encoding="utf-8", errors="replace")

@@ -11,6 +11,8 @@ from fencepost.rehearse.errors import RehearsalError
 from fencepost.rehearse.facts import Fact
 from fencepost.rehearse.record_batches import Batch, LogTail
 
+METADATA_LOG = "__cluster_metadata-0"
+
 _LEADER_CHANGE, _KRAFT_VOTERS = 2, 6  # types of control records
 _REGISTER_BROKER, _UNREGISTER_BROKER, _TOPIC, _PARTITION, _PARTITION_CHANGE = 0, 1, 2, 3, 5
 _FENCE_BROKER, _UNFENCE_BROKER, _BROKER_CHANGE = 7, 8, 17
@@ -75,10 +77,33 @@ def _voters(body: Reader) -> list[int]:
     return voters
 
 
+def _control_body(batch: Batch, kind: int) -> Reader | None:
+    records = batch.records() if batch.is_control else []
+    return next((Reader(each.value) for each in records if int.from_bytes(each.key[2:4], "big") == kind), None)
+
+
+def election_in(batch: Batch) -> Fact | None:
+    """The leader and the voters that elected it, if this is the first batch of an epoch."""
+    body = _control_body(batch, _LEADER_CHANGE)
+    if body is None:
+        return None
+    version, leader = body.integer(2), body.integer(4)
+    voters: list[int] = []
+    granted: list[int] = []
+    for ids in (voters, granted):
+        for _ in range(body.compact_count()):
+            ids.append(body.integer(4))
+            body.take(_UUID if version >= 1 else 0)
+            body.tagged_fields()
+    return {"leader": leader, "granted": granted}
+
+
 class MetadataDecoder:
     """Takes the committed batches in order, from offset 0."""
 
-    def __init__(self) -> None:
+    def __init__(self, shows_eligibility: bool = False) -> None:
+        """The format of recordings has no eligible leader replicas."""
+        self._shows_eligibility = shows_eligibility
         self._topics: dict[bytes, str] = {}
         self._partitions: dict[str, Fact] = {}
 
@@ -134,16 +159,25 @@ class MetadataDecoder:
             state.update(leader=leader, leader_epoch=state["leader_epoch"] + 1)
         if 2 in tags:
             state["replicas"] = tags[2].compact_ids()
+        if self._shows_eligibility:
+            state["is_recovering"] = 5 in tags and tags[5].integer(1) == 1
+            state.update(
+                {key: tags[tag].compact_ids() for tag, key in ((6, "eligible"), (7, "last_known")) if tag in tags}
+            )
         yield state
         if tags.keys() & {2, 3, 4}:  # the replicas, or those that are being removed or added
             yield {"fact": "assignment_changed", "partition": partition, "replicas": state["replicas"]}
+
+
+def _newest(logs: Sequence[Sequence[Batch]]) -> Sequence[Batch]:
+    return max(logs, key=lambda log: (log[-1].leader_epoch, log[-1].end_offset) if log else (0, 0))
 
 
 def committed_batches(logs: Sequence[Sequence[Batch]], start: int) -> list[Batch]:
     """The batches from offset `start` on that are certainly committed, given the log of each voter.
 
     Raft commits a batch of the newest epoch once a majority has it, and with it all earlier batches."""
-    newest = max(logs, key=lambda log: (log[-1].leader_epoch, log[-1].end_offset) if log else (0, 0))
+    newest = _newest(logs)
     if not newest:
         return []
     epoch = newest[-1].leader_epoch
@@ -157,11 +191,12 @@ class MetadataFollower:
     The saved log is complete, even if the controllers later delete segments or lose their disks."""
 
     def __init__(self, data_folders: Mapping[int, Path], voters: Sequence[int], saved: Path) -> None:
-        self._tails = {node: LogTail(folder / "__cluster_metadata-0") for node, folder in data_folders.items()}
+        self._tails = {node: LogTail(folder / METADATA_LOG) for node, folder in data_folders.items()}
         self._voters, self._saved = voters, saved
         self._logs: dict[int, list[Batch]] = {}
         self._end_offset = 0
-        self._decoder = MetadataDecoder()
+        self._decoder = MetadataDecoder(shows_eligibility=True)
+        self.batches: list[Batch] = []  # all committed ones
 
     def _log_of(self, node: int) -> list[Batch]:
         try:
@@ -171,12 +206,25 @@ class MetadataFollower:
                 raise
         return self._logs[node]
 
+    def _newly_committed(self) -> list[Batch]:
+        logs = [self._log_of(node) for node in self._voters]
+        committed = committed_batches(logs, self._end_offset)
+        # A change of the voters needs only a majority of the new voters.
+        for batch in (each for each in _newest(logs) if not committed and each.base_offset >= self._end_offset):
+            body = _control_body(batch, _KRAFT_VOTERS)
+            if body is not None:
+                body.take(2)
+                by_new_voters = committed_batches([self._log_of(node) for node in _voters(body)], self._end_offset)
+                return by_new_voters if batch in by_new_voters else []
+        return committed
+
     def poll(self) -> list[Fact]:
         facts: list[Fact] = []
-        for batch in committed_batches([self._log_of(node) for node in self._voters], self._end_offset):
+        for batch in self._newly_committed():
             if batch.base_offset != self._end_offset:
                 raise RehearsalError(f"the controllers deleted offset {self._end_offset} before it could be recorded")
             self._end_offset = batch.end_offset
+            self.batches.append(batch)
             with self._saved.open("ab") as saved:
                 saved.write(batch.data)
             committed = list(self._decoder.facts_of(batch))

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from pathlib import Path
 
 from fencepost.rehearse.facts import Fact
 from fencepost.rehearse.machine_contract import Clock
 from fencepost.rehearse.metadata_log import MetadataFollower
 from fencepost.rehearse.node_log import node_facts
+from fencepost.rehearse.record_batches import Batch
 from fencepost.rehearse.script import ZOOKEEPER, Script
 from fencepost.rehearse.servers import Exit, Servers
 from fencepost.rehearse.settings import data_folder
@@ -23,6 +25,7 @@ class Observer:
         self.state = State(script)
         self.facts: list[Fact] = []  # all so far
         self.exits: list[Exit] = []
+        self.on_poll: Callable[[list[Fact]], None] | None = None  # gets the new facts, and wants to see every write
         self._servers, self._clock = servers, clock
         self._nodes = {server.name: GrowingFile(logs / f"{server.name}.log") for server in script.servers}
         self._metadata: MetadataFollower | TransactionFollower
@@ -32,6 +35,10 @@ class Observer:
             self._metadata = MetadataFollower(folders, voters, logs / SAVED_METADATA)
         else:
             self._metadata = TransactionFollower(data_folder(ZOOKEEPER), logs / SAVED_METADATA)
+
+    @property
+    def committed_batches(self) -> list[Batch]:
+        return self._metadata.batches if isinstance(self._metadata, MetadataFollower) else []
 
     def poll(self) -> None:
         exits, now = self._servers.exits(), self._clock.time()
@@ -45,3 +52,5 @@ class Observer:
         self.state.set_running({name for name in self._nodes if self._servers.is_running(name)})
         self.facts += facts
         self.exits += exits
+        if self.on_poll is not None:
+            self.on_poll(facts)

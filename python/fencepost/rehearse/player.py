@@ -21,6 +21,8 @@ from fencepost.rehearse.triggers import Trigger
 # The program has checked that the outcome survives moving a step by this many seconds.
 LATE = 1.0
 _LEAD = 0.1  # lets the clients learn the time of 0 before it has come
+# An inspection looks after every write. Under a lasting load it looks twice per interval, which is in seconds.
+_LOOK_INTERVAL, _LOOKS_IN_BURST = 0.04, 600
 
 
 @dataclass
@@ -52,10 +54,35 @@ class Player:
         self._starts_after_stop: dict[str, float] = {}  # when each was due
         self._facts_seen = 0
         self._last_step = self._script.until + _LEAD  # a fault that began a little late still ends
+        self._strikes: dict[int, list[tuple[dict[str, Any], list[operator_requests.Request]]]] = {}  # by id of the step
+        self._looks_paid = 0.0  # the time at which the looks so far would have been due
 
     @property
     def zero(self) -> float:
         return self._play.zero
+
+    @property
+    def faults(self) -> list[dict[str, Any]]:
+        return self._play.faults
+
+    def is_impaired(self) -> bool:
+        """Whether a fault of a link or of a running server's disk lasts."""
+        disks = (
+            name for name in self._script.processes if self._slow_disks.get(name) or self._servers.has_failed_disk(name)
+        )
+        return bool(self._cuts.blocked()) or any(self._delays) or any(map(self._servers.is_running, disks))
+
+    def strikes(self) -> list[dict[str, Any] | None]:
+        """For each step, when it first changed something or reached a server, and whom it hit. None: it never did."""
+
+        def first_of(step: Step) -> dict[str, Any] | None:
+            tries = self._strikes.get(id(step), [])
+            return next((row for row, requests in tries if all(each.sent_at is not None for each in requests)), None)
+
+        return [first_of(step) for step in self._script.steps]
+
+    def refused_requests(self) -> list[operator_requests.Request]:
+        return [request for request in self._requests if request.error_code]
 
     def run(self) -> Play:
         """Returns when the scenario has ended and all processes are killed."""
@@ -67,7 +94,9 @@ class Player:
         for step in self._script.steps:
             if step.at_ms is not None:
                 self._plan(step.at_ms / 1000, step.text, partial(self._apply, step))
-        until = self._script.end
+        return self.play_on(self._script.end, ends_early)
+
+    def play_on(self, until: float, ends_early: Callable[[], bool]) -> float:
         while (now := self._now()) < until:
             self._observe()
             while self._agenda and self._agenda[0][0] <= self._now():
@@ -82,6 +111,12 @@ class Player:
     def _await_change(self, latest: float) -> None:
         before = self._now()
         is_urgent = any(trigger.fired < trigger.step.times for trigger in self._triggers)
+        if self._cluster.observer.on_poll is not None:
+            if self._looks_paid < before + _LOOKS_IN_BURST * _LOOK_INTERVAL:
+                self._looks_paid = max(self._looks_paid, before) + _LOOK_INTERVAL
+                is_urgent = True
+            else:
+                latest = min(latest, before + _LOOK_INTERVAL)
         self._clock.await_change(max(latest - before, 0), is_urgent)
         stall = self._now() - before
         if stall > LATE and not self._machine.is_virtual:
@@ -139,6 +174,19 @@ class Player:
             self._progress.event(t, f"  {name_of(controller)} is the controller")
 
     def _apply(self, step: Step) -> None:
+        rows, requests, waiting = len(self.faults), len(self._requests), len(self._starts_after_stop)
+        strike: dict[str, Any] = {"at_ms": round(self._now() * 1000), "controller": self._state.controller}
+        links = self._cuts.blocked(), sum(map(len, self._delays))
+        self._change(step)
+        if step.do == "heal" and links == (self._cuts.blocked(), sum(map(len, self._delays))):
+            return
+        if self.faults[rows:] or self._requests[requests:] or len(self._starts_after_stop) > waiting:
+            strike |= {
+                key: [n for row in self.faults[rows:] for n in row.get(key, [])] for key in ("who", "from", "to")
+            }
+            self._strikes.setdefault(id(step), []).append((strike, self._requests[requests:]))
+
+    def _change(self, step: Step) -> None:
         if step.do in operator_requests.KINDS:
             self._requests += operator_requests.send(self._cluster, step)
         elif step.do in ("cut", "heal", "delay", "reset"):

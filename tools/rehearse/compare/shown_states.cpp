@@ -64,7 +64,7 @@ StateValues running_values(model::NodeId node, const Recording& recording) {
     if (traits_of(fault.kind).ends_process) values.push_back({millis_of(fault.at), "false"});
   }
   for (const ShownFact& fact : recording.facts) {
-    const bool is_exit = fact.t > 0 && (fact.name == "stopped" || fact.name == "start_failed");
+    const bool is_exit = fact.t > 0 && (fact.name == "stopped" || fact.name == "halted" || fact.name == "start_failed");
     if (is_exit && has_field(fact, "node", setup.config.name_of(node))) values.push_back({fact.t, "false"});
   }
   sort_by_time(values);

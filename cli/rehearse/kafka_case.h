@@ -1,0 +1,38 @@
+// One scenario of `test --on-kafka`, from its file to its report.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cli/rehearse/rehearsed_file.h"
+#include "reports/test/test_report.h"
+#include "tools/rehearse/verdict/kafka_checks.h"
+
+namespace cli {
+
+struct KafkaCase {
+  std::string path;
+  sim::Plan plan{};  // with the first seed
+  scenarios::Value origin{};
+  std::vector<std::string> settings{};  // of --set
+  std::uint64_t plays = 0;              // with consecutive seeds; 0: the scenario is bad, or cannot be played
+  bool is_in_suite = false;
+  sim::Summary summary{};  // of the plays so far
+  reports::KafkaTest kafka{};
+  reports::TestedScenario tested{};
+};
+
+// nullopt: an option is wrong, which standard error has said.
+std::optional<KafkaCase> load_kafka_case(const std::string& path, const RunArguments& run, bool is_only_file);
+// Makes the scenario bad, if there is any reason.
+void refuse_case(KafkaCase& one, const std::vector<std::string>& reasons);
+
+std::string kafka_script(const KafkaCase& one, std::uint64_t nth_play);
+// Adds the next play. Returns whether the report refers to the play's folder.
+bool judge_kafka_play(KafkaCase& one, const scenarios::PlayEvidence& evidence, const std::string& folder);
+// Completes `tested` after the last play.
+void conclude_case(KafkaCase& one, const RehearseArguments& arguments);
+
+}  // namespace cli

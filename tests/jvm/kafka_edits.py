@@ -1,0 +1,43 @@
+"""Defects and a fix for Kafka's own classes. bytecode/EditMethod.java applies each to a copy of a released class."""
+
+import subprocess
+import sys
+from pathlib import Path
+
+HERE = Path(__file__).resolve().parent
+sys.path.insert(0, str(HERE.parents[1] / "python"))
+
+from fencepost.rehearse.distribution import from_maven  # noqa: E402
+from fencepost.rehearse.virtual.jdk import find_jdk, installed_homes  # noqa: E402
+
+RAFT, CONTROLLER = "org.apache.kafka.raft", "org.apache.kafka.controller"
+# These twelve were written down before the suite.
+KRAFT_DEFECTS = {
+    "votes-for-shorter-log": f"{RAFT}.QuorumState canGrantVote parameter 1 1",
+    "votes-twice": f"{RAFT}.QuorumState unattachedOrProspectiveCanGrantVote parameter 1 empty",
+    "minority-elects": f"{RAFT}.internals.EpochElection majoritySize return 1",
+    "election-state-not-read": f"{RAFT}.FileQuorumStateStore readElectionState return empty",
+    "no-check-quorum": f"{RAFT}.LeaderState timeUntilCheckQuorumExpires return 1000",
+    "election-outside-isr": f"{CONTROLLER}.PartitionChangeBuilder isValidNewLeader call contains 1",
+    "lagging-follower-stays": "kafka.cluster.Partition isFollowerOutOfSync return 0",
+    "joins-isr-at-once": "kafka.cluster.Partition isFollowerInSync return 1",
+    "never-truncates": "kafka.cluster.Partition truncateTo return void",
+}
+ZOOKEEPER_DEFECTS = {
+    "controller-writes-unguarded": (
+        "kafka.zk.KafkaZkClient$ kafka$zk$KafkaZkClient$$wrapRequestWithControllerEpochCheck parameter 1 -1"
+    ),
+    "always-unclean": (
+        "kafka.controller.PartitionLeaderElectionAlgorithms$ offlinePartitionLeaderElection parameter 3 1"
+    ),
+    "election-keeps-leader-epoch": "kafka.api.LeaderAndIsr newLeaderAndIsrWithBrokerEpoch one 0",
+}
+# The leader of Kafka 4.4 forgets its followers' log end offsets in every new epoch, as if `isNewLeader` were true.
+SKIPPED_EPOCH_FIX = "org.apache.kafka.server.replica.Replica resetReplicaState parameter 2 1"
+
+
+def write_classes(version: str, edit: str, folder: str) -> str:
+    asm = [f"--add-exports=java.base/jdk.internal.org.objectweb.asm{part}=ALL-UNNAMED" for part in ("", ".tree")]
+    java = [find_jdk(installed_homes()).tool("java"), *asm, "-cp", f"{from_maven(version).jars[0].parent}/*"]
+    subprocess.run([*java, HERE / "bytecode/EditMethod.java", folder, *edit.split()], check=True)
+    return folder

@@ -1,0 +1,78 @@
+#!/usr/bin/env python3
+"""`test --on-kafka` on released and changed classes of Kafka: `suite_test.py PROGRAM [TEST...]`. Speaks TAP."""
+
+import json
+import subprocess
+import sys
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "cli"))
+
+import tap
+from kafka_edits import KRAFT_DEFECTS, SKIPPED_EPOCH_FIX, ZOOKEEPER_DEFECTS, write_classes
+from place import Place
+from tap import has, same
+
+PLACE = Place(sys.argv[1])
+
+
+def results(*arguments):
+    command = [PLACE.program, "test", "--on-kafka", "--format", "json", *arguments]
+    done = subprocess.run(command, cwd=PLACE.name, capture_output=True, check=False)
+    assert done.stdout, done.stderr.decode()
+    return json.loads(done.stdout)["scenarios"]
+
+
+def broken(*arguments):
+    (result,) = results(*arguments)
+    return {row["name"] for row in result["invariants"] if not row["held"]}
+
+
+def test_releases():
+    """The suite passes on Kafka 4.4 and 3.9, and shows the skipped epoch in both"""
+    for version in ("4.4", "3.9"):
+        found = {row["name"]: row for row in results("--protocol", "--kafka-version", version)}
+        same([row["repeat"] for row in found.values() if row["exit"] != 0], [])
+        same(found["bug-skipped-epoch"]["kafka"]["bug"], "known")
+
+
+def test_fix():
+    """The skipped epoch's test fails on the release, and passes with the fix"""
+    same(broken("bug-skipped-epoch"), {"isr-complete", "acked-record-not-lost"})
+    (fixed,) = results("bug-skipped-epoch", "--classpath", write_classes("4.4", SKIPPED_EPOCH_FIX, PLACE.path("fix")))
+    same(fixed["exit"], 0)
+
+
+def test_defects():
+    """A defect in the bytecode of each mode breaks its invariant"""
+    votes = write_classes("4.4", KRAFT_DEFECTS["votes-for-shorter-log"], PLACE.path("votes"))
+    assert "quorum-leader-complete" in broken("stale-voter-runs", "--classpath", votes)
+    writes = write_classes("3.9", ZOOKEEPER_DEFECTS["controller-writes-unguarded"], PLACE.path("writes"))
+    assert "zombie-controller-writes-nothing" in broken("zk-deposed-controller-is-fenced", "--classpath", writes)
+
+
+def test_nothing_tested():
+    """A play is undecided if Kafka never starts, a producer never writes, or a fault never strikes"""
+    small = ["--brokers", "1", "--replicas", "1", "--controllers", "1", "--rate", "2/s", "--until", "5s"]
+    for words, options in [
+        ("num.io.threads", ["--set", "num.io.threads=0"]),
+        ("no record of p1 was acknowledged", ["--set", "max.request.size=1"]),
+        ("never struck", ["--fault", "start b1 at 1s"]),
+    ]:
+        (result,) = results(*small, *options)
+        same(result["exit"], 12)
+        has(json.dumps(result), words)
+
+
+def test_new_group_protocol():
+    """A group with the protocol of KIP-848 hands over the partitions of a dead member after the server's timeout"""
+    group = ["--kafka-version", "4.4", "--consumers", "2", "--rate", "6/s", "--set", "group.protocol=consumer"]
+    for key in ("group.consumer.session.timeout.ms", "group.consumer.min.session.timeout.ms"):
+        group += ["--set", f"{key}=10000"]
+    group += ["--set", "offsets.topic.num.partitions=1", "--fault", "crash app1 at 20s", "--until", "45s"]
+    (result,) = results(*group, "--expect", "reads_stopped <= 25s", "--expect", "reads_stopped >= 4s")
+    same(result["exit"], 0)
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

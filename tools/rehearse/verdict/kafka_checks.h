@@ -1,0 +1,29 @@
+// The verdict of `test --on-kafka`. It comes only from what the play has shown, and never from a run of the model.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/replay/recording.h"
+#include "sim/run/experiment/summary.h"
+#include "tools/rehearse/verdict/kafka_findings.h"
+
+namespace scenarios {
+
+// A play that ended early has no recording, but can have findings.
+struct PlayEvidence {
+  std::optional<sim::Recording> recording;
+  std::optional<KafkaFindings> findings;
+  std::string failure;  // why one of the two is missing
+};
+
+// Adds the play as one run, and returns its verdict. Plan::origins lists only the ignored settings that Kafka has not
+// got either.
+sim::Verdict add_play(sim::Summary& summary, const sim::Plan& plan, const sim::Moment& moment,
+                      const PlayEvidence& evidence);
+
+// Returns a sentence for each harm that the producers' settings permit in a short race, and that no play has shown.
+std::vector<std::string> unseen_races(const sim::Plan& plan, const sim::Summary& summary);
+
+}  // namespace scenarios

@@ -1,0 +1,30 @@
+// What the player has found while it watched a play of Kafka's code. python/fencepost/rehearse/inspection.py writes
+// these values to findings.json.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/run/run.h"
+
+namespace scenarios {
+
+// After "until", a play goes on for at most this long, until the nodes have recovered and the clients have finished.
+inline constexpr model::Duration kRecoveryMax = model::seconds(120);
+
+struct KafkaFindings {
+  // One for each invariant that a play of this mode can show. A broken one names the log file and its clock time.
+  std::vector<sim::Check> invariants;
+  std::vector<std::string> reports;        // sentences about harms and exits that break no invariant
+  std::vector<sim::RecordedFault> faults;  // that struck, each at its first time
+  bool writes_wait = false;                // at the end, a record had no answer
+  bool reads_wait = false;                 // at the end, a consumer had not read the last record of a partition
+};
+
+// `logs` is the folder of Kafka's logs. nullopt: the text does not have the findings of this plan.
+std::optional<KafkaFindings> read_kafka_findings(const std::string& text, const sim::Plan& plan,
+                                                 const std::string& logs);
+
+}  // namespace scenarios

@@ -1,0 +1,49 @@
+#include "tools/rehearse/verdict/kafka_settings.h"
+
+#include <algorithm>
+
+#include "sim/run/blind_spots.h"
+#include "tools/rehearse/script/played_scenario.h"
+#include "tools/rehearse/verdict/kafka_findings.h"
+
+namespace scenarios {
+namespace {
+
+bool has_key_below(const Value* tree, std::string_view key) {
+  if (tree == nullptr) return false;
+  return model::has_any(tree->items, [&](const Value& item) { return has_key_below(&item, key); }) ||
+         model::has_any(tree->members,
+                        [&](const Member& one) { return one.key == key || has_key_below(&one.value, key); });
+}
+
+void refuse_alterations(const Value& fault, std::vector<std::string>& refusals) {
+  const Value* config = fault.find("config");
+  if (config == nullptr) return;
+  for (const Member& member : config->members) {
+    if (member.key != "min.insync.replicas" && member.key != "unclean.leader.election.enable")
+      refusals.push_back("\"alter_config\": a play cannot alter " + member.key + "; set it in the topic's \"config\"");
+  }
+}
+
+}  // namespace
+
+KafkaSettings kafka_settings_of(sim::Plan plan, const Value& origin, const Value& played) {
+  KafkaSettings settings;
+  std::vector<sim::IgnoredSetting> written;
+  for (const sim::IgnoredSetting& setting : plan.origins.ignored) {
+    const bool is_written =
+        has_key_below(played.find("cluster"), setting.key) || has_key_below(played.find("clients"), setting.key);
+    if (is_written) written.push_back(setting);
+    if (!is_written || !is_played_key(setting.key)) settings.left_out.push_back(setting);
+  }
+  plan.origins.ignored = written;
+  plan.until = plan.until + kRecoveryMax;
+  for (const std::string& feature : sim::features_that_hide_records(plan))
+    settings.refusals.push_back("the checks of the records would be untrue with " + feature + "; remove the setting");
+  const Value* faults = origin.find("faults");
+  if (faults == nullptr) return settings;
+  for (const Value& fault : faults->items) refuse_alterations(fault, settings.refusals);
+  return settings;
+}
+
+}  // namespace scenarios

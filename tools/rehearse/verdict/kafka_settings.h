@@ -1,0 +1,19 @@
+// Sorts the settings that the model ignores, for a test on Kafka's code.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "scenarios/json/json_value.h"
+#include "sim/kernel/plan.h"
+
+namespace scenarios {
+
+struct KafkaSettings {
+  std::vector<sim::IgnoredSetting> left_out;  // Kafka does not get these either
+  std::vector<std::string> refusals;          // a sentence for each setting that would make the checks untrue
+};
+// `origin` is the plan's scenario, and `played` is what played_scenario() returns for it.
+KafkaSettings kafka_settings_of(sim::Plan plan, const Value& origin, const Value& played);
+
+}  // namespace scenarios

@@ -1,0 +1,53 @@
+#include "tools/rehearse/verdict/kafka_suite.h"
+
+#include <algorithm>
+#include <array>
+
+#include "model/rules/releases.h"
+
+namespace scenarios {
+namespace {
+
+struct SuiteRow {
+  std::string_view name;
+  std::string_view since;  // the first release that has the scenario's features
+  // How a known bug fails: the invariants that it may break, and the one expectation, which comes first in the file.
+  std::array<std::string_view, 5> breaks{};
+};
+
+// The other expectations of a bug's file bound its harm, and must hold.
+constexpr auto kSuiteRows = std::to_array<SuiteRow>({
+    {"bug-added-voter", "3.9.0", {"quorum-led"}},
+    {"bug-eligible-replica", "4.1.0", {"eligible-replicas-complete", "isr-complete", "acked-record-not-lost"}},
+    {"bug-raised-min-isr", "4.1.0", {"eligible-replicas-complete", "isr-complete", "acked-record-not-lost"}},
+    {"bug-refused-isr-change", "3.3.0", {"isr-complete", "acked-record-not-lost"}},
+    {"bug-removed-leader", "3.9.0", {"quorum-led"}},
+    {"bug-skipped-epoch", "3.3.0", {"isr-complete", "acked-record-not-lost"}},
+    {"eligible-replica-leads", "4.1.0"},
+    {"returning-voter-waits", "4.0.0"},
+    {"voters-change", "3.9.0"},
+});
+
+}  // namespace
+
+bool is_in_kafka_suite(std::string_view name, const std::string& version, std::string_view mode) {
+  const auto release = model::release_of(version);
+  if (name.starts_with("zk-")) return mode != "kraft" && release < model::release_of("4.0.0");
+  const auto* const row = std::ranges::find(kSuiteRows, name, &SuiteRow::name);
+  return mode != "zookeeper" && release >= model::release_of(row == kSuiteRows.end() ? "3.3.0" : row->since);
+}
+
+std::string_view standing_of_bug(std::string_view name, const sim::Summary& summary) {
+  const auto* const row = std::ranges::find(kSuiteRows, name, &SuiteRow::name);
+  if (row == kSuiteRows.end() || row->breaks.front().empty() || summary.runs.empty()) return "";
+  if (summary.worst.verdict == sim::Verdict::passed) return "not seen";
+  const auto is_documented = [&](const sim::Check& check) {
+    if (!prevents_pass(check)) return true;
+    if (check.state != sim::CheckState::broken) return false;
+    return check.subject == sim::Check::Subject::expectation ? check.row == 0
+                                                             : model::is_among(row->breaks, check.name);
+  };
+  return std::ranges::all_of(summary.checks, is_documented) ? "known" : "";
+}
+
+}  // namespace scenarios

@@ -1,0 +1,13 @@
+// The harms of a play of Kafka's code, with the definitions of sim/run/impact/harms.h.
+#pragma once
+
+#include "sim/replay/recording.h"
+#include "tools/rehearse/verdict/kafka_findings.h"
+
+namespace scenarios {
+
+// A measure that no recording shows, such as a quantile, keeps Doubt::no_figures. A recording has only the longest stop
+// within a period of slow traffic; the time with stops then has Doubt::unseen_waits, and both bounds.
+sim::Harms recorded_harms(const sim::Plan& plan, const sim::Recording& recording, const KafkaFindings& findings);
+
+}  // namespace scenarios
