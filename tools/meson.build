@@ -98,13 +98,13 @@ tools_sources = with_rules + files(
   'rehearse/script/refusals.cpp',
   'rehearse/script/scaling.cpp',
   'rehearse/script/script.cpp',
-  'remedies/advice_report.cpp',
-  'remedies/trials.cpp',
   'rehearse/verdict/kafka_checks.cpp',
   'rehearse/verdict/kafka_findings.cpp',
   'rehearse/verdict/kafka_settings.cpp',
   'rehearse/verdict/kafka_suite.cpp',
   'rehearse/verdict/recorded_harms.cpp',
+  'remedies/advice_report.cpp',
+  'remedies/trials.cpp',
 )
 
 # Four tools share one library, because each further unity group instantiates the same templates again.

@@ -70,11 +70,12 @@ class Inspection:
         if now < self._next_check:
             return False
         self._next_check = now + 1
-        if recovery.waiting_producers():
-            return False
-        if self._reading & recovery.waiting_consumers().keys():
-            return False
-        return self._player.is_impaired() or all(duty.is_done for duty in recovery.duties())
+        waiting = {*recovery.waiting_producers(), *(self._reading & recovery.waiting_consumers().keys())}
+        if self._player.is_impaired():
+            return not waiting
+        # Once the nodes have done all that they can, more time does not help the client of an unavailable topic.
+        can_finish = any(each.name in waiting and recovery.is_available(each.topic) for each in self._script.clients)
+        return not can_finish and all(duty.is_done for duty in recovery.duties())
 
     def _look(self, facts: list[Fact]) -> None:
         committed = self._cluster.observer.committed_batches[self._batches_seen :]

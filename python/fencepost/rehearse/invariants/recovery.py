@@ -126,7 +126,7 @@ class Recovery:
     def _partitions_of(self, topic: str) -> list[str]:
         return [each for each in self._stored.partitions if split_partition(each)[0] == topic]
 
-    def _is_available(self, topic: str) -> bool:
+    def is_available(self, topic: str) -> bool:
         def takes_writes(partition: str) -> bool:
             least = max(map(int, self._stored.values_of(partition, "min.insync.replicas", "1")))
             return self._is_led(partition) and len(self._stored.partitions[partition]["isr"]) >= least
@@ -136,15 +136,15 @@ class Recovery:
 
     def _of_clients(self) -> Iterator[Duty]:
         writers, readers = self.waiting_producers(), self.waiting_consumers()
-        for producer in (each for each in self._script.producers if self._is_available(each.topic)):
+        for producer in (each for each in self._script.producers if self.is_available(each.topic)):
             complaint = f"{producer.count - self._answers[producer.name]} records of {producer.name} have no answer"
             yield Duty("writes-answered", producer.name not in writers, producer.name, complaint)
         for name, consumer in self._consumers.items():
-            has_coordinator = not consumer.config.get("group.id") or self._is_available(OFFSETS_TOPIC)
+            has_coordinator = not consumer.config.get("group.id") or self.is_available(OFFSETS_TOPIC)
             has_certain_position = all(self._has_position(consumer, each) for each in readers.get(name, []))
             if (
                 name in self._stored.awake
-                and self._is_available(consumer.topic)
+                and self.is_available(consumer.topic)
                 and has_coordinator
                 and has_certain_position
             ):
