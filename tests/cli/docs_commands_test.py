@@ -25,7 +25,6 @@ TESTED_ELSEWHERE = {
     "docs/guide/questions.md": "check_readme.py runs its commands, which read no file, and checks their answers",
 }
 VERDICTS = {0, 10, 11, 12, 14}  # Any other exit code means that the command could not do its work.
-REHEARSE = "fencepost rehearse "  # needs a real Kafka, and so has a test of its own
 RUNS_MAX, SEEDS_MAX, PAIRS_MAX = 200, 2, 3
 
 # A command starts a line, or follows a pipe, `&&`, `;` or `(`. It ends before the next of these, a comment or a `>`.
@@ -42,6 +41,11 @@ READERS_FILES = {
     "topics.txt": {"topics.txt": TOPICS},
     "ours.json": {"ours.json": source("scenarios", "library", "leader-crash.json")},
 }
+
+
+def needs_kafka(command):
+    """Such commands have a test of their own."""
+    return command.startswith("fencepost rehearse ") or "--on-kafka" in command
 
 
 def commands_in(text):
@@ -88,7 +92,7 @@ def failures_of(text, program):
     }
     failures = []
     for command in commands_in(text):
-        if command.startswith(REHEARSE):
+        if needs_kafka(command):
             continue
         supply_files(place, command)
         # The shell expands globs and variables. With exec, a signal gives a negative exit code.
@@ -131,10 +135,15 @@ def test_installed():
 def test_rehearsals():
     """Each rehearsal of the docs is ready to be played in a clone, unless it needs root"""
     place = Place(PROGRAM)
-    commands = [each for page in PAGES for each in commands_in(source(page)) if each.startswith(REHEARSE)]
+    commands = [each for page in PAGES for each in commands_in(source(page)) if needs_kafka(each)]
     assert len(commands) > 10, commands
     for command in commands:
-        if "--kafka-home" not in command and "--classpath" not in command:
+        if "--kafka-home" in command or "--classpath" in command:
+            continue
+        if "--on-kafka" in command:  # it gets as far as the missing player
+            result = place.run(*shlex.split(command)[1:], env={"FENCEPOST_PYTHON": "./no-python"})
+            assert result.returncode == 69, f"{command}: {result.out}{result.err}"
+        else:
             # A client has no dry run, so rehearse_client_test.py covers that option.
             arguments = shlex.split(re.sub(r"--client '.*?'", "", command))[1:]
             result = place.run(*arguments, "--dry-run", "--out", place.name, cwd=ROOT)
