@@ -31,7 +31,8 @@ std::vector<std::string> kafka_suite_files(const RunArguments& run) {
   const std::string version = scenarios::kafka_version_of(run.version);
   std::erase_if(files,
                 [&](const auto& file) { return !scenarios::is_in_kafka_suite(name_of(file), version, run.mode); });
-  std::ranges::stable_partition(files, [](const std::string& file) { return !name_of(file).starts_with("bug-"); });
+  std::stable_partition(files.begin(), files.end(),
+                        [](const std::string& file) { return !name_of(file).starts_with("bug-"); });
   if (files.empty())
     print_error(fmt::format("fencepost test: the suite has nothing for this mode of Kafka {}\n", version));
   return files;

@@ -8,8 +8,9 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "cli"))
 
-import tap
 from kafka_edits import KRAFT_DEFECTS, SKIPPED_EPOCH_FIX, ZOOKEEPER_DEFECTS, write_classes
+
+import tap
 from place import Place
 from tap import has, same
 
