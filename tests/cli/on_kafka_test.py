@@ -166,15 +166,21 @@ def test_suite():
     same(PLACE.run("test", *files).returncode, 0)
 
 
-def test_known_bug():
-    """A bug's test is known only if it fails in the documented way, and only in the suite"""
+def played_bug(*arguments, invariant=None, lost=0):
+    """Uses an installation whose suite has only the skipped epoch."""
     program = Path(PLACE.path("own/bin/fencepost"))
     PLACE.write(
         "own/share/fencepost/scenarios/kafka/bug-skipped-epoch.json", (SUITE / "bug-skipped-epoch.json").read_text()
     )
-    program.parent.mkdir()
+    program.parent.mkdir(exist_ok=True)
     shutil.copy(PLACE.program, program)
     struck = {"strikes": saved("findings")["strikes"] * 4}
+    with mock.patch.object(PLACE, "program", str(program)):
+        return played(*arguments, findings=struck | (breach(invariant) if invariant else {}), recording=with_loss(lost))
+
+
+def test_known_bug():
+    """A bug's test is known only if it fails in the documented way, and only in the suite"""
     for what, invariant, lost, code, word in [
         ("--protocol", "acked-record-not-lost", 1, 0, "known"),
         ("--protocol", None, 0, 0, "not seen"),
@@ -182,8 +188,7 @@ def test_known_bug():
         ("--protocol", "clean-election", 1, 10, "FAIL"),
         ("bug-skipped-epoch", "acked-record-not-lost", 1, 10, "FAIL"),
     ]:
-        with mock.patch.object(PLACE, "program", str(program)):
-            result = played(what, findings=struck | (breach(invariant) if invariant else {}), recording=with_loss(lost))
+        result = played_bug(what, invariant=invariant, lost=lost)
         same((result.returncode, result.out[: len(word)]), (code, word))
 
 
