@@ -31,9 +31,10 @@ std::optional<sim::Plan> plan_with_remedy(RunArguments run, const LoadedPlan& lo
   for (remedies::Option& option : options) add_remedy_option(option, run);
   // The files of a real cluster were read for their own release, and another release may read them differently.
   if (run.cluster && std::ranges::count(options, "--kafka-version", &remedies::Option::name) > 0) {
-    const std::optional<std::string> story = run.cluster->story_with_version(run.version);
-    if (!story) return std::nullopt;
-    run.cluster->described.story = *story;
+    std::optional<RealCluster> upgraded = run.cluster->read_again(run.version, run.cluster->changes);
+    if (!upgraded) return std::nullopt;
+    run.cluster->described = std::move(upgraded->described);
+    run.cluster->version = run.version;
   }
   run.seed = loaded.plan.seed;
   run.invariants.clear();

@@ -11,6 +11,7 @@
 #include "model/time.h"
 #include "scenarios/plan/scenario_edits.h"
 #include "sim/run/exit_codes.h"
+#include "tools/cluster_files/cluster_changes.h"
 #include "tools/cluster_files/what_if.h"
 
 namespace cli {
@@ -26,8 +27,10 @@ struct RealCluster {
   scenarios::WhatIfCluster described;
   std::vector<std::string> assumptions;  // what the files leave open
   std::string origins{};                 // the same as JSON; only for `new`
-  // Returns the story that the same files give with another --kafka-version, or nullopt. It prints nothing.
-  std::function<std::optional<std::string>(const std::string&)> story_with_version{};
+  // Reads the same files with another --kafka-version or other changes, and prints nothing. nullopt: they do not fit.
+  std::function<std::optional<RealCluster>(const std::string&, const scenarios::ClusterChanges&)> read_again{};
+  std::string version{};  // the files were read with these two
+  scenarios::ClusterChanges changes{};
   std::vector<std::string> paths{};  // of the files that were read
 };
 

@@ -33,7 +33,21 @@ std::vector<std::string> assumptions_of(const scenarios::DescribedCluster& clust
   for (const std::string& assumption : cluster.assumptions) {
     if (!model::is_among(cluster.knowledge.not_understood, assumption)) lines.push_back("assumed: " + assumption);
   }
+  if (cluster.knowledge.has_source_code) lines.emplace_back(scenarios::kApplicationsNote);
   return lines;
+}
+
+RealCluster cluster_to_run(const scenarios::DescribedCluster& described, const scenarios::ClusterFiles& files) {
+  const scenarios::ClusterKnowledge& known = described.knowledge;
+  return {.described = {described.scenario,
+                        described.placed_topics,
+                        known.not_understood,
+                        !known.unknown_racks.empty(),
+                        {known.ignored_settings.begin(), known.ignored_settings.end()}},
+          .assumptions = assumptions_of(described),
+          .version = files.version,
+          .changes = files.changes,
+          .paths = files.paths};
 }
 
 }  // namespace
@@ -75,6 +89,7 @@ std::optional<bool> eligible_leader_replicas_in(const std::vector<std::string>& 
 
 void choose_release(const RunArguments& run, scenarios::ClusterFiles& files) {
   files.version = run.version;
+  files.changes = scenarios::cluster_changes_of(run.edits, run.settings);
   files.mode = run.mode;
   files.has_eligible_leader_replicas = eligible_leader_replicas_in(run.settings);
   // If the files have the other mode, --mode asks what would happen after a migration. The loader then changes the
@@ -100,24 +115,19 @@ std::optional<RealCluster> real_cluster(const char* command, const RunArguments&
   }
   const std::optional<scenarios::DescribedCluster> described = described_cluster(*files, exit);
   if (!described) return std::nullopt;
-  const scenarios::ClusterKnowledge& known = described->knowledge;
-  RealCluster cluster{{described->scenario,
-                       described->placed_topics,
-                       known.not_understood,
-                       !known.unknown_racks.empty(),
-                       {known.ignored_settings.begin(), known.ignored_settings.end()}},
-                      assumptions_of(*described)};
+  RealCluster cluster = cluster_to_run(*described, *files);
   if (!files->understood_command.empty())
     print_error(
         "fencepost: some files were not understood. If they do not affect the cluster, name only the others:\n  " +
         files->understood_command + "\n");
   if (std::string_view(command) == "new") cluster.origins = json_of(scenarios::origins_of(*described, *files));
-  cluster.paths = files->paths;
-  cluster.story_with_version = [given = *std::move(files)](const std::string& version) {
-    scenarios::ClusterFiles upgraded = given;
-    upgraded.version = version;
-    const std::optional<scenarios::DescribedCluster> other = scenarios::describe_cluster(upgraded).value;
-    return other ? std::optional(other->scenario) : std::nullopt;
+  cluster.read_again = [given = *std::move(files)](const std::string& version,
+                                                   const scenarios::ClusterChanges& changes) {
+    scenarios::ClusterFiles changed = given;
+    changed.version = version;
+    changed.changes = changes;
+    const std::optional<scenarios::DescribedCluster> other = scenarios::describe_cluster(changed).value;
+    return other ? std::optional(cluster_to_run(*other, changed)) : std::nullopt;
   };
   return cluster;
 }

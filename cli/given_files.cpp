@@ -136,6 +136,7 @@ class FileGatherer {
     for (ClusterFile& file : all) {
       if (files_.topics && file.text == files_.topics->text) continue;
       scenarios::FileRole role = scenarios::role_of_file(file.name, file.text);
+      files_.has_source_code |= role.is_source_code;
       if (role.kinds.empty() && (role.unread.empty() || is_scenario(file.text))) continue;
       if (!role.kinds.empty() && is_hidden_or_backup(file.name))
         role = {{}, {{"holds settings or topics, but is hidden or a backup"}}};

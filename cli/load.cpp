@@ -123,9 +123,24 @@ bool plant(const RunArguments& arguments, sim::Plan& plan) {
   return is_good;
 }
 
+// The model ignores the defaults of new topics, but the reader of a cluster's files has used them.
+std::vector<std::vector<scenarios::Problem>> apply_typed_settings(const RunArguments& arguments, sim::Plan& plan) {
+  std::vector<std::vector<scenarios::Problem>> problems = scenarios::apply_settings(plan, arguments.settings);
+  if (!arguments.has_cluster_files() || (arguments.cluster && arguments.cluster->described.placed_topics.empty()))
+    return problems;
+  for (std::size_t i = 0; i < problems.size(); ++i) {
+    const std::map<std::string, std::int32_t> used =
+        scenarios::cluster_changes_of({}, {arguments.settings[i]}).defaults;
+    if (used.empty()) continue;
+    std::erase_if(problems[i], [](const scenarios::Problem& one) { return one.code == "not-modelled"; });
+    std::erase_if(plan.origins.ignored, [&](const sim::IgnoredSetting& one) { return used.contains(one.key); });
+  }
+  return problems;
+}
+
 bool set(const RunArguments& arguments, sim::Plan& plan) {
   bool is_good = true;
-  std::vector<std::vector<scenarios::Problem>> problems = scenarios::apply_settings(plan, arguments.settings);
+  std::vector<std::vector<scenarios::Problem>> problems = apply_typed_settings(arguments, plan);
   for (std::size_t i = 0; i < problems.size(); ++i) {
     const bool is_shared = i < arguments.shared_settings;
     for (scenarios::Problem& problem : problems[i]) {
@@ -213,6 +228,11 @@ scenarios::Result<std::string> base_text(const std::string& path, const RunArgum
   }
   if (arguments.cluster) {
     scenarios::WhatIfCluster cluster = arguments.cluster->described;
+    // A side of `compare` or a remedy has other options than those with which the files were read.
+    const scenarios::ClusterChanges changes = scenarios::cluster_changes_of(arguments.edits, arguments.settings);
+    if (changes != arguments.cluster->changes)
+      cluster =
+          arguments.cluster->read_again(arguments.cluster->version, changes).value_or(*arguments.cluster).described;
     if (arguments.served) cluster.placed_topics.clear();  // a real application must see the real partition counts
     return {scenarios::what_if_scenario(cluster, arguments.edits), {}, {}};
   }
@@ -376,7 +396,7 @@ std::optional<sim::Plan> reloaded_plan(const std::string& path, RunArguments arg
   std::optional<sim::Plan> plan = load_plan(path, arguments).value;
   if (!plan) return std::nullopt;
   sim::set_seed(*plan, arguments.seed.value_or(plan->seed));
-  const std::vector<std::vector<scenarios::Problem>> problems = scenarios::apply_settings(*plan, arguments.settings);
+  const std::vector<std::vector<scenarios::Problem>> problems = apply_typed_settings(arguments, *plan);
   for (std::size_t i = 0; i < problems.size(); ++i) {
     const bool is_refused =
         std::ranges::count(problems[i], scenarios::Problem::Severity::error, &scenarios::Problem::severity) > 0;

@@ -42,6 +42,7 @@ tools_sources = with_rules + files(
   'audit/search/loss_sizes.cpp',
   'audit/search/worst.cpp',
   'cluster_files/broker_racks.cpp',
+  'cluster_files/cluster_changes.cpp',
   'cluster_files/compose_stacks.cpp',
   'cluster_files/deployments/compose.cpp',
   'cluster_files/deployments/compose_services.cpp',

@@ -245,7 +245,7 @@ std::optional<scenarios::AuditInput> input_of_files(const AuditArguments& argume
   scenarios::AuditInput input = input_of_cluster(*described, *usual, scenario_of, arguments);
   input.files = files->paths;
   input.understood_command = files->understood_command;
-  input.editable = editable_files(*files);
+  if (!input.knowledge.is_reshaped) input.editable = editable_files(*files);
   input.reread = [given = *files, is_open = input.releases.size() > 1, &arguments](const scenarios::FileTexts& texts,
                                                                                    const sim::Plan& plan) {
     return input_with_texts(given, texts, is_open ? &plan : nullptr, arguments);

@@ -182,9 +182,12 @@ Wrong read_audit(const Texts& texts, AuditArguments& audit) {
   const bool has_cluster = run.has_cluster_files() || !audit.collect.bootstrap_server.empty();
   if (!run.edits.faults.empty() || !run.edits.rate.empty() || !run.edits.consumers.empty() || !run.edits.until.empty())
     return "the audit chooses its own faults and clients; give --fault, --rate, --consumers and --until to run";
-  if (has_cluster && run.edits.any())
-    return "the audit's fixes are for the cluster as it is; save a changed cluster with new, and audit that file";
-  if (run.files.empty() && run.edits.any()) run.files.emplace_back();
+  const scenarios::ScenarioEdits layout{
+      .brokers = run.edits.brokers, .replicas = run.edits.replicas, .racks = run.edits.racks};
+  if (has_cluster && run.edits != layout)
+    return "only --brokers, --replicas, --racks and --set change an audited cluster; save other changes with new, and "
+           "audit that file";
+  if (run.files.empty() && !has_cluster && run.edits.any()) run.files.emplace_back();
   if (run.files.empty() != has_cluster) return "give either a scenario or --from, --topics or --bootstrap-server";
   std::optional<model::Duration> repair;
   if (auto wrong = read_length("--repair", texts.repair, repair)) return wrong;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "scenarios/json/json_edits.h"
 #include "scenarios/plan/key_tables.h"
 
 namespace scenarios {
@@ -13,11 +14,6 @@ bool is_ignored_key(std::string_view key) {
   return is_unmodelled<model::BrokerSettings>(key) || is_unmodelled<model::TopicConfig>(key) ||
          is_unmodelled<model::ProducerConfig>(key) || is_unmodelled<model::ConsumerConfig>(key) ||
          std::ranges::binary_search(librdkafka_keys(), key);
-}
-
-const Value& part_or_null(const Value& object, std::string_view key) {
-  static const Value kNull;
-  return object.find(key) == nullptr ? kNull : *object.find(key);
 }
 
 }  // namespace

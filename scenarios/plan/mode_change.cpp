@@ -9,9 +9,9 @@
 #include "scenarios/json/value_tree.h"
 #include "scenarios/plan/apply_key.h"
 #include "scenarios/plan/expectations.h"
+#include "scenarios/plan/layout_edits.h"
 #include "scenarios/plan/own_invariants.h"
 #include "scenarios/plan/places.h"
-#include "scenarios/plan/rack_edits.h"
 #include "scenarios/plan/vacuous_expectations.h"
 
 namespace scenarios {

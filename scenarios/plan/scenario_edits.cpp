@@ -8,9 +8,9 @@
 #include "scenarios/json/decode.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/json/value_tree.h"
+#include "scenarios/plan/layout_edits.h"
 #include "scenarios/plan/plan_builder.h"
 #include "scenarios/plan/plan_reader.h"
-#include "scenarios/plan/rack_edits.h"
 #include "scenarios/plan/rolling_restart.h"
 #include "scenarios/plan/spoken.h"
 #include "sim/kernel/session.h"
@@ -19,13 +19,6 @@ namespace scenarios {
 namespace {
 
 constexpr std::int64_t kDefaultBrokers = 3, kLargestCount = 1'000'000;
-
-Value without_place(Value tree) {
-  Value nowhere;
-  nowhere.at.line = nowhere.at.column = 0;
-  move_to(tree, nowhere);
-  return tree;
-}
 
 Value typed_value(const std::string& text) {
   Value value;
@@ -56,33 +49,27 @@ void edit_topics(const ScenarioEdits& edits, Value& cluster, Problems& problems)
   Value& topics = member_in(cluster, "topics");
   if (topics.members.empty()) problems.error("conflict", cluster, option + " needs a topic, and the scenario has none");
   for (Member& topic : topics.members) {
+    if (topic.value.is_integer())
+      topic.value = without_place(tree_of_json(R"({"partitions": )" + topic.value.text + "}"));
     const Value* partitions = topic.value.find("partitions");
     if (partitions == nullptr) continue;
-    if (partitions->is_array()) {
+    if (!partitions->is_array()) {
+      if (!edits.partitions.empty()) member_in(topic.value, "partitions") = typed_value(edits.partitions);
+      if (!edits.replicas.empty()) member_in(topic.value, "replicas") = typed_value(edits.replicas);
+    } else if (!edits.partitions.empty()) {
       problems.error("conflict", *partitions,
-                     option + " conflicts with the replicas that the file lists for " + topic.key,
+                     "--partitions conflicts with the replicas that the file lists for " + topic.key,
                      R"(write numbers instead: "partitions": 3, "replicas": 3)");
-      continue;
     }
-    if (!edits.partitions.empty()) member_in(topic.value, "partitions") = typed_value(edits.partitions);
-    if (!edits.replicas.empty()) member_in(topic.value, "replicas") = typed_value(edits.replicas);
   }
-}
-
-void edit_brokers(const std::string& count, Value& cluster, Problems& problems) {
-  if (const Value* ids = cluster.find("brokers"); ids != nullptr && ids->is_array()) {
-    return problems.error("conflict", *ids, "--brokers conflicts with the broker ids that the file lists",
-                          "change the file instead");
-  }
-  member_in(cluster, "brokers") = typed_value(count);
+  if (!edits.replicas.empty()) resize_listed_replicas(typed_value(edits.replicas), cluster, problems);
 }
 
 void edit_controllers(const ScenarioEdits& edits, Value& cluster, Problems& problems) {
   const Value *known = cluster.find("controllers"), *brokers = cluster.find("brokers");
   const bool was_combined = known != nullptr && std::ranges::any_of(known->items, &Value::is_string);
   if (!edits.is_combined && !was_combined) {
-    member_in(cluster, "controllers") = typed_value(edits.controllers);
-    return;
+    return resize_controllers_in(typed_value(edits.controllers), cluster);
   }
   const auto size_of = [](const Value* servers) {
     if (servers == nullptr) return kDefaultBrokers;
@@ -128,15 +115,10 @@ void edit_latency(const std::string& takes, Value& cluster, Problems& problems) 
 }
 
 void edit_servers(const ScenarioEdits& edits, Value& cluster, Problems& problems) {
-  if (lists_brokers_in_racks(cluster) && !(edits.brokers.empty() && edits.racks.empty())) {
-    const std::string option = edits.racks.empty() ? "--brokers" : "--racks";
-    return problems.error("conflict", *cluster.find("racks"), option + " conflicts with the racks that the file lists",
-                          R"(change "racks" in the file, or remove it and use --racks)");
-  }
-  if (!edits.brokers.empty()) edit_brokers(edits.brokers, cluster, problems);
+  if (!edits.brokers.empty()) resize_brokers_in(typed_value(edits.brokers), cluster, problems);
   const bool is_kraft = cluster.find("mode") != nullptr && cluster.find("mode")->text == "kraft";
   if (is_kraft && (edits.is_combined || !edits.controllers.empty())) edit_controllers(edits, cluster, problems);
-  if (!edits.racks.empty()) spread_over_racks(typed_value(edits.racks), cluster, problems);
+  if (!edits.racks.empty()) resize_racks_in(typed_value(edits.racks), cluster, problems);
   if (!edits.latency.empty()) edit_latency(edits.latency, cluster, problems);
 }
 
@@ -230,6 +212,7 @@ void apply_edits(const ScenarioEdits& edits, Value& root, Problems& problems) {
   if (!edits.consumers.empty()) edit_consumers(edits.consumers, root, problems);
   if (!edits.library.empty()) edit_library(edits.library, root, problems);
   if (!edits.until.empty()) member_in(root, "until") = typed_value(edits.until);
+  for (const JsonEdit& edit : edits.of_remedy) apply_json_edit(edit, root);
 }
 
 std::string place_unplaced_clients(const std::string& client_rack, Value& root) {

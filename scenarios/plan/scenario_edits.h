@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "model/time.h"
-#include "scenarios/json/json_value.h"
+#include "scenarios/json/json_edits.h"
 
 namespace scenarios {
 
@@ -20,6 +20,7 @@ struct ScenarioEdits {
   bool is_combined = false;  // the first brokers are the controllers
   // The window of a fault without a time has this length, if several variants share it. 0: the settings decide.
   model::Duration period{};
+  std::vector<JsonEdit> of_remedy{};  // changes for which no option exists; they come last
   bool operator==(const ScenarioEdits&) const = default;
   bool any() const { return *this != ScenarioEdits{}; }
 };

@@ -5,6 +5,7 @@
 
 #include "model/rules/rules.h"
 #include "scenarios/json/lookalikes.h"
+#include "scenarios/json/suggest.h"
 #include "scenarios/plan/apply_key.h"
 #include "scenarios/plan/client_partitions.h"
 #include "scenarios/plan/consistency.h"
@@ -104,6 +105,21 @@ Complaint apply_to_topics(model::ClusterConfig& config, std::string_view key, st
   return apply_key({}, key, text, probe);
 }
 
+// "orders:min.insync.replicas". No key and no topic has a colon in its name.
+Complaint apply_to_one_topic(model::ClusterConfig& config, std::string_view written, std::string_view text) {
+  const std::string name(written.substr(0, written.find(':'))), key(written.substr(name.size() + 1));
+  const auto topic = std::ranges::find(config.topics, name, &TopicConfig::name);
+  if (topic == config.topics.end()) {
+    std::vector<std::string_view> known;
+    for (const TopicConfig& one : config.topics) known.emplace_back(one.name);
+    return {false, true, "unknown-topic", "\"" + name + "\" is not a topic",
+            did_you_mean_or_list(name, known, "topics")};
+  }
+  if (is_unmodelled<TopicConfig>(key))
+    return {false, true, "not-modelled", "\"" + key + "\" has no effect in the model", "leave out the topic's name"};
+  return apply_key({}, key, text, *topic);
+}
+
 // What one owner of a key says about the new value.
 struct OwnerReply {
   std::string owner;
@@ -158,6 +174,7 @@ Complaint merge_replies(const std::vector<OwnerReply>& replies) {
 Complaint apply_to_cluster(const sim::Plan& plan, model::ClusterConfig& config, const ScopedKey& scoped,
                            std::string_view text) {
   const std::string_view key = scoped.key;
+  if (key.find(':') != std::string_view::npos) return apply_to_one_topic(config, key, text);
   // A plan does not record which topics have inherited their value.
   if (scoped.only == KeyOwner::cluster && find_setting<TopicConfig>(key) != nullptr) {
     return {false, true, "conflict", "the brokers' " + std::string(key) + " is only the default of the topics",
@@ -185,7 +202,8 @@ std::vector<Problem> apply_setting(sim::Plan& plan, std::string_view assignment)
     complaint = {false, true, "bad-value", "\"" + std::string(assignment) + "\" is not of the form key=value", {}};
   } else {
     model::ClusterConfig config = plan.config;
-    const ScopedKey scoped = scoped_key_of(assignment.substr(0, equals));
+    const std::string_view written = assignment.substr(0, equals);
+    const ScopedKey scoped = written.find(':') == std::string_view::npos ? scoped_key_of(written) : ScopedKey{written};
     const std::string_view text = assignment.substr(equals + 1);
     const bool is_acks = scoped.key == "acks" && scoped.reaches(KeyOwner::producer);
     complaint = is_acks ? apply_acks(plan, config, text) : apply_to_cluster(plan, config, scoped, text);

@@ -81,6 +81,11 @@ struct ClusterKnowledge {
   std::int32_t default_replicas = 0;  // default.replication.factor; 0: no file has the settings of a broker
   std::vector<SettingSource> sources{};
   std::set<std::string> ignored_settings{};  // "key=value" of those that can hide a harm (sim/run/blind_spots.h)
+  bool has_source_code = false;
+  bool is_reshaped = false;  // options have changed the cluster, so no command and no patch fits the real one
 };
+
+inline constexpr std::string_view kApplicationsNote =
+    "Applications are not examined: their code may create other topics or set acks.";
 
 }  // namespace scenarios

@@ -42,6 +42,8 @@ class Builder {
     ClusterKnowledge& known = cluster_.knowledge;
     known.is_invented =
         (known.has_made_up_brokers && !files_.unread.empty()) || (known.has_made_up_topic && input_.hides_settings);
+    known.has_source_code = files_.has_source_code;
+    known.is_reshaped = files_.changes != ClusterChanges{};
     note_warnings(result.warnings, cluster_.knowledge);
     if (result.errors.empty()) result.value = std::move(cluster_);
     return result;
@@ -63,6 +65,7 @@ class Builder {
     if (!decision) return;
     use_release(*decision);
     for (NodeFile& node : nodes_) read_settings(decision->profile, sketch_.is_kraft, node);
+    change_defaults(files_.changes, nodes_);
     const std::optional<SketchProducer> producer = read_producer(decision->profile, input_);
     if (input_.has_errors()) return;
     const std::vector<std::int32_t> assumed = decide_nodes(nodes_, std::move(listed), sketch_, input_);
@@ -76,11 +79,15 @@ class Builder {
     note_origins(nodes_, sketch_, topics, input_);
     note_ignored_settings(topics);
     assume_topics(nodes_, topics, input_);
-    // Kafka places replicas by racks only if the brokers have broker.rack.
-    const bool knows_racks = !sketch_.racks.empty() || !input_.knowledge.unknown_racks.empty();
+    // Kafka places replicas by racks only if the brokers have broker.rack. --broker-racks describes the brokers before
+    // any change.
+    const bool knows_racks = !sketch_.racks.empty() || !input_.knowledge.unknown_racks.empty() ||
+                             files_.changes.racks + files_.changes.brokers > 0;
     if (knows_racks) take_broker_racks();
+    change_layout(files_.changes, sketch_, topics);
     cluster_.placed_topics = place_topics(nodes_, sketch_, topics, input_);
     if (!knows_racks) take_broker_racks();
+    if (files_.changes.racks > 0) settle_racks();
     if (input_.has_errors()) return;
     use_topics(choose_topics(topics, topic_defaults(sketch_, decision->profile), sketch_.down, input_));
     if (input_.has_errors()) return;
@@ -127,6 +134,10 @@ class Builder {
     problem.code = "bad-value";
     problem.message = move_brokers(files_.broker_racks, sketch_);
     if (!problem.message.empty()) return input_.errors.push_back(problem);
+    settle_racks();
+  }
+
+  void settle_racks() {
     input_.knowledge.unknown_racks.clear();
     input_.knowledge.origins.placement = sim::Origin::read;
     std::erase_if(input_.assumptions,

@@ -13,6 +13,7 @@
 
 #include "scenarios/json/result.h"
 #include "tools/audit/cluster_knowledge.h"
+#include "tools/cluster_files/cluster_changes.h"
 
 namespace scenarios {
 
@@ -51,6 +52,8 @@ struct ClusterFiles {
   std::string broker_racks{};         // the option
   std::vector<std::string> paths{};   // of all files that are read, including those that a Compose file refers to
   std::string understood_command{};   // the user's command without the unread files; empty: there is none
+  ClusterChanges changes{};
+  bool has_source_code = false;  // a folder holds an application, which is not examined
 };
 
 // A kind of Kafka that a cluster may run.

@@ -22,6 +22,7 @@ std::vector<std::string> not_tried_in(const sim::Plan& cluster, const AuditInput
                                "other moments and other repair times (--repair)"};
   if (input.releases.size() > 1) all.emplace_back("more than a few pairs in most of the plausible releases");
   all.emplace_back(input.has_producer ? "the settings of your consumers" : "the settings of your clients");
+  if (!input.is_scenario) all.emplace_back("applications, whose code is not examined");
   all.emplace_back("the load that partitions put on each other");
   all.emplace_back("disks that stall, fill up or corrupt records");
   if (!cluster.config.is_kraft()) all.emplace_back("failures within ZooKeeper");
@@ -60,6 +61,8 @@ std::vector<std::string> scope_of(const AuditInput& input) {
   if (config.is_kraft() && known.origins.quorum == sim::Origin::assumed)
     assumed.push_back(fmt::format("{} controllers", config.voters.size()));
   if (!assumed.empty()) scope.push_back(fmt::format("Assumed: {}.", fmt::join(assumed, ", ")));
+  if (known.has_source_code) scope.emplace_back(kApplicationsNote);
+  if (known.is_reshaped) scope.emplace_back("The options have changed the cluster, so no fix has commands.");
   return scope;
 }
 

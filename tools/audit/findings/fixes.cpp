@@ -169,6 +169,7 @@ std::optional<sim::Fix> fix_for(const FoundRisk& found, const AuditInput& input,
   fix->needs_real_racks = found.finding.rests_on_placement && !input.knowledge.unknown_racks.empty() &&
                           found.finding.risk.cause == sim::RiskCause::shared_rack;
   fix->precautions = precautions_for(*fix, input);
+  if (input.knowledge.is_reshaped) return fix;
   fix->procedure = procedure_of(*fix, described.plan, input);
   fix->harm_on_the_way = harm_of_steps(fix->procedure.confirmed().steps(), described, surveyor);
   if (!fix->harm_on_the_way.empty()) fix->procedure = {};

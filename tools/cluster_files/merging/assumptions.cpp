@@ -77,19 +77,6 @@ bool assume_internal_topic(const std::string& name, const std::string& key, std:
 
 }  // namespace
 
-Ids continue_ids(std::size_t count, const Ids& taken, Ids& ids) {
-  const auto has = [](const Ids& all, std::int32_t id) { return std::find(all.begin(), all.end(), id) != all.end(); };
-  Ids added;
-  for (std::int32_t id = ids.empty() ? 0 : ids.back(); ids.size() < count;) {
-    id = id == std::numeric_limits<std::int32_t>::max() ? 1 : id + 1;
-    if (has(taken, id) || has(ids, id)) continue;
-    ids.push_back(id);
-    added.push_back(id);
-  }
-  std::sort(ids.begin(), ids.end());
-  return added;
-}
-
 void assume_topics(const std::vector<NodeFile>& nodes, std::vector<DescribedTopic>& topics, ClusterInput& input) {
   constexpr std::int32_t kPartitionsMax = 1'000;  // a topic that nobody has need not be larger
   const auto is_own = [](const DescribedTopic& topic) { return !is_internal(topic.name); };

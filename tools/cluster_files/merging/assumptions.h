@@ -12,11 +12,6 @@
 
 namespace scenarios {
 
-// Adds ids behind the last of `ids`, which ascend, until there are `count`; none of them is among `taken`. `ids` ascend
-// then, too. Returns those that it added.
-std::vector<std::int32_t> continue_ids(std::size_t count, const std::vector<std::int32_t>& taken,
-                                       std::vector<std::int32_t>& ids);
-
 // Adds the topics that stand in for missing ones: `t` if there is no topic of an application, and __consumer_offsets if
 // no file lists the topics of a running cluster. They have no partitions yet.
 void assume_topics(const std::vector<NodeFile>& nodes, std::vector<DescribedTopic>& topics, ClusterInput& input);

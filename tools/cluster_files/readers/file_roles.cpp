@@ -216,14 +216,15 @@ std::vector<UnreadPart> unread_parts(std::string_view text, const std::vector<In
 
 FileRole role_of_file(std::string_view path, std::string_view text) {
   const RecognisedFile recognised = recognise_file(text);
-  const FileType type = text.starts_with("#!") ? FileType::shell : type_of_file(path);
+  FileType type = type_of_file(path);
+  if (text.starts_with("#!") && type != FileType::program) type = FileType::shell;
   if (!recognised.kinds.empty() && (type == FileType::any || is_read_whole(text)))
     return {recognised.kinds, unread_parts(text, recognised.kinds)};
   FileRole role;
   if (type == FileType::document) return role;
-  if (type != FileType::any) {
-    add_unread(suspicion_of(text, type == FileType::shell ? Suspected::settings : Suspected::commands), "",
-               role.unread);
+  if (type == FileType::program) return {.is_source_code = true};
+  if (type == FileType::shell) {
+    add_unread(suspicion_of(text, Suspected::settings), "", role.unread);
     return role;
   }
   if (recognised.is_empty) return {{}, {{"is empty, so its export may have failed"}}};

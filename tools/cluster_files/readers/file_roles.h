@@ -16,10 +16,11 @@ struct UnreadPart {
   std::string name{};   // of a service or a resource; empty: the problem is the file's
 };
 
-// A harmless file has neither member.
+// A harmless file has no kinds and no unread parts.
 struct FileRole {
   std::vector<InputKind> kinds{};
   std::vector<UnreadPart> unread{};
+  bool is_source_code = false;  // of an application; it is not examined
 };
 FileRole role_of_file(std::string_view path, std::string_view text);
 // Returns what the readers of these kinds leave out of the text.

@@ -7,6 +7,8 @@
 #include <utility>
 #include <vector>
 
+#include "scenarios/plan/layout.h"
+
 namespace scenarios {
 
 struct SketchSetting {
@@ -23,11 +25,7 @@ struct SketchTopic {
   // ISR, the leader first. An ISR is not empty and has only replicas of its partition.
   std::vector<std::pair<std::int32_t, std::vector<std::int32_t>>> isr{};
 };
-struct SketchRack {
-  std::string name;
-  std::vector<std::int32_t> brokers;
-  std::vector<std::int32_t> controllers{};  // among ClusterSketch::controllers
-};
+using SketchRack = Rack;
 struct ClusterSketch {
   bool is_kraft = false;
   std::string version;

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "model/invariants/invariant.h"
+#include "scenarios/json/json_edits.h"
 #include "scenarios/json/json_value.h"
 #include "sim/kernel/number_words.h"
 #include "sim/replay/recording.h"
@@ -10,18 +11,12 @@
 namespace scenarios {
 namespace {
 
-const Value& found_part(const Value& object, std::string_view key) {
-  static const Value kMissing;
-  const Value* part = object.find(key);
-  return part == nullptr ? kMissing : *part;
-}
-
-sim::Time found_time(const Value& row) { return sim::time_of(found_part(row, "at_ms").integer); }
+sim::Time found_time(const Value& row) { return sim::time_of(part_or_null(row, "at_ms").integer); }
 
 sim::Check found_invariant(const model::Invariant& invariant, const Value& row, const std::string& logs) {
   sim::Check check{sim::Check::Subject::invariant, static_cast<std::size_t>(id_of(invariant)),
                    std::string(invariant.name)};
-  const std::string& state = found_part(row, "state").text;
+  const std::string& state = part_or_null(row, "state").text;
   if (invariant.kind == model::InvariantKind::safety) check.if_broken = sim::Verdict::safety_violated;
   check.is_suspended = state == "excused";
   check.is_required = state != "unobserved";
@@ -29,8 +24,8 @@ sim::Check found_invariant(const model::Invariant& invariant, const Value& row, 
   if (state != "broken") return check;
   check.state = sim::CheckState::broken;
   check.reason =
-      fmt::format("at {} s: {}; see {}/{} at {}", sim::seconds_text(found_time(row).us), found_part(row, "what").text,
-                  logs, found_part(row, "file").text, found_part(row, "clock").text);
+      fmt::format("at {} s: {}; see {}/{} at {}", sim::seconds_text(found_time(row).us), part_or_null(row, "what").text,
+                  logs, part_or_null(row, "file").text, part_or_null(row, "clock").text);
   return check;
 }
 
@@ -45,12 +40,12 @@ model::NodeId found_node(const Value& name, const model::ClusterConfig& config) 
 sim::RecordedFault found_fault(std::size_t row, const Value& strike, const model::ClusterConfig& config) {
   const auto nodes = [&](std::string_view key) {
     std::vector<model::NodeId> all;
-    for (const Value& name : found_part(strike, key).items) all.push_back(found_node(name, config));
+    for (const Value& name : part_or_null(strike, key).items) all.push_back(found_node(name, config));
     return all;
   };
   sim::RecordedFault fault;
   fault.applied = {found_time(strike), row, false, nodes("who"), nodes("from"), nodes("to"), ""};
-  fault.controller = found_node(found_part(strike, "controller"), config);
+  fault.controller = found_node(part_or_null(strike, "controller"), config);
   return fault;
 }
 
@@ -61,24 +56,24 @@ std::optional<KafkaFindings> read_kafka_findings(const std::string& text, const 
   const Source source("", text);
   Problems problems(source);
   const std::optional<Value> root = parse_json(problems);
-  if (!root || found_part(*root, "invariants").items.empty()) return std::nullopt;
+  if (!root || part_or_null(*root, "invariants").items.empty()) return std::nullopt;
   KafkaFindings findings;
-  for (const Value& row : found_part(*root, "invariants").items) {
-    const model::Invariant* invariant = model::find_invariant(found_part(row, "name").text);
+  for (const Value& row : part_or_null(*root, "invariants").items) {
+    const model::Invariant* invariant = model::find_invariant(part_or_null(row, "name").text);
     if (invariant == nullptr) return std::nullopt;
     findings.invariants.push_back(found_invariant(*invariant, row, logs));
   }
-  for (const Value& row : found_part(*root, "reports").items)
-    findings.reports.push_back("at " + sim::seconds_text(found_time(row).us) + " s, " + found_part(row, "what").text);
+  for (const Value& row : part_or_null(*root, "reports").items)
+    findings.reports.push_back("at " + sim::seconds_text(found_time(row).us) + " s, " + part_or_null(row, "what").text);
   // The script has a step for each fault, except for the topics of the boot.
-  const std::vector<Value>& strikes = found_part(*root, "strikes").items;
+  const std::vector<Value>& strikes = part_or_null(*root, "strikes").items;
   for (std::size_t row = 0, step = 0; row < plan.faults.size() && step < strikes.size(); ++row) {
     if (plan.faults[row].is_old_topic) continue;
     if (strikes[step].is_object()) findings.faults.push_back(found_fault(row, strikes[step], plan.config));
     ++step;
   }
-  findings.writes_wait = found_part(*root, "writes_wait").boolean;
-  findings.reads_wait = found_part(*root, "reads_wait").boolean;
+  findings.writes_wait = part_or_null(*root, "writes_wait").boolean;
+  findings.reads_wait = part_or_null(*root, "reads_wait").boolean;
   return findings;
 }
 
