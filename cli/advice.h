@@ -7,8 +7,8 @@
 
 namespace cli {
 
-// `outcome` is that of the loaded plan, and has its episodes.
+// `loaded` has the plan that these arguments load, at any of its moments. `outcome` is its outcome, with the episodes.
 remedies::Advice advice_for(const RunArguments& arguments, const LoadedPlan& loaded, const sim::Outcome& outcome,
-                            sim::EpisodeKind harm);
+                            remedies::AdviceRequest request);
 
 }  // namespace cli

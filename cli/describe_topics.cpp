@@ -16,7 +16,7 @@
 #include "scenarios/plan/faults.h"
 #include "scenarios/plan/key_tables.h"
 #include "scenarios/plan/settings.h"
-#include "tools/remedies/changes.h"
+#include "tools/remedies/catalogue.h"
 
 namespace cli {
 namespace {
@@ -97,9 +97,14 @@ reports::Table terms_table() {
 reports::Table remedies_table() {
   reports::Table table{"remedies", "The changes that \"fencepost why\" tries, and their prices.", {}};
   for (const remedies::Change& change : remedies::changes())
-    table.rows.push_back({std::string(change.name),
-                          fmt::format("The price{}: {}.", change.least_ms > 0 ? " of a lower value" : "", change.price),
-                          ""});
+    table.rows.push_back({std::string(change.name), fmt::format("The price: {}.", change.price), ""});
+  for (const remedies::Timeout& timeout : remedies::timeouts()) {
+    std::string prices;
+    if (!timeout.price_of_less.empty()) prices = fmt::format(" The price of a lower value: {}.", timeout.price_of_less);
+    if (!timeout.price_of_more.empty())
+      prices += fmt::format(" The price of a higher value: {}.", timeout.price_of_more);
+    table.rows.push_back({std::string(timeout.key), prices.substr(1), ""});
+  }
   return table;
 }
 

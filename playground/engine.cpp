@@ -4,6 +4,7 @@
 #include <optional>
 #include <vector>
 
+#include "playground/advice_requests.h"
 #include "playground/catalogue.h"
 #include "playground/lesson_requests.h"
 #include "playground/request.h"
@@ -20,11 +21,13 @@ struct Request {
   Answerer answerer = nullptr;
 };
 constexpr auto kRequests = std::to_array<Request>({
+    {"advice", answer_advice},
     {"catalogue", answer_catalogue},
     {"compare", answer_compare},
     {"judge", answer_judge},
     {"lesson", answer_lesson},
     {"measure", answer_measure},
+    {"range", answer_range},
     {"run", answer_run},
     {"sheet", answer_sheet},
     {"why", answer_why},

@@ -9,12 +9,13 @@
 
 #include "reports/page/watched_run.h"
 #include "sim/kernel/plan.h"
+#include "sim/run/experiment/summary.h"
 
 namespace playground {
 
 // The page refuses a module with another number. Raise the number, here and in requests.ts, whenever the page can no
 // longer read the answers of an older module.
-inline constexpr int kDataFormat = 3;
+inline constexpr int kDataFormat = 4;
 
 // The last run, which is kept so that `why` need not repeat it.
 struct KeptRun {
@@ -24,9 +25,17 @@ struct KeptRun {
   reports::PageFocus focus;
 };
 
+// The runs of the last `range`, which `advice` needs again.
+struct KeptRange {
+  std::string text;
+  sim::Plan plan;
+  sim::Summary summary{};
+};
+
 // What the engine remembers between requests. An answer never depends on it.
 struct Session {
   std::unique_ptr<KeptRun> last;
+  std::unique_ptr<KeptRange> range;
 };
 
 // A request is {"ask": WORD, ...}. The request is not trusted: if it is wrong or exceeds a limit of scenario_limits.h,

@@ -4,6 +4,7 @@ with_rules = files(
   'mode_switch.cpp',
 )
 playground_sources = with_rules + files(
+  'advice_requests.cpp',
   'engine.cpp',
   'file/playground_file.cpp',
   'lesson_requests.cpp',
@@ -29,10 +30,10 @@ playground_lib = static_library(
   include_directories: root,
   implicit_include_directories: false,
   override_options: not_hot,
-  dependencies: [scenarios_dep, reports_dep],
+  dependencies: [remedies_dep],
   cpp_args: '-DFENCEPOST_VERSION="@0@"'.format(meson.project_version()),
 )
 playground_dep = declare_dependency(
   link_with: playground_lib,
-  dependencies: [scenarios_dep, reports_dep],
+  dependencies: [remedies_dep],
 )

@@ -42,15 +42,6 @@ std::vector<sim::Time> extra_times_in(const scenarios::Value& request, const sim
   return times;
 }
 
-scenarios::Result<sim::Plan> load_within_limits(const scenarios::Value& request, std::string_view key = "text") {
-  const std::string_view text = text_member(request, key);
-  if (ProblemList problems = check_text_size(text); !problems.empty()) return {{}, std::move(problems), {}};
-  scenarios::Result<sim::Plan> loaded = scenarios::load_scenario(file_name_in(request), text);
-  if (!loaded.value) return loaded;
-  if (ProblemList problems = check_plan_size(*loaded.value); !problems.empty()) return {{}, std::move(problems), {}};
-  return loaded;
-}
-
 // The loader puts the steps of the boot before the faults of the text, and keeps the order of the text.
 void write_planned_faults(reports::JsonWriter& json, const sim::Plan& plan, const scenarios::Value& root) {
   const scenarios::Value* written = root.find("faults");
@@ -88,6 +79,15 @@ void write_assignments(reports::JsonWriter& json, const model::ClusterConfig& co
 }
 
 }  // namespace
+
+scenarios::Result<sim::Plan> load_within_limits(const scenarios::Value& request, std::string_view key) {
+  const std::string_view text = text_member(request, key);
+  if (ProblemList problems = check_text_size(text); !problems.empty()) return {{}, std::move(problems), {}};
+  scenarios::Result<sim::Plan> loaded = scenarios::load_scenario(file_name_in(request), text);
+  if (!loaded.value) return loaded;
+  if (ProblemList problems = check_plan_size(*loaded.value); !problems.empty()) return {{}, std::move(problems), {}};
+  return loaded;
+}
 
 ProblemList answer_run(const scenarios::Value& request, Session& session, reports::JsonWriter& json) {
   scenarios::Result<sim::Plan> loaded = load_within_limits(request);

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "model/base/ensure.h"
+#include "reports/run/setting_defaults.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/plan/apply_key.h"
 #include "scenarios/plan/key_tables.h"
@@ -154,6 +155,7 @@ void write_setting_choices(reports::JsonWriter& json) {
 }
 
 void write_resolved_settings(reports::JsonWriter& json, const sim::Plan& plan, const scenarios::Value& root) {
+  const reports::SettingsInForce in_force = reports::settings_in_force(plan);
   json.key("settings");
   json.begin_array();
   for (const SettingMenu& menu : kSettingMenus) {
@@ -163,6 +165,7 @@ void write_resolved_settings(reports::JsonWriter& json, const sim::Plan& plan, c
     json.member("key", menu.key);
     json.key("value");
     json.raw(resolved.values.size() == 1 ? *resolved.values.begin() : "null");
+    json.member("usual", find_in_force(in_force, menu.key).value_or(reports::SettingInForce{}).usual);
     json.key("paths");
     json.begin_array();
     for (const std::string& path : resolved.paths) json.raw(path);

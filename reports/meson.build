@@ -35,6 +35,7 @@ with_rules = files(
   'run/answer.cpp',
   'run/check_words.cpp',
   'run/drill_report.cpp',
+  'run/setting_defaults.cpp',
   'run/settings.cpp',
   'story/lost_disks.cpp',
   'story/narrator_partitions.cpp',

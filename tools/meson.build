@@ -14,7 +14,6 @@ with_rules = files(
   'cluster_files/readers/node_file.cpp',
   'cluster_files/readers/producer_file.cpp',
   'cluster_files/stories/cluster_sketch.cpp',
-  'remedies/changes.cpp',
 )
 tools_sources = with_rules + files(
   'audit/findings/evidence.cpp',
@@ -104,11 +103,9 @@ tools_sources = with_rules + files(
   'rehearse/verdict/kafka_settings.cpp',
   'rehearse/verdict/kafka_suite.cpp',
   'rehearse/verdict/recorded_harms.cpp',
-  'remedies/advice_report.cpp',
-  'remedies/trials.cpp',
 )
 
-# Four tools share one library, because each further unity group instantiates the same templates again.
+# Three tools share one library, because each further unity group instantiates the same templates again.
 tools_lib = static_library(
   'tools',
   tools_sources,
@@ -116,6 +113,6 @@ tools_lib = static_library(
   include_directories: root,
   implicit_include_directories: false,
   override_options: not_hot,
-  dependencies: [scenarios_dep, reports_dep, utfcpp_dep, yaml_dep],
+  dependencies: [remedies_dep, utfcpp_dep, yaml_dep],
 )
-tools_dep = declare_dependency(link_with: tools_lib, dependencies: [scenarios_dep, reports_dep, wire_dep])
+tools_dep = declare_dependency(link_with: tools_lib, dependencies: [remedies_dep, wire_dep])

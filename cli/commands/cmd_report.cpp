@@ -5,9 +5,11 @@
 #include "cli/load.h"
 #include "cli/output.h"
 #include "cli/paths.h"
+#include "cli/question.h"
 #include "cli/standard_input.h"
 #include "cli/targets.h"
 #include "reports/page/page.h"
+#include "reports/run/answer.h"
 #include "reports/run/verdict.h"
 #include "reports/text/words.h"
 
@@ -21,17 +23,28 @@ struct ReportArguments {
 };
 
 int report_command(const ReportArguments& arguments) {
-  const LoadedPlans loaded = load_plans(arguments.run);
+  LoadedPlans loaded = load_plans(arguments.run, Notes::left_to_caller);
   if (loaded.exit != kGood) return loaded.exit;
-  const LoadedPlan& one = loaded.plans.front();
+  Question question{std::move(loaded.plans.front())};
+  LoadedPlan& one = question.loaded;
   // In the working directory, not beside the scenario: a library may be read-only.
   const std::string name = one.path.empty()             ? "scenario"
                            : one.path == kStandardInput ? "standard-input"
                                                         : name_of(one.plan.file);
   const std::string out = arguments.out.empty() ? name + ".html" : arguments.out;
   if (!may_write("report", out, arguments.run)) return kUsage;
-  const std::string repeat = repeat_command(arguments.run, "run", one.path, one.plan.seed);
-  const reports::Page page = reports::page_of(one.plan, repeat, arguments.has_curtain);
+  std::string repeat = repeat_command(arguments.run, "run", one.path, one.plan.seed), range;
+  if (!seeds_of(arguments.run, one.plan)) {
+    Progress progress(0);
+    ask(arguments.run, {&question, 1}, experiment_with(arguments.run.moment_jobs, progress));
+    const sim::Summary& summary = question.summary;
+    range = fmt::format("This is the worst of {}. {}", reports::runs_text(summary),
+                        reports::range_sentences(one.plan, summary));
+    repeat = command_for("run", arguments.run, question, summary.worst_moment);
+    one.plan = plan_at(one.plan, summary.worst_moment);
+  }
+  print_notes(one.plan);
+  const reports::Page page = reports::page_of(one.plan, repeat, arguments.has_curtain, range);
   if (out == "-") return print(page.html) ? kGood : kUsage;
   if (!write_file(out, page.html)) return kUsage;
   const bool has_passed = page.outcome.verdict == sim::Verdict::passed;
@@ -50,6 +63,9 @@ Runs a scenario and writes the run as one HTML page that needs no network. The p
 and the role of each replica, and tells the story one sentence at a time. It opens on the key moment
 and the impact. The "Lanes" button shows every event on a timeline, with the state before and after
 each event. On the page, the arrow keys step, and ? lists the other keys.
+
+If a fault has a window or no time, the page states the range over its moments, and draws the worst
+of them. --seed chooses one moment instead.
 
 The exit code is 0 once the page is written, even if the scenario fails.
 

@@ -18,6 +18,7 @@
 #include "reports/run/invariants.h"
 #include "reports/run/limits.h"
 #include "reports/run/log_words.h"
+#include "reports/run/mechanism_words.h"
 #include "reports/story/waits.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
@@ -31,6 +32,7 @@
 #include "sim/why/explain.h"
 #include "sim/why/wrong_step.h"
 #include "tools/remedies/advice_report.h"
+#include "tools/remedies/explained_harms.h"
 
 namespace cli {
 namespace {
@@ -41,7 +43,8 @@ struct WhyArguments {
   std::string format = "text";  // of why_formats()
   bool has_no_remedies = false;
   std::vector<std::string> repeat_options;
-  std::string preface;  // the lines that say which moment of a window is explained
+  std::string preface;                  // the lines that say which moment of a window is explained
+  const sim::Summary* range = nullptr;  // of that window
 };
 
 const std::vector<std::string>& why_formats() {
@@ -111,29 +114,22 @@ std::string default_event(const sim::Plan& plan, const sim::Outcome& outcome) {
   return std::ranges::any_of(outcome.invariants, &sim::InvariantResult::broken) ? "violation" : "";
 }
 
-// `event` names the kind, or is empty. The episode has its proven causes. In a text, writes and reads may share it.
-std::optional<sim::Episode> worst_episode(const sim::Plan& plan, sim::Outcome& outcome, const std::string& event,
+// `event` names the kind, or is empty. The episodes have their proven causes. In a text, writes and reads may share
+// one.
+std::vector<sim::Episode> proven_episodes(const sim::Plan& plan, sim::Outcome& outcome, const std::string& event,
                                           bool is_text) {
-  const auto is_asked = [&](const sim::Episode& one) { return event.empty() || sim::name_of(one.kind) == event; };
-  if (std::ranges::none_of(outcome.impact.episodes, is_asked)) return std::nullopt;
+  if (remedies::explained_episodes(plan, outcome, event).empty()) return {};
   sim::prove_causes(plan, outcome);
-  std::vector<sim::Episode> episodes = outcome.impact.episodes;
-  if (!event.starts_with("reads_")) episodes = reports::joint_episodes(episodes);
-  std::erase_if(episodes, std::not_fn(is_asked));
-  // The verdict counts acknowledged records, and acks=0 has none.
-  std::erase_if(episodes, [&](const sim::Episode& one) {
-    const auto has_no_acks = [&](model::NodeId client) {
-      return plan.config.producer(client).acks == model::Acks::none;
-    };
-    return one.kind == sim::EpisodeKind::records_lost && !outcome.impact.losses.empty() &&
-           std::ranges::all_of(one.clients, has_no_acks);
-  });
-  const auto worst = std::ranges::min_element(episodes, sim::is_worse);
-  if (worst == episodes.end()) return std::nullopt;
-  if (is_text) sim::prove_timeouts(plan, scenarios::try_setting, {&*worst, 1}, outcome);
-  if (!is_text && !worst->clients.empty() && plan.config.is_producer(worst->clients.front()))
-    std::erase_if(worst->clients, [&](model::NodeId client) { return plan.config.is_consumer(client); });
-  return *worst;
+  std::vector<sim::Episode> episodes = remedies::explained_episodes(plan, outcome, event);
+  if (is_text) sim::prove_timeouts(plan, scenarios::try_setting, episodes, outcome);
+  std::vector<model::NodeId>& clients = episodes.front().clients;
+  if (!is_text && !clients.empty() && plan.config.is_producer(clients.front()))
+    std::erase_if(clients, [&](model::NodeId client) { return plan.config.is_consumer(client); });
+  return episodes;
+}
+
+std::optional<sim::Episode> first_episode(const std::vector<sim::Episode>& episodes) {
+  return episodes.empty() ? std::nullopt : std::optional(episodes.front());
 }
 
 std::string wrapped_lines(const std::vector<std::string>& lines) {
@@ -149,38 +145,31 @@ std::string episode_name_of(std::string event) {
   return event.starts_with("record_") ? event.replace(0, event.find('_'), "records") : event;
 }
 
-// Tries remedies if the question is about a harm. A real application would have behaved differently after any change,
-// and no setting mends a broken invariant. An upgrade can cure the known bug of an old release.
+// Tries remedies if the question is about a harm.
 std::optional<remedies::Advice> advice_on(const WhyArguments& arguments, const LoadedPlan& loaded,
                                           const sim::Outcome& outcome) {
-  const sim::Plan& plan = loaded.plan;
-  const auto is_breach = [](const sim::InvariantResult& result) { return result.broken && result.promised; };
-  if (arguments.has_no_remedies || plan.config.has_application() || model::has_any(outcome.invariants, is_breach) ||
-      !culprit_of(plan, outcome, "").empty())
-    return std::nullopt;
-  for (const sim::Episode& episode : outcome.impact.episodes) {
-    if (sim::name_of(episode.kind) == episode_name_of(arguments.event))
-      return advice_for(arguments.run, loaded, outcome, episode.kind);
-  }
-  const std::optional<sim::EpisodeKind> harm = remedies::harm_to_cure(outcome.impact);
-  if (!harm || !arguments.event.empty()) return std::nullopt;
-  return advice_for(arguments.run, loaded, outcome, *harm);
+  const std::vector<sim::EpisodeKind> harms =
+      remedies::harms_to_cure(loaded.plan, outcome, episode_name_of(arguments.event));
+  if (arguments.has_no_remedies || harms.empty() || !culprit_of(loaded.plan, outcome, "").empty()) return std::nullopt;
+  return advice_for(arguments.run, loaded, outcome,
+                    {harms, arguments.range, arguments.run.verbose || arguments.format == "json"});
 }
 
 std::string advice_text(const WhyArguments& arguments, const LoadedPlan& loaded, const sim::Outcome& outcome) {
   const std::optional<remedies::Advice> advice = advice_on(arguments, loaded, outcome);
-  if (!advice) return "";
-  const sim::EpisodeKind worst = reports::worst_harms(outcome.impact).front().kind;
-  const std::optional<sim::Episode> wait = reports::worst_wait(outcome.impact);
-  std::string text = "\n";
-  if (arguments.event.empty() && sim::counts_records(worst) && wait &&
-      static_cast<std::size_t>(wait->kind) == advice->harm)
-    text += wrapped_lines({reports::episode_sentence(loaded.plan, outcome, *wait)});
-  text += remedies::text_of_advice(*advice, columns());
-  const bool has_offer =
-      std::ranges::count(advice->trials, remedies::Trial::Result::helps, &remedies::Trial::result) > 0;
-  if (!has_offer && sim::counts_records(worst) && static_cast<std::size_t>(worst) != advice->harm)
-    text += "Add " + std::string(sim::name_of(worst)) + " to the command to see what helps against that harm.\n";
+  return advice ? "\n" + remedies::text_of_advice(*advice, arguments.run.verbose, columns()) : "";
+}
+
+// The history of a failed or repeated record does not say what the clients waited for.
+std::string wait_text(const sim::Plan& plan, const sim::Outcome& outcome, const sim::Episode& wait) {
+  constexpr std::size_t kMostPhases = 4;
+  std::string text = "\n" + wrapped_lines({reports::episode_sentence(plan, outcome, wait)});
+  std::vector<std::string> phases = reports::phase_lines(plan, wait);
+  if (phases.size() > kMostPhases + 1) {
+    phases.resize(kMostPhases);
+    phases.emplace_back("  (run -v lists the later waits)");
+  }
+  for (const std::string& line : phases) text += reports::with_broken_lines(line + "\n", columns());
   return text;
 }
 
@@ -207,7 +196,8 @@ std::string harmless_text(const sim::Plan& plan, const sim::Outcome& outcome) {
 std::string episode_answer(const WhyArguments& arguments, const LoadedPlan& loaded, sim::Outcome& outcome) {
   const std::string& event = arguments.event;
   const sim::Plan& plan = loaded.plan;
-  const std::optional<sim::Episode> worst = worst_episode(plan, outcome, event, true);
+  const std::vector<sim::Episode> episodes = proven_episodes(plan, outcome, event, true);
+  const std::optional<sim::Episode> worst = first_episode(episodes);
   const bool has_lost_disks = worst && worst->kind == sim::EpisodeKind::metadata_lost && !worst->faults.empty();
   if (event.empty() && !has_lost_disks && !deciding_violation(plan, outcome).empty()) return "";
   if (event.empty() && !culprit_of(plan, outcome, "").empty()) return "";
@@ -222,12 +212,15 @@ std::string episode_answer(const WhyArguments& arguments, const LoadedPlan& load
     text += wrapped_lines({reports::clients_sentence(plan, outcome)});
   if (event.empty() && !outcome.impact.ending.moving.empty())
     text += wrapped_lines({reports::capitalized(reports::recovery_line(plan, outcome))});
-  if (arguments.run.quiet)
-    return text + wrapped_lines({reports::episode_sentence(plan, outcome, *worst)}) +
-           wrapped_lines(reports::caveat_lines(plan, outcome));
+  if (arguments.run.quiet) {
+    for (const sim::Episode& episode : episodes)
+      text += wrapped_lines({reports::episode_sentence(plan, outcome, episode)});
+    return text + wrapped_lines(reports::caveat_lines(plan, outcome));
+  }
   if (!sim::counts_records(worst->kind)) return reports::text_of_episode(plan, outcome, *worst, columns(), text);
   return reports::text_of_episode(plan, sim::run(plan, {.keep_facts = true, .keep_record_facts = true}), *worst,
-                                  columns(), text);
+                                  columns(), text) +
+         (episodes.size() > 1 ? wait_text(plan, outcome, episodes.back()) : "");
 }
 
 // The reader gets the explanation while the remedies are tried.
@@ -262,11 +255,11 @@ void choose_run(WhyArguments& arguments, Question& question) {
   const sim::Summary& summary = question.summary;
   const sim::Moment moment = harm ? worst_run_for(summary, *harm).moment : summary.worst_moment;
   arguments.repeat_options = options_for(moment, question.later_end);
-  // Remedies are tried within the windows, which only a race must give up.
-  arguments.run =
-      at_moment(arguments.run, moment.race == sim::Race::none ? sim::Moment{moment.seed} : moment, question.later_end);
+  // The plan keeps its windows, because the remedies are tried at other moments too.
+  arguments.run = at_moment(arguments.run, {moment.seed}, question.later_end);
   if (!is_range) return;
-  plan = reloaded_plan(question.loaded.path, arguments.run).value();
+  plan = plan_at(plan, moment);
+  arguments.range = &summary;
   arguments.preface = wrapped_lines(
       {reports::assumptions_sentence(plan), fmt::format("This is the worst of {}: {}", reports::runs_text(summary),
                                                         reports::joined(arguments.repeat_options, " "))});
@@ -294,8 +287,9 @@ int explain_run(const WhyArguments& arguments, const LoadedPlan& loaded) {
     json.list("repeat_options", arguments.repeat_options);
     remedies::write_advice(json, advice_on(arguments, loaded, run.outcome).value_or(remedies::Advice{}));
   };
-  const auto episode =
-      is_json || arguments.format == "text" ? worst_episode(plan, run.outcome, kind, !is_json) : std::nullopt;
+  const auto episode = is_json || arguments.format == "text"
+                           ? first_episode(proven_episodes(plan, run.outcome, kind, !is_json))
+                           : std::nullopt;
   if (is_json && (event.empty() || (episode && names_episode(event)))) {
     const std::string question(episode ? sim::name_of(episode->kind) : "");
     return print(reports::json_of_why(plan, run, {}, question, nullptr, episode, write_advice)) ? kGood : kUsage;
@@ -356,8 +350,8 @@ Without EVENT, the command briefly explains the first broken invariant, or else 
 the history of a typical harmed record, or what the clients waited for. If a fault has a window or
 no time, the command explains the worst moment, unless --seed chooses one.
 
-For a harm, the command also runs the scenario with other settings, more replicas and a newer
-release. It lists the options that remove at least a quarter of the harm, each with its price.
+For a harm, the command then tries other designs, timeouts, gentler actions and a newer release.
+It lists up to three changes that remove at least a quarter of the harm, each with its price.
 
 Examples:
   fencepost why --fault 'cut b2 from b1 at 20s for 60s'
@@ -374,6 +368,7 @@ void add_why_options(Options& options, WhyArguments& why) {
   add_format(options, why_formats(), "text for people, mermaid or dot for a diagram, json for programs");
   options.add({"--no-remedies", &why.has_no_remedies, "", "do not try what helps"});
   add_jobs(options, "try remedies on N threads (default: one per core)");
+  options.add({"--verbose,-v", &why.run.verbose, "", "list all remedies, and the changes that did not help"});
   add_quiet(options, why.run);
   add_colour(options);
   add_expectations(options, why.run);

@@ -15,12 +15,14 @@ WORK = Path("build/wasm")
 COMPILER = ["clang++-22", "--target=wasm32-wasi", "-Wno-deprecated"]
 
 # The module gets every source file under LAYERS, except for the parts that only the command line uses.
-LAYERS = ("model", "sim", "scenarios", "reports", "playground")
+LAYERS = ("model", "sim", "scenarios", "reports", "tools/remedies", "playground")
 LEFT_OUT = (
     "sim/replay/", "sim/search/", "scenarios/recording/", "scenarios/write/", "scenarios/schema.",
     "reports/conform/", "reports/search/", "reports/test/",
     "reports/page/node_modules/", "reports/page/page.cpp", "playground/file/",
 )  # fmt: skip
+# The page writes a remedy into the scenario with these.
+WRITERS = ("scenarios/write/cuts.cpp", "scenarios/write/typed_settings.cpp", "scenarios/write/writer.cpp")
 HEADER_LIBRARIES = ("fmt", "nlohmann", "utf8cpp")
 
 COMPILE = [
@@ -46,7 +48,7 @@ LINK = [
 def sources() -> list[str]:
     """Returns the module's source files, relative to the root."""
     found = (path.relative_to(ROOT).as_posix() for layer in LAYERS for path in (ROOT / layer).rglob("*.cpp"))
-    return sorted(name for name in found if not name.startswith(LEFT_OUT))
+    return sorted(name for name in found if name in WRITERS or not name.startswith(LEFT_OUT))
 
 
 def version_definition() -> str:

@@ -9,6 +9,7 @@
 #include "reports/run/impact_words.h"
 #include "reports/run/limits.h"
 #include "reports/run/mechanism_words.h"
+#include "reports/run/setting_defaults.h"
 #include "reports/story/fault_words.h"
 #include "reports/story/waits.h"
 #include "reports/text/words.h"
@@ -86,6 +87,7 @@ void write_impact_panel(JsonWriter& json, const sim::Plan& plan, const sim::Outc
   if (!impact.episodes.empty())
     json.list("harmed", std::vector{impact.episodes.front().from.us,
                                     std::ranges::max(impact.episodes, {}, &sim::Episode::until).until.us});
+  json.member("settings", responsible_settings(plan, impact));
   json.member("origin", origin_sentence(plan, outcome, worst));
   write_phases(json, plan, worst);
   std::vector<std::string> notes = impact_lines(plan, outcome, false);

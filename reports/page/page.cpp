@@ -55,12 +55,12 @@ std::string html_of(const PageParts& parts) {
   return html;
 }
 
-Page page_of(const sim::Plan& plan, const std::string& repeat, bool has_curtain) {
-  WatchedRun watched = watched_run(plan, {.repeat = repeat, .with_causes = true, .times = {}});
+Page page_of(const sim::Plan& plan, const std::string& repeat, bool has_curtain, const std::string& range) {
+  WatchedRun watched = watched_run(plan, {.repeat = repeat, .with_causes = true, .times = {}, .range = range});
   sim::Outcome& outcome = watched.run.outcome;
   std::string html = html_of(
       {.title = fmt::format("{} · seed {} · Fencepost", plan.title.empty() ? plan.file : plan.title, outcome.seed),
-       .fallback = story(plan, outcome, watched.lines),
+       .fallback = story(plan, outcome, watched.lines) + (range.empty() ? "" : "<p>" + xml_text(range) + "</p>\n"),
        .data_id = "run",
        .data = std::move(watched.data),
        .has_curtain = has_curtain});

@@ -277,12 +277,13 @@ void write_promises(JsonWriter& json, const model::ClusterConfig& config) {
 
 std::string page_data(const sim::Plan& plan, const sim::CausalRun& run, const std::vector<Line>& lines,
                       const PageTrace& trace, const scene::Scene& scene, std::string_view causes,
-                      const std::string& repeat) {
+                      const std::string& repeat, const std::string& range) {
   const sim::Outcome& outcome = run.outcome;
   std::string out;
   JsonWriter json(out);
   json.begin_object();
   write_head(json, plan, outcome, repeat);
+  if (!range.empty()) json.member("range", range);
   write_cluster(json, plan.config, trace);
   write_rows(json, trace);
   write_state(json, trace.state());

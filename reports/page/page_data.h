@@ -19,9 +19,9 @@
 namespace reports {
 
 // `lines` is the story of the run. The trace and the scene have watched the run to its end. `causes` is a JSON array,
-// as page_causes.h describes it, and `repeat` is the command that repeats the run.
+// as page_causes.h describes it, and `repeat` is the command that repeats the run. `range` may be empty.
 std::string page_data(const sim::Plan& plan, const sim::CausalRun& run, const std::vector<Line>& lines,
                       const PageTrace& trace, const scene::Scene& scene, std::string_view causes,
-                      const std::string& repeat);
+                      const std::string& repeat, const std::string& range);
 
 }  // namespace reports

@@ -75,7 +75,8 @@ WatchedRun watched_run(const sim::Plan& plan, const DataOptions& options) {
   trace.finish();
   // The observers must not change the run, or the page would show another run.
   ENSURE(world.fingerprint() == watched.run.outcome.fingerprint);
-  watched.data = page_data(plan, watched.run, watched.lines, trace, scene, causes ? causes() : "[]", options.repeat);
+  watched.data = page_data(plan, watched.run, watched.lines, trace, scene, causes ? causes() : "[]", options.repeat,
+                           options.range);
   return watched;
 }
 

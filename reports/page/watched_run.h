@@ -17,6 +17,7 @@ struct DataOptions {
   std::vector<sim::Time> times;  // the run gets an additional moment at each of these times
   bool with_lanes = true;        // the playground asks for the data of the lanes only when it shows them
   bool with_reruns = true;       // they prove the causes of episodes, and are too slow for a click in the playground
+  std::string range{};           // of the other moments of a window, as sentences
 };
 
 struct WatchedRun {

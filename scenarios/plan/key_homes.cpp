@@ -54,7 +54,7 @@ bool is_key_of(KeyOwner owner, std::string_view key) {
 }
 
 ScopedKey scoped_key_of(std::string_view written) {
-  if (find_home(written) != nullptr) return {written};
+  if (find_home(written) != nullptr || written.find(':') != std::string_view::npos) return {written};
   for (const Home& home : kHomes) {
     if (!written.starts_with(home.prefix)) continue;
     const std::string_view key = written.substr(home.prefix.size());

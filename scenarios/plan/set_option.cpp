@@ -202,8 +202,7 @@ std::vector<Problem> apply_setting(sim::Plan& plan, std::string_view assignment)
     complaint = {false, true, "bad-value", "\"" + std::string(assignment) + "\" is not of the form key=value", {}};
   } else {
     model::ClusterConfig config = plan.config;
-    const std::string_view written = assignment.substr(0, equals);
-    const ScopedKey scoped = written.find(':') == std::string_view::npos ? scoped_key_of(written) : ScopedKey{written};
+    const ScopedKey scoped = scoped_key_of(assignment.substr(0, equals));
     const std::string_view text = assignment.substr(equals + 1);
     const bool is_acks = scoped.key == "acks" && scoped.reaches(KeyOwner::producer);
     complaint = is_acks ? apply_acks(plan, config, text) : apply_to_cluster(plan, config, scoped, text);

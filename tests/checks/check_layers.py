@@ -46,16 +46,18 @@ ROOMS = {
     "reports/search": ["sim/run", "sim/search", "reports/text"],
     "reports/precompiled": ["sim/run"],
 
-    "playground": ["model", "sim/kernel", "scenarios/json", "scenarios/plan", "scenarios/lab", "scenarios",
-                   "reports/text", "reports/lesson", "reports/page"],
+    "tools/remedies": ["model", "sim/kernel", "sim/run", "scenarios/json", "scenarios/plan", "scenarios/write",
+                       "reports/text", "reports/story", "reports/run"],
+
+    "playground": ["model", "sim/kernel", "sim/run", "scenarios/json", "scenarios/plan", "scenarios/lab", "scenarios",
+                   "scenarios/write", "reports/text", "reports/run", "reports/lesson", "reports/page", "tools/remedies"],
     "playground/file": ["reports/text", "reports/page", "playground"],
     "playground/wasm": ["playground"],
 
-    "tools/remedies": ["model", "sim/kernel", "sim/run", "scenarios/plan", "reports/text", "reports/run"],
-    "tools/audit/search": ["model", "sim/kernel", "sim/run", "sim/search"],
+    "tools/audit/search": ["model", "sim/kernel", "sim/run", "sim/search", "tools/remedies"],
     "tools/audit": ["tools/audit/search"],
     "tools/audit/findings": ["model", "sim/kernel", "sim/run", "sim/search", "scenarios/json", "scenarios/plan",
-                             "scenarios/write", "tools/audit/search", "tools/audit"],
+                             "scenarios/write", "tools/remedies", "tools/audit/search", "tools/audit"],
     "tools/audit/report": ["model", "reports/text", "tools/remedies", "tools/audit/search"],
     "tools/cluster_files/yaml": ["model", "scenarios/json"],
     "tools/cluster_files": ["model", "scenarios", "scenarios/json", "scenarios/plan", "tools/audit",

@@ -47,6 +47,16 @@ def check_blocks(given, name):
     same(saved(given, "--ignore", name)["origins"].get("not_understood"), None)
 
 
+def test_applications():
+    """Source code is not examined, and the result says so"""
+    given = nodes()
+    PLACE.write(f"{given}/create.py", "#!/usr/bin/env python3\nadmin.create_topics([NewTopic('x', 1, 1)])\n")
+    for command in (["audit", *GATE], ["run", "-q", "--rate", "1/s", "--never", "record_lost"]):
+        ended = PLACE.run(*command, "--from", given)
+        same(ended.returncode, 0)
+        has(" ".join(ended.out.split()), "Applications are not examined")
+
+
 def test_unread_configuration():
     """Configuration of Kafka that is not read blocks a pass, until --ignore excludes it"""
     for name, text in {

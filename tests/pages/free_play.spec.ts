@@ -166,7 +166,8 @@ test('quick clicks all count, and a written record flies unless motion is reduce
 test('a change of mode keeps the session timeout, and two runs stand side by side', async ({ page }) => {
   await crash(page, 'b2');
   await settled(page);
-  await button(page, 'Compare').click();
+  await button(page, 'What helps').click();
+  await page.getByLabel('Compare your own change').selectOption('zookeeper.session.timeout.ms=18000');
   await expect(page.locator('.sentence')).toContainText(/timeout\.ms=18000, the time with stopped writes rises/);
   await page.getByLabel('The change in B').selectOption('KRaft');
   await expect(page.locator('.sides p')).toContainText('broker.session.timeout.ms=6000');

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "reports/run/answer.h"
 #include "reports/run/harm_table.h"
@@ -23,12 +24,12 @@ constexpr auto kResultWords = std::to_array<ResultWords>({
     {"no_help", "No help"},
     {"harmful", "Harmful"},
     {"unconfirmed", "Helped in this run, but not tried at other moments"},
-    {"not_applicable", "Not tried, because the scenario or its release refuses the option"},
+    {"not_applicable", "Not tried, because the scenario or its release refuses the change"},
     {"too_large", "Not tried, because the scenario is too large"},
 });
 
 bool is_offered(const Trial& trial, bool as_trade_off) {
-  return trial.result == Trial::Result::helps && (trial.effect == Effect::weakens_durability) == as_trade_off;
+  return trial.result == Trial::Result::helps && (trial.proposal.kind == Kind::weakens_durability) == as_trade_off;
 }
 
 struct Worsening {
@@ -40,13 +41,13 @@ struct Worsening {
 std::vector<Worsening> worsenings_of(const Advice& advice, const Trial& trial) {
   std::vector<Worsening> found;
   for (std::size_t harm = 0; harm < sim::kHarmMeasures.size(); ++harm) {
-    if (std::ranges::all_of(trial.summary.runs,
+    if (std::ranges::all_of(trial.runs,
                             [&](const sim::RunResult& run) { return reports::adds_nothing(run.harms, harm); }))
       continue;
     const bool is_time = sim::kHarmMeasures[harm].is_time();
     const sim::PairedResult average =
-        compare_paired(is_time, measures_of(advice.before.runs, harm), measures_of(trial.summary.runs, harm));
-    const sim::Measure before = advice.before.runs.front().harms[harm], after = trial.summary.runs.front().harms[harm];
+        compare_paired(is_time, measures_of(advice.before, harm), measures_of(trial.runs, harm));
+    const sim::Measure before = advice.before.front().harms[harm], after = trial.runs.front().harms[harm];
     // Fetches are 500 ms apart, so a single run differs by as much without any reason.
     const bool is_jitter = is_time && after.is_exact() && after.value - before.value < sim::kLate.us;
     if (average.ranking == sim::Ranking::worse && average.in_a != average.in_b) {
@@ -64,51 +65,81 @@ std::string harm_words(std::size_t harm) {
   return words;
 }
 
+std::string range_of_runs(const std::vector<sim::RunResult>& runs, std::size_t harm) {
+  const sim::Measure worst = worst_of(measures_of(runs, harm));
+  if (worst.value == 0 && needs_later_end(worst.doubt)) return "none so far";
+  sim::Summary summary;
+  summary.runs = runs;
+  summary.moments = runs.size();
+  return reports::range_text(summary, harm);
+}
+
 std::string full_price(const Advice& advice, const Trial& trial) {
-  std::vector<std::string> parts{trial.price};
-  if (std::ranges::count(trial.options, "--brokers", &Option::name) > 0) parts.emplace_back("more brokers");
-  for (const auto& [harm, before, after] : worsenings_of(advice, trial))
+  std::vector<std::string> parts = trial.proposal.prices;
+  std::vector<Worsening> worse = worsenings_of(advice, trial);
+  // The states of the cluster and the latencies only repeat what the clients suffer.
+  const auto is_detail = [](const Worsening& one) { return one.harm >= sim::harm_index("no_leader_us"); };
+  std::erase_if(worse, [](const Worsening& one) { return one.harm == sim::harm_index("under_replicated_us"); });
+  if (!std::ranges::all_of(worse, is_detail)) std::erase_if(worse, is_detail);
+  for (const auto& [harm, before, after] : worse)
     parts.push_back(fmt::format("{}: {} instead of {}", harm_words(harm), reports::harm_text(harm, after),
-                                reports::harm_text(harm, before)));
+                                reports::harm_text(harm, before.value == 0 ? sim::exactly(0) : before)));
   constexpr std::size_t kReads = sim::harm_index("reads_stopped_us");
-  if (advice.harm == sim::harm_index("writes_stopped_us") &&
-      4 * trial.summary.runs.front().harms[kReads].value > 3 * advice.before.runs.front().harms[advice.harm].value)
-    parts.push_back("reads still stop for " + reports::range_text(trial.summary, kReads));
+  const sim::Harms& harms = trial.runs.front().harms;
+  if (trial.harm == sim::harm_index("writes_stopped_us") &&
+      4 * harms[kReads].value > 3 * advice.before.front().harms[trial.harm].value)
+    parts.push_back("reads still stop for " + range_of_runs(trial.runs, kReads));
+  constexpr std::size_t kSlowReads = sim::harm_index("reads_slow_us");
+  if (trial.harm == sim::harm_index("writes_slow_us") &&
+      4 * harms[kSlowReads].value > 3 * advice.before.front().harms[trial.harm].value)
+    parts.push_back("reads stay slow for " + range_of_runs(trial.runs, kSlowReads));
+  if (trial.runs.front().unended[sim::harm_index("writes_stopped_us")])
+    parts.emplace_back("writes do not resume within the run");
+  const std::size_t wait = advice.harms.back();
+  if (wait != trial.harm && harms[wait].value > 0 && std::ranges::count(worse, wait, &Worsening::harm) == 0)
+    parts.push_back(fmt::format("{}: still {}", harm_words(wait), range_of_runs(trial.runs, wait)));
   return reports::joined(parts, "; ");
 }
 
 std::vector<std::string> words_of_options(const Trial& trial) {
   std::vector<std::string> words;
-  for (const Option& option : trial.options) words.insert(words.end(), {option.name, option.value});
+  for (const Option& option : trial.proposal.options) words.insert(words.end(), {option.name, option.value});
   return words;
 }
 
-// Another value may help, so the name includes the value that was tried.
-std::string name_with_value(const Trial& trial) {
-  const Option& option = trial.options.front();
-  if (option.name == "--kafka-version") return "Kafka " + option.value;
-  return trial.name.ends_with(".ms") ? trial.name + option.value.substr(option.value.find('=')) : trial.name;
+std::string change_words(const Trial& trial) {
+  std::vector<std::string> parts = trial.proposal.instructions;
+  std::vector<std::string> words = words_of_options(trial);
+  for (std::string& word : words) {
+    if (word.find(' ') != std::string::npos) word = fmt::format("'{}'", word);
+  }
+  if (!words.empty()) parts.push_back((parts.empty() ? "" : "add ") + reports::joined(words, " "));
+  return reports::joined(parts, ", and ");
 }
 
-std::string table_of_offers(const Advice& advice, std::size_t columns) {
-  constexpr std::size_t kWidestOptions = 44, kNarrowestPrice = 24;
-  std::vector<std::array<std::string, 3>> rows;
+using OfferRows = std::vector<std::array<std::string, 3>>;
+
+void add_offer_rows(const Advice& advice, std::size_t harm, bool lists_all, OfferRows& rows) {
+  const std::size_t first = rows.size();
   for (const bool as_trade_off : {false, true}) {
-    if (std::ranges::none_of(advice.trials, [&](const Trial& one) { return is_offered(one, as_trade_off); })) continue;
     const std::string heading = as_trade_off ? "Trade-offs that weaken durability" : "What helps";
-    if (rows.empty()) {
-      rows.push_back({heading, harm_words(advice.harm), "price"});
-      rows.push_back({fmt::format("  (unchanged, at {} moments)", advice.before.moments),
-                      reports::range_text(advice.before, advice.harm), ""});
-    } else {
-      rows.push_back({heading, "", ""});
-    }
+    const std::size_t section = rows.size();
     for (const Trial& trial : advice.trials) {
-      if (is_offered(trial, as_trade_off))
-        rows.push_back({"  " + reports::joined(words_of_options(trial), " "),
-                        reports::range_text(trial.summary, advice.harm), full_price(advice, trial)});
+      if (trial.harm != harm || !is_offered(trial, as_trade_off) || !(lists_all || trial.is_recommended)) continue;
+      const OfferWords words = words_of_offer(advice, trial);
+      if (rows.size() == first) {
+        rows.push_back({heading, words.harm, "price"});
+        rows.push_back({fmt::format("  (unchanged, at {} moments)", advice.before.size()), words.before, ""});
+      } else if (rows.size() == section) {
+        rows.push_back({heading, "", ""});
+      }
+      rows.push_back({"  " + words.change, words.after, words.price});
     }
   }
+}
+
+std::string table_of_offers(const OfferRows& rows, std::size_t columns) {
+  constexpr std::size_t kWidestOptions = 44, kNarrowestPrice = 24;
   std::size_t first = 0, second = 0;
   for (const auto& row : rows) {
     if (row[0].size() <= kWidestOptions) first = std::max(first, row[0].size() + 2);
@@ -128,16 +159,41 @@ std::string table_of_offers(const Advice& advice, std::size_t columns) {
   return text;
 }
 
-void write_offer(reports::JsonWriter& json, const Advice& advice, const Trial& trial) {
-  const auto value_of = [&](const sim::RunResult& run) { return run.harms[advice.harm].value; };
-  json.begin_object();
-  json.member("name", trial.name);
+std::string other_trials(const Advice& advice, std::size_t harm, std::size_t columns) {
+  std::string text;
+  for (std::size_t result = 1; result < kResultWords.size(); ++result) {
+    std::string lines;
+    for (const Trial& trial : advice.trials) {
+      if (trial.harm != harm || static_cast<std::size_t>(trial.result) != result) continue;
+      const bool is_risky =
+          trial.result == Trial::Result::unconfirmed && trial.proposal.kind == Kind::weakens_durability;
+      const std::string remark = is_risky ? "weakens durability" : trial.remark;
+      reports::append_wrapped(lines += "  ", change_words(trial) + (remark.empty() ? "" : " (" + remark + ")"), 4,
+                              columns, 2);
+    }
+    if (!lines.empty()) text += fmt::format("{}:\n{}", kResultWords[result].heading, lines);
+  }
+  return text;
+}
+
+void write_change(reports::JsonWriter& json, const Trial& trial) {
+  json.member("name", reports::listed(trial.proposal.names));
   json.list("options", words_of_options(trial));
-  json.member("harm", sim::kHarmMeasures[advice.harm].key);
-  json.member("before", value_of(advice.before.runs.front()));
-  json.member("after", value_of(trial.summary.runs.front()));
-  json.list("moments_before", advice.before.runs, value_of);
-  json.list("moments_after", trial.summary.runs, value_of);
+  json.key("edits");
+  json.raw(json_of(trial.proposal.edits));
+  json.member("change", change_words(trial));
+  json.member("harm", sim::kHarmMeasures[trial.harm].key);
+}
+
+void write_offer(reports::JsonWriter& json, const Advice& advice, const Trial& trial) {
+  const auto value_of = [&](const sim::RunResult& run) { return run.harms[trial.harm].value; };
+  json.begin_object();
+  write_change(json, trial);
+  json.member("recommended", trial.is_recommended);
+  json.member("before", value_of(advice.before.front()));
+  json.member("after", value_of(trial.runs.front()));
+  json.list("moments_before", advice.before, value_of);
+  json.list("moments_after", trial.runs, value_of);
   json.member("price", full_price(advice, trial));
   json.list("worse", worsenings_of(advice, trial),
             [](const Worsening& one) { return sim::kHarmMeasures[one.harm].key; });
@@ -146,25 +202,48 @@ void write_offer(reports::JsonWriter& json, const Advice& advice, const Trial& t
 
 }  // namespace
 
-std::string text_of_advice(const Advice& advice, std::size_t columns) {
-  std::string text = table_of_offers(advice, columns);
-  if (text.empty())
-    reports::append_wrapped(
-        text,
-        fmt::format("No change was found that removes a quarter of the {}.", sim::kHarmMeasures[advice.harm].label), 0,
-        columns);
-  for (std::size_t result = 1; result < kResultWords.size(); ++result) {
-    std::vector<std::string> names;
-    for (const Trial& trial : advice.trials) {
-      if (static_cast<std::size_t>(trial.result) != result) continue;
-      const bool is_risky = trial.result == Trial::Result::unconfirmed && trial.effect == Effect::weakens_durability;
-      const std::string_view remark = is_risky ? "weakens durability" : trial.damage;
-      names.push_back(name_with_value(trial) + (remark.empty() ? "" : fmt::format(" ({})", remark)));
-    }
-    if (!names.empty())
-      reports::append_wrapped(text, fmt::format("{}: {}", kResultWords[result].heading, reports::joined(names, ", ")),
-                              2, columns, 0);
+OfferWords words_of_offer(const Advice& advice, const Trial& trial) {
+  return {change_words(trial), harm_words(trial.harm), range_of_runs(advice.before, trial.harm),
+          range_of_runs(trial.runs, trial.harm), full_price(advice, trial)};
+}
+
+std::string shortfall_of(const Advice& advice) {
+  std::vector<std::string> sentences;
+  const auto cures_first = [&](const Trial& one) { return one.is_recommended && one.harm == advice.harms.front(); };
+  if (!model::has_any(advice.trials, cures_first))
+    sentences.push_back(fmt::format("No change was found that removes a quarter of the {}.",
+                                    sim::kHarmMeasures[advice.harms.front()].label));
+  // The search has left out what contradicts a remedy for the first harm.
+  for (const Trial& other : advice.trials) {
+    const auto is_opposite = [&](const Trial& one) {
+      return cures_first(one) && one.proposal.names == other.proposal.names && one.proposal.shortened_ms == 0 &&
+             one.proposal.kind == Kind::tuning;
+    };
+    const bool has_gain = other.result == Trial::Result::helps || other.result == Trial::Result::unconfirmed;
+    if (has_gain && other.harm != advice.harms.front() && other.proposal.shortened_ms > 0 &&
+        model::has_any(advice.trials, is_opposite))
+      sentences.push_back(fmt::format("If the {} matters more, lower {} instead of raising it.",
+                                      sim::kHarmMeasures[other.harm].label, other.proposal.names.front()));
   }
+  const auto untried = std::ranges::count(advice.trials, Trial::Result::too_large, &Trial::result);
+  if (untried > 0)
+    sentences.push_back("The scenario is too large to try " + reports::counted(untried, "more change") + ".");
+  return reports::joined(sentences, " ");
+}
+
+std::string text_of_advice(const Advice& advice, bool lists_all, std::size_t columns) {
+  std::string text;
+  OfferRows rows;
+  for (const std::size_t harm : advice.harms) {
+    add_offer_rows(advice, harm, lists_all, rows);
+    if (!lists_all) continue;
+    if (harm != advice.harms.front()) text += fmt::format("\nAgainst the {}:\n", sim::kHarmMeasures[harm].label);
+    text += table_of_offers(std::exchange(rows, {}), columns) + other_trials(advice, harm, columns);
+  }
+  text += table_of_offers(rows, columns);
+  if (const std::string shortfall = shortfall_of(advice); !shortfall.empty())
+    reports::append_wrapped(text, shortfall + (lists_all || advice.trials.empty() ? "" : " -v lists the trials."), 0,
+                            columns);
   return text;
 }
 
@@ -182,8 +261,8 @@ void write_advice(reports::JsonWriter& json, const Advice& advice) {
   for (const Trial& trial : advice.trials) {
     if (trial.result == Trial::Result::helps) continue;
     json.begin_object();
-    json.member("name", trial.name);
-    json.list("options", words_of_options(trial));
+    write_change(json, trial);
+    json.member("remark", trial.remark);
     json.member("result", kResultWords.at(static_cast<std::size_t>(trial.result)).key);
     json.end_object();
   }

@@ -1,9 +1,8 @@
 // The results of the trials, as text and JSON.
 //
-//   What helps (8 moments)                 writes stopped  price
-//     as it is                             31.2 to 44.8 s
-//     --set replica.lag.time.max.ms=15000  15.3 to 22.3 s  a slow follower leaves the ISR sooner
-//   No help: request.timeout.ms
+//   What helps                             writes stopped  price
+//     (unchanged, at 8 moments)            32.2 to 44.8 s
+//     --set replica.lag.time.max.ms=15000  16.7 to 22.3 s  a slow follower leaves the ISR sooner
 #pragma once
 
 #include <string>
@@ -13,7 +12,18 @@
 
 namespace remedies {
 
-std::string text_of_advice(const Advice& advice, std::size_t columns);
+// One row of the table, for a trial that helps.
+struct OfferWords {
+  std::string change;  // the options and the edits
+  std::string harm, before, after, price;
+};
+OfferWords words_of_offer(const Advice& advice, const Trial& trial);
+// Says for which harm nothing was found, where two harms need opposite changes, and whether the budget has left
+// proposals untried. May be empty.
+std::string shortfall_of(const Advice& advice);
+
+// Without `lists_all`, the text has only the recommended trials.
+std::string text_of_advice(const Advice& advice, bool lists_all, std::size_t columns);
 // Writes the members "remedies", "trade_offs" and "other_changes".
 void write_advice(reports::JsonWriter& json, const Advice& advice);
 

@@ -1,192 +1,318 @@
 #include "tools/remedies/trials.h"
 
 #include <algorithm>
-#include <array>
 #include <set>
 #include <tuple>
 #include <utility>
 
-#include "sim/kernel/fault_moment.h"
 #include "sim/run/experiment/paired.h"
+#include "tools/remedies/safety.h"
+#include "tools/remedies/trial_runs.h"
 
 namespace remedies {
 namespace {
 
 using Result = Trial::Result;
+using Runs = std::span<const sim::RunResult>;
 
-using sim::kFewestMoments;
-
-constexpr std::size_t kConfirmed = 3;
 constexpr std::int64_t kLeastGainPercent = 25;
+constexpr std::int64_t kEqualPercent = 10;  // two effects are equal if they differ by this share of the harm
+constexpr std::size_t kMostPartners = 3;
 
-std::int64_t total_of(std::span<const sim::RunResult> runs, std::size_t harm) {
-  std::int64_t total = 0;
-  for (const sim::RunResult& run : runs) total += run.harms[harm].value;
-  return total;
-}
-
-std::string_view damage_of(std::span<const sim::RunResult> before, std::span<const sim::RunResult> after) {
-  constexpr auto kGuarded = std::to_array<std::pair<std::size_t, std::string_view>>({
-      {sim::harm_index("records_lost"), "loses more records"},
-      {sim::harm_index("records_skipped"), "skips more records"},
-      {sim::harm_index("records_failed"), "fails more records"},
-  });
-  for (const auto& [harm, words] : kGuarded) {
-    if (total_of(after, harm) > total_of(before, harm)) return words;
-  }
-  for (std::size_t i = 0; i < after.size(); ++i) {
-    if (!std::ranges::includes(before[i].idle_clients, after[i].idle_clients)) return "stops a client";
-    if (!std::ranges::includes(before[i].broken, after[i].broken)) return "breaks an invariant";
-  }
-  return "";
-}
-
-struct Candidate {
-  Trial trial;
-  sim::Plan plan;
+struct Candidate : Trial {
+  TrialRuns::Variant* variant = nullptr;
+  bool is_promising() const { return result == Result::helps || result == Result::unconfirmed; }
+  bool is_trade_off() const { return proposal.kind == Kind::weakens_durability; }
 };
 
+bool is_part_of(const Proposal& part, const Proposal& whole) {
+  return part.names.size() < whole.names.size() &&
+         std::ranges::all_of(part.names, [&](const std::string& name) { return model::is_among(whole.names, name); });
+}
+
+bool share_name(const Proposal& a, const Proposal& b) {
+  return model::has_any(a.names, [&](const std::string& name) { return model::is_among(b.names, name); });
+}
+
+// Timeouts follow the other changes of their kind.
+std::pair<Kind, std::ptrdiff_t> place_in_catalogue(const Proposal& proposal) {
+  std::ptrdiff_t row = 0;
+  for (const std::string& name : proposal.names)
+    row = std::max(row, std::ranges::find(changes(), name, &Change::name) - changes().begin());
+  return {proposal.kind, row};
+}
+
+// How long the run waited for the timeout that the proposal lowers.
+model::Duration time_governed_by(const Proposal& proposal, const sim::Outcome& outcome) {
+  model::Duration sum;
+  for (const sim::Episode& episode : outcome.impact.episodes) {
+    for (const sim::Phase& phase : episode.phases) {
+      if (proposal.shortened_ms > 0 && phase.setting.ends_with(proposal.names.front()))
+        sum = sum + (phase.until - phase.from);
+    }
+  }
+  return sum;
+}
+
+// The search against one harm.
 class RemedySearch {
  public:
-  RemedySearch(const Symptom& symptom, const Loader& load, sim::Experiment experiment)
-      : symptom_(symptom),
-        load_(load),
-        experiment_(std::move(experiment)),
-        harm_(static_cast<std::size_t>(symptom.harm)),
-        runs_left_(kConfirmed * sim::kVariantBudget / sim::cost_of(symptom.plan, symptom.outcome)),
-        before_(sim::summary_of(symptom.plan, symptom.outcome)) {
-    experiment_.period = sim::longest_period(symptom.plan);
-    experiment_.run = [](sim::Plan plan) {
-      plan.expectations.clear();
-      return sim::run(plan, {.keep_figures = true});
-    };
+  RemedySearch(const Symptom& symptom, TrialRuns& runs)
+      : symptom_(symptom), runs_(runs), harm_(static_cast<std::size_t>(symptom.harm)) {}
+
+  void try_proposals() {
+    std::vector<Proposal> singles;
+    for (const auto propose : {client_proposals, design_proposals, action_proposals, timeout_proposals})
+      std::ranges::move(propose(symptom_), std::back_inserter(singles));
+    std::ranges::stable_sort(singles, {}, place_in_catalogue);
+    try_once(singles);
+    try_pairs();
+    if (std::ranges::any_of(candidates_,
+                            [](const Candidate& one) { return one.is_promising() && !one.is_trade_off(); }))
+      return;
+    // Some harms need a whole design, such as brokers, replicas and controllers, or all timeouts of a failover.
+    try_all_together(
+        [](const Proposal& one) { return one.kind == Kind::design && find_timeout(one.names.front()) == nullptr; });
+    try_all_together([](const Proposal& one) { return one.shortened_ms > 0; });
   }
 
-  Advice run() {
-    std::vector<Trial> singles;
-    Trial together{"these timeouts together", "", Effect::on_timing, {}};
-    std::set<std::string> timeouts;
-    for (const Change& change : changes()) {
-      const Options options = change.propose(change, symptom_);
-      if (options.empty()) continue;
-      singles.push_back({std::string(change.name), std::string(change.price), change.effect, options});
-      if (change.least_ms > 0) timeouts.emplace(change.name);
+  // Returns up to `count` remedies, the best first. They change nothing that `taken` has changed.
+  std::vector<Candidate*> confirm_best(std::size_t count, const std::vector<Candidate*>& taken) {
+    std::vector<Candidate*> best;
+    for (Candidate* one : ranked(with_result(Result::unconfirmed))) {
+      const auto is_other_value = [&](const Candidate* other) { return other->proposal.names == one->proposal.names; };
+      const auto overlaps = [&](const Candidate* other) { return share_name(other->proposal, one->proposal); };
+      if (best.size() == count || model::has_any(best, is_other_value) || model::has_any(taken, overlaps)) continue;
+      // A timeout only decides how long a fault must last to lose records.
+      const auto ends_loss = [&](const Candidate* other) { return symptom_.is_loss() && total_of(other->runs) == 0; };
+      if (find_timeout(one->proposal.names.front()) != nullptr && model::has_any(best, ends_loss)) continue;
+      confirm(*one);
+      if (one->result == Result::helps) best.push_back(one);
     }
-    try_once(singles);
-    std::size_t useless = 0;
-    bool has_timeout = false;
-    for (const Candidate& one : candidates_) {
-      if (!timeouts.contains(one.trial.name)) continue;
-      has_timeout = has_timeout || one.trial.result == Result::unconfirmed;
-      if (one.trial.result != Result::no_help) continue;
-      ++useless;
-      together.options.insert(together.options.end(), one.trial.options.begin(), one.trial.options.end());
-      if (together.price.find(one.trial.price) == std::string::npos)
-        together.price += (together.price.empty() ? "" : "; ") + one.trial.price;
+    return ranked(best);
+  }
+
+  void confirm_rest() {
+    for (Candidate* one : ranked(with_result(Result::unconfirmed))) confirm(*one);
+  }
+
+  void append_to(std::vector<Trial>& trials) {
+    for (const bool is_recommended : {true, false}) {
+      std::vector<Candidate*> offers = with_result(Result::helps);
+      std::erase_if(offers, [&](const Candidate* one) { return one->is_recommended != is_recommended; });
+      for (const Trial* one : ranked(offers)) trials.push_back(*one);
     }
-    if (useless > 1 && !has_timeout) try_once({together});
-    confirm_best();
-    Advice advice{harm_, std::move(before_), {}};
-    for (Candidate& one : candidates_) advice.trials.push_back(std::move(one.trial));
-    return advice;
+    for (const Trial& one : candidates_) {
+      if (one.result != Result::helps) trials.push_back(one);
+    }
   }
 
  private:
-  void try_moments(const std::vector<Candidate*>& candidates, std::uint64_t moments, Result if_good) {
-    std::vector<sim::Variant> variants{{&symptom_.plan, &before_}};
-    for (Candidate* one : candidates) variants.push_back({&one->plan, &one->trial.summary});
-    for (const sim::Variant& variant : variants) runs_left_ -= moments - variant.summary->moments;
-    run_moments(experiment_, variants, moments);
-    for (Candidate* one : candidates) judge(one->trial, if_good);
-  }
+  Runs before(std::size_t moments) const { return Runs(runs_.before().runs).first(moments); }
 
-  void judge(Trial& trial, Result if_good) const {
-    const std::vector<sim::Measure> before = measures_of(before_.runs, harm_);
-    std::vector<sim::Measure> after = measures_of(trial.summary.runs, harm_);
-    // A value that may still grow proves no gain, and neither does a run that one of the faults has missed.
+  // A value that may still grow proves no gain, and neither does a run that one of the faults has missed.
+  std::vector<sim::Measure> proven_measures(Runs after) const {
+    std::vector<sim::Measure> measures = measures_of(after, harm_);
     for (std::size_t i = 0; i < after.size(); ++i) {
-      if (!is_comparable(after[i]) || trial.summary.runs[i].felt_faults < before_.runs[i].felt_faults)
-        after[i] = std::max(after[i], before[i]);
+      const sim::RunResult& was = runs_.before().runs[i];
+      if (!is_comparable(measures[i]) || after[i].felt_faults < was.felt_faults)
+        measures[i] = std::max(measures[i], was.harms[harm_]);
     }
+    return measures;
+  }
+
+  std::int64_t total_of(Runs runs) const {
+    std::int64_t total = 0;
+    for (const sim::Measure& measure : proven_measures(runs)) total += measure.value;
+    return total;
+  }
+
+  // Where records are counted, none is better than a few.
+  bool is_clearly_less(Runs a, Runs b) const {
+    const std::int64_t less = total_of(a), more = total_of(b);
+    return (more - less) * 100 > total_of(before(a.size())) * kEqualPercent ||
+           (sim::counts_records(symptom_.harm) && less == 0 && more > 0);
+  }
+
+  bool has_gain(Runs after, bool removes_cause = true) const {
     const sim::PairedResult gain =
-        compare_paired(sim::kHarmMeasures[harm_].is_time(), before, after, kLeastGainPercent);
-    const bool may_be_luck = trial.effect == Effect::on_timing &&
-                             std::cmp_less(gain.better, std::min<std::uint64_t>(after.size(), kFewestMoments));
-    // Any change moves a count a little, so only a change that would otherwise be offered is called harmful.
-    trial.result = Result::no_help;
-    if (may_be_luck || gain.ranking != sim::Ranking::better) return;
-    trial.damage = damage_of(before_.runs, trial.summary.runs);
-    trial.result = trial.damage.empty() ? if_good : Result::harmful;
+        compare_paired(sim::kHarmMeasures[harm_].is_time(), measures_of(before(after.size()), harm_),
+                       proven_measures(after), kLeastGainPercent);
+    const bool may_be_luck =
+        !removes_cause && std::cmp_less(gain.better, std::min<std::uint64_t>(after.size(), sim::kFewestMoments));
+    return gain.ranking == sim::Ranking::better && !may_be_luck;
   }
 
-  void try_once(const std::vector<Trial>& trials) {
-    constexpr std::size_t kToConfirmOne = 2 * (kFewestMoments - 1);
-    std::vector<Candidate*> loaded;
-    candidates_.reserve(candidates_.size() + trials.size());
-    for (const Trial& trial : trials) {
-      Candidate& one = candidates_.emplace_back(Candidate{trial, {}});
-      if (loaded.size() + kToConfirmOne >= runs_left_) continue;
-      std::optional<sim::Plan> plan = load_(one.trial.options);
-      one.trial.result = Result::not_applicable;
-      if (!plan) continue;
-      one.plan = *std::move(plan);
-      loaded.push_back(&one);
+  // Any change moves a count a little, so only a change that would otherwise be offered is called harmful.
+  void judge(Candidate& one, std::size_t moments, Result if_good) const {
+    const Runs after = Runs(one.variant->summary.runs).first(moments);
+    one.runs.assign(after.begin(), after.end());
+    one.result = Result::no_help;
+    if (!has_gain(after, one.proposal.removes_cause)) return;
+    for (const Candidate& part : candidates_) {
+      if (!part.is_promising() || !is_part_of(part.proposal, one.proposal) || part.runs.size() < moments) continue;
+      if (is_clearly_less(after, Runs(part.runs).first(moments))) continue;
+      one.remark = "one of them does as much alone";
+      return;
     }
-    try_moments(loaded, 1, Result::unconfirmed);
+    one.remark = damage_of(symptom_.harm, before(moments), after);
+    one.result = one.remark.empty() ? if_good : Result::harmful;
   }
 
-  void sort_candidates() {
-    std::ranges::stable_sort(candidates_, {}, [&](const Candidate& one) {
-      const bool has_gain = one.trial.result == Result::helps || one.trial.result == Result::unconfirmed;
-      return std::tuple(one.trial.result, one.trial.effect == Effect::weakens_durability,
-                        has_gain ? total_of(one.trial.summary.runs, harm_) : 0);
-    });
+  void try_once(const std::vector<Proposal>& proposals) {
+    const std::vector<TrialRuns::Variant*> variants = runs_.run_once(proposals);
+    for (std::size_t i = 0; i < proposals.size(); ++i) {
+      TrialRuns::Variant* variant = variants[i];
+      if (variant != nullptr && std::ranges::count(candidates_, variant, &Candidate::variant) > 0) continue;
+      Candidate one{{variant == nullptr ? proposals[i] : variant->proposal, harm_}, variant};
+      if (variant != nullptr) one.result = Result::not_applicable;
+      if (variant != nullptr && variant->plan) judge(one, 1, Result::unconfirmed);
+      if (one.is_promising()) reject_dodge(one);
+      candidates_.push_back(std::move(one));
+    }
   }
 
-  void confirm_best() {
-    sort_candidates();
-    std::vector<Candidate*> best;
+  void reject_dodge(Candidate& one) const {
+    const std::optional<sim::Plan> fair = with_added_brokers_hit(
+        one.variant->plan.value(), symptom_.plan.config.brokers.size(), one.variant->summary.worst);
+    if (!fair || has_gain(std::vector{runs_.run_alone(*fair)})) return;
+    one.result = Result::no_help;
+    one.remark = "the fault hit every broker, so it would hit a new one too";
+  }
+
+  // A change that does nothing alone may still be needed, if the harm has a second cause.
+  std::vector<Candidate*> combinable() {
+    std::vector<Candidate*> found;
     for (Candidate& one : candidates_) {
-      if (one.trial.result == Result::unconfirmed && best.size() < kConfirmed &&
-          (best.size() + 2) * (kFewestMoments - 1) <= runs_left_)
-        best.push_back(&one);
+      const bool is_sound = one.is_promising() || (one.result == Result::no_help && one.remark.empty());
+      if (is_sound && !one.is_trade_off() && !is_clearly_less(before(1), one.runs)) found.push_back(&one);
     }
-    if (best.empty()) return;
-    try_moments(best, std::min(sim::kFewMoments, 1 + runs_left_ / (best.size() + 1)), Result::helps);
-    sort_candidates();
+    return ranked(found);
   }
 
-  const Symptom& symptom_;
-  const Loader& load_;
-  sim::Experiment experiment_;
+  void try_pairs() {
+    std::vector<Candidate*> all = combinable();
+    if (all.empty()) return;
+    const Candidate& best = *all.front();
+    const std::int64_t left = total_of(best.runs);
+    if (left == 0 || (!sim::counts_records(symptom_.harm) && left * 100 <= total_of(before(1)) * kEqualPercent)) return;
+    std::ranges::stable_sort(all, std::greater(), [&](const Candidate* one) {
+      if (one->is_promising() || one->proposal.kind == Kind::design) return model::Duration{INT64_MAX};
+      return time_governed_by(one->proposal, best.variant->summary.worst);
+    });
+    std::vector<Proposal> pairs;
+    for (const Candidate* other : all) {
+      if (pairs.size() < kMostPartners && !share_name(best.proposal, other->proposal))
+        pairs.push_back(pair_of(symptom_, best.proposal, other->proposal));
+    }
+    try_once(pairs);
+  }
+
+  void try_all_together(bool (*belongs)(const Proposal&)) {
+    Proposal all;
+    for (const Candidate* one : combinable()) {
+      if (belongs(one->proposal)) all = together(std::move(all), one->proposal);
+    }
+    if (all.names.size() > 1) try_once({all});
+  }
+
+  void confirm(Candidate& one) {
+    const bool is_affordable = runs_.run_at_all_moments(*one.variant);
+    if (!is_affordable) return;
+    judge(one, one.variant->summary.moments, Result::helps);
+    if (one.result != Result::helps) return;
+    one.remark = runs_.damage_in_calm(one.proposal);
+    if (!one.remark.empty()) {
+      one.result = Result::harmful;
+      return;
+    }
+    const auto upgrade = std::ranges::find(one.proposal.prices, price_of(Remedy::newer_kafka));
+    if (upgrade != one.proposal.prices.end()) *upgrade += upgraded_side(one);
+  }
+
+  // --kafka-version also replaces the clients that have no release of their own.
+  std::string upgraded_side(const Candidate& one) const {
+    const auto helps_with = [&](Proposal proposal, const std::string& clients) {
+      std::ranges::move(client_release_edits(symptom_, clients, false), std::back_inserter(proposal.edits));
+      const std::optional<sim::Plan> plan = symptom_.load(proposal);
+      if (!plan) return false;
+      const std::vector runs{runs_.run_alone(*plan)};
+      return has_gain(runs) && !is_clearly_less(Runs(one.runs).first(1), runs);
+    };
+    Proposal old_brokers = one.proposal;
+    std::erase_if(old_brokers.options, [](const Option& option) {
+      return option.name == "--kafka-version" || option.value.starts_with("eligible.");
+    });
+    const bool brokers = helps_with(one.proposal, symptom_.plan.version),
+               clients = helps_with(old_brokers, one.variant->plan.value().version);
+    if (brokers) return clients ? " of the brokers or of the clients" : " of the brokers; the clients can stay";
+    return clients ? " of the clients; the brokers can stay" : " of both the brokers and the clients";
+  }
+
+  std::vector<Candidate*> with_result(Result result) {
+    std::vector<Candidate*> found;
+    for (Candidate& one : candidates_) {
+      if (one.result == result) found.push_back(&one);
+    }
+    return found;
+  }
+
+  // The effect decides, and among equal effects the kind and then the order of the proposals. Trade-offs come last, and
+  // a combination follows its first part. All candidates have the same number of runs.
+  std::vector<Candidate*> ranked(std::vector<Candidate*> rest) const {
+    std::vector<Candidate*> order;
+    const auto stage_of = [&](const Candidate* one) {
+      const auto is_part = [&](const Candidate* other) {
+        return other->is_promising() && is_part_of(other->proposal, one->proposal);
+      };
+      return std::pair(one->is_trade_off(), model::has_any(rest, is_part) && !model::has_any(order, is_part));
+    };
+    while (!rest.empty()) {
+      const Candidate* best = std::ranges::min(
+          rest, {}, [&](const Candidate* one) { return std::pair(stage_of(one), total_of(one->runs)); });
+      const auto next = std::ranges::min_element(rest, {}, [&](const Candidate* one) {
+        return std::tuple(stage_of(one), is_clearly_less(best->runs, one->runs), one->proposal.kind,
+                          one - candidates_.data());
+      });
+      order.push_back(*next);
+      rest.erase(next);
+    }
+    return order;
+  }
+
+  Symptom symptom_;
+  TrialRuns& runs_;
   std::size_t harm_;
-  std::uint64_t runs_left_;
-  sim::Summary before_;
   std::vector<Candidate> candidates_;
 };
 
 }  // namespace
 
-std::optional<sim::EpisodeKind> harm_to_cure(const sim::Impact& impact) {
-  using enum sim::EpisodeKind;
-  // A long slow episode may contain short stalls, which count as stopped time but are not the harm.
-  const auto value_of = [&](sim::EpisodeKind kind) {
-    const bool has_episode = std::ranges::count(impact.episodes, kind, &sim::Episode::kind) > 0;
-    return has_episode ? impact.harms.at(static_cast<std::size_t>(kind)).value : 0;
-  };
-  if (value_of(records_lost) > 0) return records_lost;
-  if (value_of(records_skipped) > 0) return records_skipped;
-  // Reads follow the writes a little later.
-  if (value_of(reads_stopped) * 10 > value_of(writes_stopped) * 11) return reads_stopped;
-  if (value_of(writes_stopped) > 0) return writes_stopped;
-  if (impact.episodes.empty()) return std::nullopt;
-  return std::ranges::min_element(impact.episodes,
-                                  [](const sim::Episode& a, const sim::Episode& b) { return is_worse(a, b); })
-      ->kind;
-}
-
-Advice find_remedies(const Symptom& symptom, const Loader& load, sim::Experiment experiment) {
-  return RemedySearch(symptom, load, std::move(experiment)).run();
+Advice find_remedies(const Symptom& symptom, const AdviceRequest& request) {
+  TrialRuns runs(symptom, request.range, request.harms, request.experiment);
+  std::deque<RemedySearch> searches;
+  std::vector<Candidate*> best;
+  Advice advice;
+  for (const sim::EpisodeKind harm : request.harms) {
+    advice.harms.push_back(static_cast<std::size_t>(harm));
+    RemedySearch& search =
+        searches.emplace_back(Symptom{symptom.plan, symptom.outcome, symptom.scenario, symptom.load, harm}, runs);
+    search.try_proposals();
+    const auto settled = static_cast<std::size_t>(std::ranges::count(best, false, &Candidate::is_trade_off));
+    const std::vector<Candidate*> more =
+        search.confirm_best(std::max<std::size_t>(kMostRecommended - settled, 1), best);
+    // A second harm gets at least the last place.
+    best.insert(best.begin() + static_cast<std::ptrdiff_t>(std::min(best.size(), kMostRecommended - 1)), more.begin(),
+                more.end());
+  }
+  std::ranges::stable_sort(best, {}, &Candidate::is_trade_off);
+  for (std::size_t i = 0; i < std::min(best.size(), kMostRecommended); ++i) best[i]->is_recommended = true;
+  for (RemedySearch& search : searches) {
+    if (request.confirms_all) search.confirm_rest();
+    search.append_to(advice.trials);
+  }
+  advice.before = runs.before().runs;
+  return advice;
 }
 
 }  // namespace remedies

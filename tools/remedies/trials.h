@@ -1,49 +1,48 @@
-// Finds what helps, by running a scenario again with each change that is in play.
+// Finds what helps, by running a scenario again with each proposal.
 #pragma once
 
-#include <functional>
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "sim/run/experiment/experiment.h"
-#include "tools/remedies/changes.h"
+#include "tools/remedies/proposals.h"
 
 namespace remedies {
+
+inline constexpr std::size_t kMostRecommended = 3;
 
 struct Trial {
   enum class Result : std::uint8_t {
     helps,  // it removes a quarter of the harm, in the asked run and over all moments
     no_help,
-    harmful,         // it would help, but has a damage
-    unconfirmed,     // it helps in the asked run, but was not among the best three
-    not_applicable,  // the scenario or its release refuses the options
+    harmful,         // it would help, but safety.h forbids it
+    unconfirmed,     // it helps in the asked run, but was not tried at other moments
+    not_applicable,  // the scenario or its release refuses the change
     too_large,       // the limit on events was reached
   };
-  std::string name, price;
-  Effect effect{};
-  Options options;
+  Proposal proposal;
+  std::size_t harm = 0;  // an index into sim::kHarmMeasures
   Result result = Result::too_large;
-  std::string_view damage{};  // of a harmful change: "loses more records"
-  sim::Summary summary{};     // the first moment is the asked run
+  std::string remark{};                // why it does not count: "loses more records"
+  std::vector<sim::RunResult> runs{};  // the first is the asked run
+  bool is_recommended = false;
 };
 
 struct Advice {
-  std::size_t harm = 0;  // an index into sim::kHarmMeasures
-  sim::Summary before;
-  std::vector<Trial> trials;  // the best first
+  std::vector<std::size_t> harms;
+  std::vector<sim::RunResult> before;
+  std::vector<Trial> trials;  // by harm, and then the best first
 };
 
-// Returns lost or skipped records, else the longer stop, else the kind of the worst episode. nullopt: there is no
-// episode.
-std::optional<sim::EpisodeKind> harm_to_cure(const sim::Impact& impact);
+struct AdviceRequest {
+  std::vector<sim::EpisodeKind> harms;  // harms_to_cure(); they replace Symptom::harm
+  const sim::Summary* range = nullptr;  // the runs of the plan's windows, of which the symptom is one
+  bool confirms_all = false;            // this does not change what is recommended
+  sim::Experiment experiment{};
+};
 
-// Loads the scenario as the command line would with these further options. It may respell them. nullopt: they do not
-// apply.
-using Loader = std::function<std::optional<sim::Plan>(Options&)>;
-
-// Tries each change once, and the best three at eight moments (sim::at_moment). If no timeout helps alone, it tries
-// them together.
-Advice find_remedies(const Symptom& symptom, const Loader& load, sim::Experiment experiment);
+// Tries each proposal once, and then the best together with some others. The best results are confirmed at eight
+// moments, and in a run without faults. At most kMostRecommended trials are recommended, and none contradicts another.
+Advice find_remedies(const Symptom& symptom, const AdviceRequest& request);
 
 }  // namespace remedies

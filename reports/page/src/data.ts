@@ -82,6 +82,8 @@ export interface RunData {
   /** The settings with which this mode notices a failure. */
   timeouts: string;
   overview: Overview;
+  /** If the run is the worst moment of a window: what all moments did. */
+  range?: string;
   /** What the audit that wrote the scenario found. */
   finding?: { title: string; cause: string; fix: string };
   nodes: NodeInfo[];

@@ -49,9 +49,15 @@ class RunQueue {
     if (threads == 1 || (cost_ >= threads * kEventsOfThread && batch_.size() % threads == 0)) finish_batch();
   }
 
+  Plan plan_for(const PlannedRun& planned) const {
+    const Plan& plan = *planned.variant.plan;
+    if (planned.race) return plan_at(plan, planned.race->moment);
+    if (experiment_.chosen_moments.empty()) return at_moment(plan, planned.nth, experiment_.period);
+    return plan_at(plan, experiment_.chosen_moments.at(static_cast<std::size_t>(planned.nth)));
+  }
+
   void carry_out(PlannedRun& planned) const {
-    const Plan plan = planned.race ? plan_at(*planned.variant.plan, planned.race->moment)
-                                   : at_moment(*planned.variant.plan, planned.nth, experiment_.period);
+    const Plan plan = plan_for(planned);
     MessageCounter counter;
     const RunOptions usual{
         .keep_figures = true, .observer = experiment_.keeps_tallies ? &counter : nullptr, .decides_liveness = true};

@@ -22,7 +22,8 @@ struct Variant {
 
 struct Experiment {
   int jobs = 1;
-  model::Duration period{};  // over which exact times move after the first moment (at_moment)
+  model::Duration period{};              // over which exact times move after the first moment (at_moment)
+  std::vector<Moment> chosen_moments{};  // if there are any, they replace the consecutive seeds
   bool keeps_tallies = false;
   // These two are called on any thread. Without `run`, a run keeps its figures and decides liveness.
   std::function<Outcome(const Plan&)> run{};

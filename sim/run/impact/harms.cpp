@@ -5,7 +5,8 @@
 //   search read the ledger's totals and longest waits, but no episodes.
 // - List a phase or reason in sim/run/impact/mechanisms.h, and word it in reports/run/mechanism_words.cpp. A deviation
 //   from Kafka that can decide a result needs a condition in reports/fidelity and a case in limits_test.py.
-// - Add a remedy with its price to tools/remedies/changes.cpp, and a run that it cures to remedies_test.py.
+// - Add a remedy with its price to tools/remedies/catalogue.cpp, its rule to one of the *_proposals.cpp beside that
+//   file, and a run that it cures to remedies_test.py.
 // - Add a timeout to `is_time_out` in sim/why/hindrance.cpp, so that `why` traces it to the unresponsive node.
 #include "sim/run/impact/harms.h"
 

@@ -10,6 +10,7 @@
 #include "sim/run/experiment/paired.h"
 #include "tools/audit/findings/evidence.h"
 #include "tools/audit/search/loss_causes.h"
+#include "tools/remedies/design_rules.h"
 
 namespace scenarios {
 namespace {
@@ -71,16 +72,18 @@ Failovers longest_failovers(const std::vector<sim::Attempt>& attempts, std::uint
 std::vector<std::string> halved_timeouts(const model::ClusterConfig& config) {
   const model::BrokerSettings& broker = config.brokers.front();
   std::vector<std::string> settings;
-  const auto add = [&](const char* key, model::Duration now, model::Duration least) {
+  const auto add = [&](const char* key, model::Duration now) {
+    const model::Duration least = model::milliseconds(
+        std::max(remedies::find_timeout(key)->least_ms, remedies::shortest_session_ms(key, config)));
     const model::Duration lower = std::max(now / 2, least);
     if (lower < now) settings.push_back(fmt::format("{}={}", key, lower.us / 1'000));
   };
   if (config.is_kraft()) {
-    add("broker.session.timeout.ms", config.quorum.broker_session_timeout, config.quorum.broker_heartbeat_interval * 3);
+    add("broker.session.timeout.ms", config.quorum.broker_session_timeout);
   } else {
-    add("zookeeper.session.timeout.ms", broker.zookeeper_session_timeout, config.zookeeper_tick * 2);
+    add("zookeeper.session.timeout.ms", broker.zookeeper_session_timeout);
   }
-  add("replica.lag.time.max.ms", broker.replica_lag_time_max, {});
+  add("replica.lag.time.max.ms", broker.replica_lag_time_max);
   return settings;
 }
 

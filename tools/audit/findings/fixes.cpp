@@ -7,6 +7,7 @@
 #include "tools/audit/findings/known_bugs.h"
 #include "tools/audit/findings/procedures.h"
 #include "tools/audit/findings/remedies.h"
+#include "tools/remedies/safety.h"
 
 namespace scenarios {
 namespace {
@@ -137,11 +138,19 @@ sim::Fix fix_of_acks(const FoundRisk& found) {
   return fix;
 }
 
+sim::EpisodeKind kind_of_harm(const sim::Risk& risk) {
+  return risk.effect == sim::Effect::loss ? sim::EpisodeKind::records_lost : sim::EpisodeKind::writes_stopped;
+}
+
 std::optional<sim::Fix> best_change(const FoundRisk& found, const AuditInput& input, Surveyor& surveyor) {
   const sim::Risk& risk = found.finding.risk;
   if (risk.cause == sim::RiskCause::acks) return fix_of_acks(found);
   const auto is_new_harm = [](const sim::Risk& other) {
     return sim::is_finding(other) && other.cause != sim::RiskCause::acks && other.failures < 2;
+  };
+  // A partition that is out of service hides its other risks, which its repair does not cause.
+  const auto is_worse_harm = [&](const sim::Risk& other) {
+    return risk.failures > 0 && is_new_harm(other) && remedies::vetoes(kind_of_harm(other), kind_of_harm(risk));
   };
   std::optional<sim::Fix> with_harm;
   for (Remedies remedies : remedies_for(risk)) {
@@ -151,7 +160,8 @@ std::optional<sim::Fix> best_change(const FoundRisk& found, const AuditInput& in
     std::optional<sim::Fix> fix = try_remedies(remedies, *found.in, found.partitions, risk, input, surveyor);
     if (!fix || !removes(*fix, risk)) continue;
     if (sim::is_of_quorum(risk.cause) || !adds_risk(*fix, is_new_harm)) return fix;
-    if (!with_harm) with_harm = std::move(fix);
+    const bool is_vetoed = adds_risk(*fix, is_worse_harm) && !fix->lowers_min_insync_replicas;  // a trade-off
+    if (!with_harm && !is_vetoed) with_harm = std::move(fix);
   }
   using enum sim::RiskCause;
   const bool needs_copies = risk.cause == only_replica || risk.cause == leader_alone || risk.cause == every_copy;

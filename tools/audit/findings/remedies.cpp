@@ -3,91 +3,22 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
-#include <span>
 #include <string_view>
-#include <tuple>
 #include <utility>
 
 #include "model/rules/rules.h"
+#include "scenarios/plan/layout.h"
 #include "scenarios/plan/release.h"
 #include "scenarios/write/writer.h"
 #include "tools/audit/findings/cases.h"
+#include "tools/remedies/design_rules.h"
 
 namespace scenarios {
 namespace {
 
-using sim::Remedy;
+using remedies::Balancer, remedies::kUsualCopies, remedies::Remedy;
 
-constexpr std::size_t kUsualCopies = 3;
 constexpr std::string_view kEligibleKey = "eligible.leader.replicas.version";
-
-// Chooses better replicas for one partition after another, and counts the replicas of each broker.
-class Balancer {
- public:
-  explicit Balancer(const sim::Plan& plan) : load_(plan.config.brokers.size() + 1), rack_(load_.size()) {
-    std::map<std::string, std::size_t> numbers;
-    for (std::size_t id = 1; id < load_.size(); ++id) {
-      const std::string_view rack = plan.place_of(model::node_id(id));
-      // A broker without a rack is a rack of its own.
-      rack_[id] = numbers.try_emplace(rack.empty() ? fmt::format(" {}", id) : std::string(rack), id).first->second;
-      if (!model::is_among(plan.down, model::node_id(id))) running_.push_back(model::node_id(id));
-    }
-    for (const model::TopicConfig& topic : plan.config.topics) {
-      for (const model::Replicas& replicas : topic.assignment) {
-        for (const model::NodeId replica : replicas) ++load_[number_of(replica)];
-      }
-    }
-  }
-
-  model::Replicas better(const model::Replicas& old, std::int32_t min_insync_replicas) {
-    const std::ptrdiff_t needed = std::max(min_insync_replicas, 2);
-    const auto survives_rack = [&](const model::Replicas& replicas) {
-      return std::ssize(replicas) - most_in_one_rack(replicas) >= needed;
-    };
-    if (most_in_one_rack(old) == 1 && survives_rack(old)) return old;
-    model::Replicas chosen = choose(old, std::max(old.size(), std::min(kUsualCopies, running_.size())));
-    // Two sites need twice the minimum.
-    const std::size_t most = std::min({running_.size(), model::kReplicasMax, 2 * static_cast<std::size_t>(needed)});
-    for (std::size_t count = chosen.size() + 1; count <= most && !survives_rack(chosen); ++count) {
-      if (const model::Replicas more = choose(old, count); survives_rack(more)) chosen = more;
-    }
-    if (old.size() == chosen.size() && most_in_one_rack(chosen) >= most_in_one_rack(old)) return old;
-    for (const model::NodeId replica : old) --load_[number_of(replica)];
-    for (const model::NodeId replica : chosen) ++load_[number_of(replica)];
-    return chosen;
-  }
-  std::int64_t load_of(model::NodeId broker) const { return static_cast<std::int64_t>(load_[number_of(broker)]); }
-
- private:
-  model::Replicas choose(const model::Replicas& old, std::size_t wanted) const {
-    model::Replicas chosen;
-    const auto cost = [&](model::NodeId broker) {
-      const auto place = std::find(old.begin(), old.end(), broker) - old.begin();
-      return std::tuple(chosen.contains(broker), in_rack_of(broker, chosen), place, load_[number_of(broker)]);
-    };
-    std::vector<model::NodeId> candidates(old.begin(), old.end());
-    candidates.insert(candidates.end(), running_.begin(), running_.end());
-    while (chosen.size() < wanted) {
-      chosen.push_back(*std::min_element(candidates.begin(), candidates.end(),
-                                         [&](model::NodeId a, model::NodeId b) { return cost(a) < cost(b); }));
-    }
-    return chosen;
-  }
-  static std::size_t number_of(model::NodeId broker) { return static_cast<std::size_t>(broker); }
-  std::ptrdiff_t in_rack_of(model::NodeId broker, const model::Replicas& replicas) const {
-    return std::count_if(replicas.begin(), replicas.end(),
-                         [&](model::NodeId other) { return rack_[number_of(other)] == rack_[number_of(broker)]; });
-  }
-  std::ptrdiff_t most_in_one_rack(const model::Replicas& replicas) const {
-    std::ptrdiff_t most = 0;
-    for (const model::NodeId replica : replicas) most = std::max(most, in_rack_of(replica, replicas));
-    return most;
-  }
-
-  std::vector<std::size_t> load_, rack_;  // by NodeId
-  std::vector<model::NodeId> running_;
-};
 
 // The new replicas catch up, and those that were behind stay behind.
 void follow_reassignment(model::Replicas& isr, const model::Replicas& old, const model::Replicas& replicas) {
@@ -140,21 +71,12 @@ void add_racks(AuditedCluster& cluster, sim::Fix& fix) {
   std::vector<std::string> racks = racks_of_brokers(cluster.plan);
   if (racks.empty() || racks.size() >= kUsualCopies || of_brokers.size() < kUsualCopies) return;
   while (racks.size() < kUsualCopies) racks.push_back(fmt::format("new-rack-{}", racks.size() + 1));
-  const auto size_of = [&](const std::string& rack) { return std::ranges::count(of_brokers, rack); };
-  for (std::size_t id = 1; id <= of_brokers.size(); ++id) {
-    const std::string& emptiest = *std::ranges::min_element(racks, {}, size_of);
-    if (size_of(of_brokers[id - 1]) > size_of(emptiest) + 1) move_broker(model::node_id(id), emptiest, cluster);
+  std::vector<std::string> homes = of_brokers;
+  spread_evenly(racks, homes);
+  for (std::size_t i = 0; i < homes.size(); ++i) {
+    if (homes[i] != of_brokers[i]) move_broker(model::node_id(i + 1), homes[i], cluster);
   }
   fix.remedies.insert(Remedy::more_racks);
-}
-
-std::int32_t better_min_insync_replicas(const model::TopicConfig& topic, bool prefers_writes) {
-  std::size_t fewest = model::kReplicasMax;
-  for (const model::Replicas& replicas : topic.assignment) fewest = std::min(fewest, replicas.size());
-  const auto replicas = static_cast<std::int32_t>(fewest);
-  if (fewest >= kUsualCopies) return std::clamp(topic.min_insync_replicas, 2, replicas - 1);
-  // A minimum that needs every replica would make each restart an outage.
-  return prefers_writes ? 1 : std::min(topic.min_insync_replicas, replicas);
 }
 
 void change_topic(const std::set<Remedy>& remedies, bool prefers_writes, const AuditInput& input,
@@ -164,7 +86,7 @@ void change_topic(const std::set<Remedy>& remedies, bool prefers_writes, const A
     fix.new_values[topic.name][key] = value;
     if (!input.placed_topics.contains(topic.name)) fix.topic_configs[topic.name][key] = value;
   };
-  const std::int32_t least = better_min_insync_replicas(topic, prefers_writes);
+  const std::int32_t least = remedies::better_min_insync_replicas(topic, prefers_writes);
   if (remedies.contains(Remedy::min_insync_replicas) && least != topic.min_insync_replicas) {
     const bool is_lower = least < std::exchange(topic.min_insync_replicas, least);
     fix.min_insync_replicas.insert(least);
@@ -239,9 +161,8 @@ std::int32_t use_dedicated_controllers(std::int32_t count, AuditedCluster& clust
 
 // A bug may be fixed without a change of the mode. Eligible leader replicas exist only in KRaft mode.
 const model::Profile& target_of_upgrade(const sim::Plan& plan, bool needs_newest) {
-  const std::span<const model::Profile> all = model::profiles();
-  const auto last = std::find_if(all.rbegin(), all.rend(), [](const model::Profile& one) { return one.zookeeper; });
-  return needs_newest && !plan.config.is_kraft() && plan.version != last->version ? *last : all.back();
+  const model::Profile& last = remedies::newest_release_in_mode(plan);
+  return needs_newest && plan.version != last.version ? last : model::profiles().back();
 }
 
 void upgrade(bool needs_newest, AuditedCluster& cluster, sim::Fix& fix) {
@@ -273,8 +194,7 @@ void upgrade(bool needs_newest, AuditedCluster& cluster, sim::Fix& fix) {
 void change_quorum(const std::set<Remedy>& remedies, AuditedCluster& cluster, sim::Fix& fix) {
   const auto voters = static_cast<std::int32_t>(cluster.plan.config.voters.size());
   const bool grows = remedies.contains(Remedy::more_controllers) || voters < 3;
-  const std::int32_t grown = voters < 3 ? 3 : std::max(voters, 5);
-  fix.controllers = grows ? grown : voters;
+  fix.controllers = grows ? remedies::better_quorum_size(voters) : voters;
   fix.racks = use_dedicated_controllers(fix.controllers, cluster);
   fix.remedies.insert(fix.controllers > voters ? Remedy::more_controllers : Remedy::spread_controllers);
 }

@@ -12,11 +12,9 @@ namespace scenarios {
 // nothing to change is left out. A partition gets the same new replicas whichever partitions are selected, so the fixes
 // of several findings agree.
 //
-// - more_replicas and spread_replicas go together: three replicas, in as many racks as possible, or more if
-//   that lets writes survive a rack. Replicas stay where
-//   they are if they can, and a new one goes to the running broker with the fewest replicas.
-// - min_insync_replicas changes the whole topic. It becomes at least 2, and leaves one replica to spare. A topic with
-//   fewer than three replicas cannot have both, and `prefers_writes` then chooses the spare replica.
+// tools/remedies/design_rules.h gives the new values, and explains `prefers_writes`.
+// - more_replicas and spread_replicas go together.
+// - min_insync_replicas changes the whole topic.
 // - more_racks moves brokers until three racks are equally full.
 // - eligible_leader_replicas implies newer_kafka if the version lacks them.
 // - more_controllers and spread_controllers go together: dedicated controllers in at least three racks.

@@ -16,7 +16,7 @@
 #include "tools/audit/report/finding_words.h"
 #include "tools/audit/report/fix_commands.h"
 #include "tools/audit/report/source_words.h"
-#include "tools/remedies/changes.h"
+#include "tools/remedies/catalogue.h"
 
 namespace reports {
 namespace {
@@ -254,8 +254,9 @@ std::string whole_text_of_audit(const sim::Audit& audit, const AuditContext& con
   if (audit.runs == 0) return layout.head() + not_tried;
   std::string text = layout.with_blocks(layout.block_count(), layout.block_count());
   for (const sim::ShorterTimeout& timeout : audit.timeouts) {
-    text += layout.paragraph(fmt::format("{}: {}. The price: {}.", timeout.setting, joined(gains_of(timeout), "; "),
-                                         remedies::price_of(timeout.setting.substr(0, timeout.setting.find('=')))));
+    text += layout.paragraph(
+        fmt::format("{}: {}. The price: {}.", timeout.setting, joined(gains_of(timeout), "; "),
+                    remedies::find_timeout(timeout.setting.substr(0, timeout.setting.find('=')))->price_of_less));
   }
   text += layout.limits_in_full() + "\n" + layout.paragraph(answer_of(audit));
   text += "\n" + table_of_audit(audit, columns);

@@ -13,7 +13,7 @@
 
 #include "model/data/sizes.h"
 #include "reports/text/words.h"
-#include "tools/remedies/changes.h"
+#include "tools/remedies/catalogue.h"
 
 namespace reports {
 namespace {
@@ -180,35 +180,20 @@ std::string everyday_text(const sim::EverydayCost& cost) {
 }
 
 std::string change_text(Remedy remedy, const sim::Fix& fix) {
-  switch (remedy) {
-    case Remedy::restore_replicas:
-      return fix.is_of_quorum ? "all controllers running and caught up" : "all replicas back in the ISR";
-    case Remedy::persistent_storage:
-      return "persistent storage";
-    case Remedy::more_brokers:
-      return "at least three brokers";
-    case Remedy::more_racks:
-      return "brokers in three racks";
-    case Remedy::more_replicas:
-      return counted(fix.replicas, "replica");
-    case Remedy::spread_replicas:
-      return "replicas placed by broker.rack";
-    case Remedy::min_insync_replicas:
-      return fmt::format("min.insync.replicas={}", fmt::join(fix.min_insync_replicas, " or "));
-    case Remedy::clean_elections:
-      return "unclean.leader.election.enable=false";
-    case Remedy::newer_kafka:
-      return "Kafka " + fix.version + (fix.leaves_zookeeper ? " in KRaft mode" : "");
-    case Remedy::eligible_leader_replicas:
-      return "eligible leader replicas";
-    case Remedy::more_controllers:
-    case Remedy::spread_controllers:
-      return counted(fix.controllers, "dedicated controller") +
-             (fix.racks > 0 ? ", spread over " + counted(fix.racks, "rack") : "");
-    case Remedy::acks_all:
-      break;
-  }
-  return "acks=all in the producer";
+  if (remedy == Remedy::restore_replicas)
+    return fix.is_of_quorum ? "all controllers running and caught up" : "all replicas back in the ISR";
+  if (remedy == Remedy::more_brokers) return "at least three brokers";
+  if (remedy == Remedy::more_racks) return "brokers in three racks";
+  if (remedy == Remedy::more_replicas) return counted(fix.replicas, "replica");
+  if (remedy == Remedy::spread_replicas) return "replicas placed by broker.rack";
+  if (remedy == Remedy::min_insync_replicas)
+    return fmt::format("min.insync.replicas={}", fmt::join(fix.min_insync_replicas, " or "));
+  if (remedy == Remedy::clean_elections) return "unclean.leader.election.enable=false";
+  if (remedy == Remedy::newer_kafka) return "Kafka " + fix.version + (fix.leaves_zookeeper ? " in KRaft mode" : "");
+  if (remedy == Remedy::more_controllers || remedy == Remedy::spread_controllers)
+    return counted(fix.controllers, "dedicated controller") +
+           (fix.racks > 0 ? ", spread over " + counted(fix.racks, "rack") : "");
+  return std::string(remedies::change_of(remedy).name) + (remedy == Remedy::acks_all ? " in the producer" : "");
 }
 
 }  // namespace
@@ -383,11 +368,11 @@ std::string cost_of(const sim::Fix& fix) {
   std::vector<std::string> parts;
   const auto has = [&](Remedy remedy) { return fix.remedies.contains(remedy); };
   if (has(Remedy::newer_kafka))
-    parts.push_back((fix.leaves_zookeeper ? "a migration and " : "") + remedies::price_of("a newer release"));
+    parts.push_back((fix.leaves_zookeeper ? "a migration and " : "") + remedies::price_of(Remedy::newer_kafka));
   if (has(Remedy::more_controllers) || has(Remedy::spread_controllers) || has(Remedy::more_racks) ||
       has(Remedy::more_brokers))
-    parts.push_back(remedies::price_of("more controllers"));
-  if (has(Remedy::acks_all)) parts.push_back(remedies::price_of("acks=all"));
+    parts.push_back(remedies::price_of(Remedy::more_controllers));
+  if (has(Remedy::acks_all)) parts.push_back(remedies::price_of(Remedy::acks_all));
   if (fix.copied_replicas > 0) {
     parts.push_back(counted(fix.copied_replicas, "replica") + " to copy" +
                     (fix.copied_bytes > 0 ? " (" + model::bytes_text(fix.copied_bytes) + ")" : ""));
@@ -396,9 +381,9 @@ std::string cost_of(const sim::Fix& fix) {
     parts.push_back(fmt::format("{} grows from {} to {}", most.broker, most.before, counted(most.after, "replica")));
     if (most.before > 0) parts.back() += fmt::format(" (+{} %)", (most.after - most.before) * 100 / most.before);
   }
-  if (has(Remedy::persistent_storage)) parts.emplace_back("persistent volumes");
-  if (has(Remedy::clean_elections)) parts.push_back(remedies::price_of("clean elections"));
-  if (fix.min_insync_replicas.contains(1)) parts.push_back(remedies::price_of("a lower min.insync.replicas"));
+  if (has(Remedy::persistent_storage)) parts.push_back(remedies::price_of(Remedy::persistent_storage));
+  if (has(Remedy::clean_elections)) parts.push_back(remedies::price_of(Remedy::clean_elections));
+  if (fix.min_insync_replicas.contains(1)) parts.push_back(remedies::price_of(Remedy::lower_min_insync_replicas));
   // A fix may uncover a loss by two failures that a worse risk had hidden. The fix has not caused that loss.
   const bool was_worse = std::any_of(fix.before.begin(), fix.before.end(), [](const auto& row) {
     return row.first.failures == 0 || (row.first.effect == Effect::loss && row.first.failures == 1);
@@ -414,7 +399,7 @@ std::string cost_of(const sim::Fix& fix) {
     if (fix.controllers > 0) continue;
     if (!sim::is_finding(risk) && !has(Remedy::min_insync_replicas) && !has(Remedy::more_replicas)) continue;
     const std::string text =
-        sim::is_finding(risk) ? risk_text(risk, more) : remedies::price_of("a higher min.insync.replicas");
+        sim::is_finding(risk) ? risk_text(risk, more) : remedies::price_of(Remedy::min_insync_replicas);
     if (!model::is_among(parts, text)) parts.push_back(text);
   }
   return as_sentence(parts.empty() ? "none in the runs" : joined(parts, "; "));

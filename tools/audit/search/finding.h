@@ -12,27 +12,13 @@
 #include "tools/audit/search/loss_sizes.h"
 #include "tools/audit/search/procedure.h"
 #include "tools/audit/search/risk.h"
+#include "tools/remedies/catalogue.h"
 
 namespace sim {
 
 inline constexpr std::string_view kConsumerOffsets = "__consumer_offsets";
 
-// In the order in which an operator applies them.
-enum class Remedy : std::uint8_t {
-  restore_replicas,  // the brokers that are down run again, and every replica is in its ISR
-  persistent_storage,
-  more_brokers,  // it is never tried, because nobody knows the new machines
-  more_racks,    // brokers move, so that there are three racks
-  more_replicas,
-  spread_replicas,
-  min_insync_replicas,
-  clean_elections,
-  newer_kafka,
-  eligible_leader_replicas,
-  more_controllers,
-  spread_controllers,
-  acks_all,
-};
+using remedies::Remedy;
 
 struct BrokerGrowth {
   std::string broker;

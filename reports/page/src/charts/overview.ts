@@ -33,6 +33,8 @@ export interface Overview {
   headline: string;
   harm: string;
   relief: string;
+  /** Names the settings behind the loss and the longest wait, and Kafka's defaults. It may be empty. */
+  settings: string;
   /** The period of the worst wait, and that of all episodes. */
   episode?: [from: number, until: number];
   harmed?: [from: number, until: number];

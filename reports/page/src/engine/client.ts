@@ -44,6 +44,7 @@ export function readEmbedded(): Embedded | null {
 
 export class Engine {
   readonly #module: string;
+  readonly #limitSeconds: number;
   #worker: Worker | undefined;
   #isReady = false;
   #waiting: Job[] = [];
@@ -51,9 +52,16 @@ export class Engine {
   #timers: ReturnType<typeof setTimeout>[] = [];
 
   /** The worker starts at once, so that it is ready when the first request comes. */
-  constructor(module: string) {
+  constructor(module: string, limitSeconds = TIME_LIMIT_SECONDS) {
     this.#module = module;
+    this.#limitSeconds = limitSeconds;
     this.#start();
+  }
+
+  /** Ends the worker, and supersedes every unanswered request. */
+  close(): void {
+    this.#refuseAll({ kind: 'superseded' });
+    this.#finish({ kind: 'superseded' });
   }
 
   /** The promise is never rejected. A request supersedes every unanswered request of the same `lane`. */
@@ -104,8 +112,8 @@ export class Engine {
     this.#running = this.#waiting.shift();
     if (!this.#running) return;
     this.#worker?.postMessage({ request: this.#running.request } satisfies ToWorker);
-    const problem = `The playground stopped the run after ${String(TIME_LIMIT_SECONDS)} seconds.`;
-    this.#abandonAfter(TIME_LIMIT_SECONDS * 1000, stopped('too-slow', problem, `${SMALLER} ${COMMAND_LINE}`));
+    const problem = `The playground stopped the run after ${String(this.#limitSeconds)} seconds.`;
+    this.#abandonAfter(this.#limitSeconds * 1000, stopped('too-slow', problem, `${SMALLER} ${COMMAND_LINE}`));
   }
 
   #finish(reply: Reply<unknown>): void {

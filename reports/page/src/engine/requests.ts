@@ -3,7 +3,7 @@ import type { Comparison } from '../charts/overview.ts';
 import type { RunData } from '../data.ts';
 
 /** The format of requests and answers that this script understands. It equals kDataFormat in playground/engine.h. */
-export const DATA_FORMAT = 3;
+export const DATA_FORMAT = 4;
 
 /** A mistake in a text. Lines and columns count from 1, and columns count code points. Line 0 means no place. */
 export interface Problem {
@@ -43,6 +43,8 @@ export interface ResolvedSetting {
   key: string;
   /** The value in force. It is null if brokers, topics or clients have different values. */
   value: string | number | boolean | null;
+  /** Kafka's default in this release. */
+  usual: string;
   /** To change the setting, write the new value to each of these places. */
   paths: Path[];
 }
@@ -61,6 +63,31 @@ export interface RunAnswer {
   /** By topic and partition: the ids of the brokers on which the replicas begin. */
   assignments: Record<string, number[][]>;
   warnings: Problem[];
+}
+
+/** Sentences about the harms over many moments of the faults. `settings` may be empty. */
+export interface RangeAnswer {
+  tried: string;
+  range: string;
+  settings: string;
+  caveats: string[];
+}
+
+/** A row of the table of `fencepost why`. */
+export interface Remedy {
+  change: string;
+  harm: string;
+  before: string;
+  after: string;
+  price: string;
+  is_trade_off: boolean;
+  edits: Edit[];
+}
+
+export interface AdviceAnswer {
+  /** Says why remedies are missing. It may be empty. */
+  note: string;
+  remedies: Remedy[];
 }
 
 export interface WhyAnswer {
@@ -131,6 +158,9 @@ export interface Requests {
   run: { request: { text: string; name?: string; times?: number[]; lanes?: boolean }; answer: RunAnswer };
   /** This request is quick if `text` is the text of the last run. */
   why: { request: { text: string; row: number }; answer: WhyAnswer };
+  /** These two take dozens of runs. `advice` reuses the runs of the last `range`. */
+  range: { request: { text: string }; answer: RangeAnswer };
+  advice: { request: { text: string }; answer: AdviceAnswer };
   compare: {
     request: { text: string; label: string; other: string; other_label: string };
     answer: { comparison: Comparison };

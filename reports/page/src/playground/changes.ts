@@ -51,11 +51,12 @@ export function removingFault(shown: Shown, index: number): Change {
   return { text, t: timeOf(shown), row: shown.cursor.row, notice };
 }
 
-/** `what` names the new mode, version or setting. */
+/** `what` names the new mode, version, setting or remedy. */
 export function restarting(shown: Shown, edits: Edit[], what: string): Change {
   const removes = edits.some(({ path, value }) =>
     value === undefined && valueAt(shown.text, path) !== undefined && !path.join().endsWith('session.timeout.ms'));
-  const note = removes ? `Faults or settings that ${what} does not have were removed.` : '';
+  const changesMode = edits.some(({ path }) => path.at(-1) === 'mode');
+  const note = removes && changesMode ? `Faults or settings that ${what} does not have were removed.` : '';
   const notice = noticeOf(shown, RESTARTED, `This is a new run with ${what} from the very beginning.`, note);
   return { text: withEdits(shown.text, edits), notice: { ...notice, timeouts: shown.answer.run.timeouts } };
 }

@@ -65,7 +65,7 @@ export function Settings(props: MenusProps): JSX.Element {
       <p>Changing a setting restarts the run. The text of the scenario takes any other setting.</p>
       {settingsOf(props).map(({ setting, choice }) => (
         <label class="field" key={setting.key}>
-          <span><b>{setting.key}</b><small>{choice.meaning}</small></span>
+          <span><b>{setting.key}</b><small>{choice.meaning} Kafka's default is {setting.usual}.</small></span>
           <SettingSelect setting={setting} choice={choice} onRestart={props.onRestart} />
         </label>
       ))}

@@ -19,8 +19,9 @@ import { saveFile } from './share.tsx';
 import { Steppers } from './steppers.tsx';
 import { History, Toast } from './tools.tsx';
 import { TurnPanel } from './turn_panel.tsx';
-import { TwoRuns } from './two_runs.tsx';
+import { TwoRuns, type Variant, variantsOf } from './two_runs.tsx';
 import { FreshStart, HOME, Unrunnable } from './unrunnable.tsx';
+import { useFindings, variantOf, WhatHelps } from './what_helps.tsx';
 
 interface PlaygroundProps {
   engine: Engine;
@@ -67,10 +68,12 @@ function Running({ engine, embedded, name, first, experiment, shown, draft, setD
   const { apply, refused, lanes, setLanes } = experiment;
   const data = answer.run;
   const [lifted, setLifted] = useState('finding' in data);
-  const [isComparing, setComparing] = useState(false);
+  const [compared, setCompared] = useState<string>();
   const isNarrow = useIsNarrow();
   // If the first text could not run, the user has just repaired it in the editor.
-  const [isEditing, setIsEditing] = useState(text !== first.text);
+  const [sheet, setSheet] = useState<'Scenario' | 'What helps' | ''>(text === first.text ? '' : 'Scenario');
+  const isEditing = sheet === 'Scenario';
+  const findings = useFindings(embedded.module, text, sheet === 'What helps');
   const [dialog, setDialog] = useState<Dialog>();
   const revealed = isRevealed({ data, cursor, lifted });
   const title = revealed && data.title ? data.title : 'Playground';
@@ -84,37 +87,47 @@ function Running({ engine, embedded, name, first, experiment, shown, draft, setD
   });
   const restart = (edits: Edit[], what: string) => apply((now) => restarting(now, edits, what));
   const { catalogue } = embedded;
-  const onCompare = () => setComparing(true);
-  if (isComparing) {
-    return <TwoRuns {...{ engine, catalogue, shown }} onKeep={restart} onLeave={() => setComparing(false)} />;
+  const onWhatHelps = () => setSheet('What helps');
+  const own = variantsOf(catalogue, answer);
+  // A second click must not apply the edits to a text for which they were not made.
+  const onKeep = ({ edits, label }: Variant) =>
+    apply((now) => (now.text === text ? restarting(now, edits, label) : typing(now, now.text)));
+  if (compared !== undefined) {
+    const variants = [...(findings.advice?.remedies ?? []).map(variantOf), ...own];
+    const onLeave = () => setCompared(undefined);
+    return <TwoRuns {...{ engine, variants, shown, onKeep, onLeave }} chosen={compared} />;
   }
   const toolbar = (
     <div class="toolbar">
       <Steppers shown={shown} apply={apply} />
       <button class="chip" {...opener('Settings')}>Settings</button>
       <button class="chip" {...opener('Faults')}>Faults</button>
-      <button class="chip" onClick={onCompare}>Compare</button>
+      <button class="chip" onClick={onWhatHelps}>What helps</button>
     </div>
   );
   const menus = <><Chips {...{ catalogue, answer }} onRestart={restart} />{isNarrow && toolbar}</>;
   const tools = (
     <>
       <History experiment={experiment} />
-      <button class="quiet" aria-pressed={isEditing} onClick={() => setIsEditing(!isEditing)}>Text</button>
+      <button class="quiet" aria-pressed={isEditing} onClick={() => setSheet(isEditing ? '' : 'Scenario')}>
+        Text
+      </button>
       <button class="quiet" onClick={() => saveFile(`${revealed ? name : 'playground'}.json`, draft)}>Save</button>
       <button class="quiet" {...opener('Share')}>Share</button>
     </>
   );
-  const side = isEditing && (
-    <Sheet title="Scenario" onClose={() => setIsEditing(false)}>
-      <Editor {...{ draft, setDraft, refused }} warnings={draft === text ? answer.warnings : []} />
+  const side = sheet !== '' && (
+    <Sheet key={sheet} title={sheet} onClose={() => setSheet('')}>
+      {isEditing
+        ? <Editor {...{ draft, setDraft, refused }} warnings={draft === text ? answer.warnings : []} />
+        : <WhatHelps {...{ findings, own }} onApply={onKeep} onCompare={setCompared} />}
     </Sheet>
   );
   return (
     <>
       <Stage {...{ data, cursor, lifted, lanes, menus, tools, side }} home={HOME} explain={explainWith(engine, text)}
         heading={<button {...opener('Library')}><b>Library ▾</b> {revealed && data.title}</button>}
-        panel={<TurnPanel {...{ experiment, shown, lifted, onCompare }} isRevealed={revealed} onLifted={setLifted} />}
+        panel={<TurnPanel {...{ experiment, shown, lifted, onWhatHelps }} isRevealed={revealed} onLifted={setLifted} />}
         editor={faultEditorOf(shown, apply, setDialog)} picked={dialog?.name === 'Break' ? dialog.target : undefined}
         onPick={(target, place) => setDialog({ name: 'Break', target, place })}
         toolbar={!isNarrow && toolbar} prefersRecords isHeld={dialog !== undefined || experiment.isRunning}

@@ -13,11 +13,12 @@ interface TurnPanelProps {
   isRevealed: boolean;
   lifted: boolean;
   onLifted: (lifted: boolean) => void;
-  onCompare: () => void;
+  onWhatHelps: () => void;
 }
 
 /** What the curtain says in the playground: an invitation, the last change, a running outage, or the outcome. */
-export function TurnPanel({ experiment, shown, isRevealed, lifted, onLifted, onCompare }: TurnPanelProps): JSX.Element {
+export function TurnPanel(props: TurnPanelProps): JSX.Element {
+  const { experiment, shown, isRevealed, lifted, onLifted, onWhatHelps } = props;
   const data = shown.answer.run;
   const curtain = (lifted || !isRevealed) && (
     <button class="btn second" onClick={() => onLifted(!lifted)}>{lifted ? 'Lower' : 'Lift'} the curtain</button>
@@ -25,8 +26,14 @@ export function TurnPanel({ experiment, shown, isRevealed, lifted, onLifted, onC
   if (shown.notice) {
     const undo = <button class="btn second" onClick={experiment.undo}>Take it back</button>;
     const { tag, title, note, timeouts = data.timeouts } = shown.notice;
+    const showResult = () => {
+      onLifted(true);
+      experiment.setCursor(shown.cursor); // this ends the notice
+    };
+    const label = isRevealed ? 'Show the result' : 'Lift the curtain';
+    const lift = <button class="btn second" onClick={showResult}>{label}</button>;
     return (
-      <Panel tag={tag} title={title} actions={<>{undo}{curtain}</>}>
+      <Panel tag={tag} title={title} actions={<>{undo}{lift}</>}>
         {timeouts !== data.timeouts && <p>The timeouts were {timeouts}, and are now {data.timeouts}.</p>}
         {note && <p>{note}</p>}
       </Panel>
@@ -48,8 +55,8 @@ export function TurnPanel({ experiment, shown, isRevealed, lifted, onLifted, onC
       Crash the {role}
     </button>
   );
-  const compare = <button class="btn go" onClick={onCompare}>Compare…</button>;
-  if (isRevealed) return <OutcomePanel data={data} moment={shown.cursor.moment} actions={<>{compare}{curtain}</>} />;
+  const helps = <button class="btn go" onClick={onWhatHelps}>What helps?</button>;
+  if (isRevealed) return <OutcomePanel data={data} moment={shown.cursor.moment} actions={<>{helps}{curtain}</>} />;
   if (isOutage(shown)) return <OutagePanel {...{ experiment, shown, curtain }} />;
   const repair = <RepairButton {...{ experiment, shown }} />;
   const title = `Break something. Choose a broker, a link or a ${hasGroup(shown.text) ? 'consumer' : 'rack'}.`;

@@ -1,4 +1,4 @@
-// The present run beside the same run with another setting, mode or version.
+// The present run beside the same run with a remedy, or with another setting, mode or version.
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { ComparisonPage } from '../charts/comparison.tsx';
@@ -13,25 +13,24 @@ import { problemText } from './explain.ts';
 import { withEdits } from './scenario_text.ts';
 import { HOME, Unrunnable } from './unrunnable.tsx';
 
-interface Variant {
-  group: string;
+export interface Variant {
   before: string;
   label: string;
   edits: Edit[];
 }
 
-function variantsOf(catalogue: Catalogue, { run, settings, other_mode }: RunAnswer): Variant[] {
+export function variantsOf(catalogue: Catalogue, { run, settings, other_mode }: RunAnswer): Variant[] {
   const other = modeText(run.mode === 'kraft' ? 'zookeeper' : 'kraft');
   const versions = catalogue.modes.find(({ mode }) => mode === run.mode)?.versions ?? [];
   return [
-    { group: 'Mode', before: modeText(run.mode), label: other, edits: other_mode },
+    { before: modeText(run.mode), label: other, edits: other_mode },
     ...settings.flatMap(({ key, value: now, paths }) =>
       (catalogue.settings.find((one) => one.key === key)?.values ?? []).map((value) => ({
-        group: key, before: `${key}=${now ?? 'mixed'}`, label: `${key}=${value}`,
+        before: `${key}=${now ?? 'mixed'}`, label: `${key}=${value}`,
         edits: paths.map((path) => ({ path, value })),
       }))),
     ...[...versions].reverse().map((value) => ({
-      group: 'Version', before: `Kafka ${run.kafka}`, label: `Kafka ${value}`,
+      before: `Kafka ${run.kafka}`, label: `Kafka ${value}`,
       edits: [{ path: ['cluster', 'version'], value }],
     })),
   ].filter(({ before, label }) => before !== label);
@@ -39,31 +38,32 @@ function variantsOf(catalogue: Catalogue, { run, settings, other_mode }: RunAnsw
 
 interface TwoRunsProps {
   engine: Engine;
-  catalogue: Catalogue;
+  variants: Variant[];
+  /** The label of the variant to begin with. */
+  chosen: string;
   shown: Shown;
-  onKeep: (edits: Edit[], what: string) => void;
+  onKeep: (variant: Variant) => void;
   onLeave: () => void;
 }
 
-export function TwoRuns({ engine, catalogue, shown: { text, answer }, onKeep, onLeave }: TwoRunsProps): JSX.Element {
-  const variants = variantsOf(catalogue, answer);
-  // The setting that governs the longest wait is the one to try first.
-  const longest = [...answer.run.overview.phases].sort((a, b) => b.length - a.length).at(0);
-  const [wanted, setWanted] = useState(Math.max(0, variants.findIndex(({ group }) => group === longest?.setting)));
-  const [result, setResult] = useState<{ comparison: Comparison; variant: number }>();
+export function TwoRuns({ engine, variants, chosen, shown, onKeep, onLeave }: TwoRunsProps): JSX.Element {
+  const { text, answer } = shown;
+  const [wanted, setWanted] = useState(chosen);
+  const [result, setResult] = useState<{ comparison: Comparison; variant: Variant }>();
   const [problem, setProblem] = useState('');
   useEffect(() => {
-    const { before, label, edits } = variants[wanted];
+    const variant = variants.find((one) => one.label === wanted) ?? variants[0];
+    const { before, label, edits } = variant;
     setProblem('');
     const request = { text, label: before, other: withEdits(text, edits), other_label: label };
     void engine.ask('compare', request).then((reply) => {
-      if (reply.kind === 'answer') setResult({ ...reply.answer, variant: wanted });
+      if (reply.kind === 'answer') setResult({ ...reply.answer, variant });
       if (reply.kind === 'problems') setProblem(`The run with ${label} was refused: ${problemText(reply.problems[0])}`);
     });
   }, [wanted, text]);
   const chooser = (
-    <select aria-label="The change in B" value={wanted} onChange={(event) => setWanted(+event.currentTarget.value)}>
-      {variants.map(({ label }, i) => <option key={i} value={i}>{label}</option>)}
+    <select aria-label="The change in B" value={wanted} onChange={(event) => setWanted(event.currentTarget.value)}>
+      {variants.map(({ label }) => <option key={label}>{label}</option>)}
     </select>
   );
   if (!result || problem) {
@@ -73,8 +73,7 @@ export function TwoRuns({ engine, catalogue, shown: { text, answer }, onKeep, on
       </Unrunnable>
     );
   }
-  const { edits, label } = variants[result.variant];
-  const keep = <button class="btn go" onClick={() => { onKeep(edits, label); onLeave(); }}>Go on with B</button>;
+  const keep = <button class="btn go" onClick={() => { onKeep(result.variant); onLeave(); }}>Go on with B</button>;
   return (
     <ComparisonPage {...{ chooser, onLeave }} comparison={result.comparison}
       header={<Header home={HOME} heading={answer.run.title || 'Playground'} />}

@@ -53,6 +53,8 @@ export function OutcomePanel({ data, moment, actions }: OutcomeProps): JSX.Eleme
     <Panel tag={tag} tone={finding ? 'bad' : verdict?.tone} title={title} actions={actions}>
       {finding?.fix && <p><b>Fix:</b> {finding.fix}</p>}
       {title ? <p>{impact}</p> : <h2 class="long">{impact}</h2>}
+      {data.range && <p class="range">{data.range}</p>}
+      {overview.settings && !finding && <p>{overview.settings}</p>}
       {overview.caveats.map((caveat) => <p key={caveat}>{caveat}</p>)}
       {overview.origin && <p class="impact-note">{overview.origin}</p>}
       <Phases overview={overview} now={data.moments[moment].t} />

@@ -1,0 +1,105 @@
+#include "playground/advice_requests.h"
+
+#include <algorithm>
+
+#include "playground/run_requests.h"
+#include "reports/run/answer.h"
+#include "reports/run/setting_defaults.h"
+#include "scenarios/loader.h"
+#include "scenarios/plan/settings.h"
+#include "scenarios/write/writer.h"
+#include "sim/kernel/fault_moment.h"
+#include "tools/remedies/advice_report.h"
+#include "tools/remedies/explained_harms.h"
+
+namespace playground {
+namespace {
+
+ProblemList keep_range(const scenarios::Value& request, Session& session) {
+  const std::string text(text_member(request, "text"));
+  if (session.range != nullptr && session.range->text == text) return {};
+  scenarios::Result<sim::Plan> loaded = load_within_limits(request);
+  if (!loaded.value) return loaded.errors;
+  session.range = std::make_unique<KeptRange>(KeptRange{text, std::move(*loaded.value)});
+  const sim::Plan& plan = session.range->plan;
+  const sim::Variant variant{&plan, &session.range->summary};
+  const sim::Experiment experiment{.period = longest_period(plan), .caveats_of = reports::range_caveats};
+  if (has_windows(plan)) {
+    run_range(experiment, {&variant, 1}, std::nullopt);
+  } else {
+    run_moments(experiment, {&variant, 1}, sim::kFewMoments);
+  }
+  return {};
+}
+
+scenarios::LoadOptions options_with(const remedies::Proposal& proposal) {
+  scenarios::LoadOptions options;
+  add_to_load_options(proposal, options);
+  return options;
+}
+
+std::optional<sim::Plan> changed_plan(const std::string& text, const scenarios::LoadOptions& options) {
+  std::optional<sim::Plan> plan = load_scenario("", text, options).value;
+  if (!plan) return plan;
+  const std::vector<ProblemList> problems = scenarios::apply_settings(*plan, options.settings);
+  return std::ranges::all_of(problems, [](const ProblemList& some) { return some.empty(); }) ? plan : std::nullopt;
+}
+
+void write_remedy(reports::JsonWriter& json, const std::string& text, const remedies::Advice& advice,
+                  const remedies::Trial& trial) {
+  const remedies::OfferWords words = words_of_offer(advice, trial);
+  const scenarios::LoadOptions options = options_with(trial.proposal);
+  scenarios::Value changed = edited_scenario(text, options);
+  write_options(changed_plan(text, options).value(), options, changed);
+  json.begin_object();
+  json.member("change", words.change);
+  json.member("harm", words.harm);
+  json.member("before", words.before);
+  json.member("after", words.after);
+  json.member("price", words.price);
+  json.member("is_trade_off", trial.proposal.kind == remedies::Kind::weakens_durability);
+  json.key("edits");
+  json.raw(json_of(edits_between(scenarios::tree_of_json(text), changed)));
+  json.end_object();
+}
+
+}  // namespace
+
+ProblemList answer_range(const scenarios::Value& request, Session& session, reports::JsonWriter& json) {
+  ProblemList problems = keep_range(request, session);
+  if (!problems.empty()) return problems;
+  const auto& [text, plan, summary] = *session.range;
+  json.member("tried", reports::assumptions_sentence(plan) + " Tried " + reports::runs_text(summary) + ".");
+  json.member("range", reports::range_sentences(plan, summary));
+  json.member("settings", reports::responsible_settings(plan, summary.worst.impact));
+  json.list("caveats", std::vector(summary.caveats.begin(), summary.caveats.end()));
+  return {};
+}
+
+ProblemList answer_advice(const scenarios::Value& request, Session& session, reports::JsonWriter& json) {
+  ProblemList problems = keep_range(request, session);
+  if (!problems.empty()) return problems;
+  const KeptRange& kept = *session.range;
+  const sim::Summary* range = has_windows(kept.plan) ? &kept.summary : nullptr;
+  const sim::Plan plan = range != nullptr ? plan_at(kept.plan, range->worst_moment) : kept.plan;
+  const sim::Outcome outcome =
+      range != nullptr ? range->worst : sim::run(plan, {.keep_figures = true, .decides_liveness = true});
+  const std::vector<sim::EpisodeKind> harms = remedies::harms_to_cure(plan, outcome, "");
+  const remedies::Loader load = [&](remedies::Proposal& proposal) {
+    return changed_plan(kept.text, options_with(proposal));
+  };
+  const scenarios::Value scenario = scenarios::edited_scenario(kept.text, {});
+  const remedies::Advice advice = remedies::find_remedies({plan, outcome, scenario, load}, {harms, range});
+  const char* without_harm = outcome.impact.episodes.empty() ? "This run has no harm to cure."
+                                                             : "An invariant is broken, and no setting mends that.";
+  json.member("note", harms.empty() ? without_harm : shortfall_of(advice));
+  json.key("remedies");
+  json.begin_array();
+  for (const remedies::Trial& trial : advice.trials) {
+    if (trial.is_recommended) write_remedy(json, kept.text, advice, trial);
+  }
+  json.end_array();
+  return {};
+}
+
+}  // namespace playground

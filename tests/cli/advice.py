@@ -1,0 +1,83 @@
+"""Asks `why` for remedies, applies each as a user would, and checks its promises with `run`."""
+
+import itertools
+import json
+import shlex
+
+from asking import ask, ask_json
+
+NAMES = (f"applied-{number}" for number in itertools.count())
+# The worst kind comes first.
+KINDS = [
+    ("records_lost", "records_skipped"),
+    ("records_failed",),
+    ("records_duplicated", "records_read_again", "records_reordered"),
+    ("writes_stopped_us", "reads_stopped_us"),
+]
+
+
+def saved(place, line):
+    name = next(NAMES)
+    ask(place, f"new {name} {line if line.startswith('-') else '--from ' + line}")
+    return json.loads(place.read(name + ".json"))
+
+
+def file_of(place, scenario):
+    return place.write(next(NAMES) + ".json", json.dumps(scenario))
+
+
+def applied(place, line, offer):
+    line = f"{line} {shlex.join(offer['options'])}"
+    if not offer["edits"]:
+        return line
+    scenario = saved(place, line)
+    for edit in offer["edits"]:
+        parent, (*steps, last) = scenario, edit["path"]
+        for step in steps:
+            parent = parent[step] if isinstance(step, int) else parent.setdefault(step, {})
+        if "value" in edit:
+            parent[last] = edit["value"]
+        else:
+            del parent[last]
+    return file_of(place, scenario)
+
+
+def group_works(place, line):
+    """Whether a consumer group reads and commits unharmed in the scenario without its faults."""
+    scenario = saved(place, line)
+    scenario |= {"faults": [one for one in scenario["faults"] if "create_topic" in one], "until": "45s", "expect": []}
+    harms = ask_json(place, f"run {file_of(place, scenario)} --consumers 2")["impact"]["harms"]
+    return not any(harms[key] for keys in KINDS for key in keys) and not harms["below_min_isr_us"]
+
+
+def check_promise(offer, before, after):
+    was, now, harm = before["harms"], after["harms"], offer["harm"]
+    assert (was[harm], now[harm]) == (offer["before"], offer["after"])
+    assert 4 * now[harm] <= 3 * was[harm]
+    assert after["harm_kinds"][harm] == "exact" or before["harm_kinds"][harm] != "exact"
+    assert 4 * sum(offer["moments_after"]) <= 3 * sum(offer["moments_before"])
+    rank = next((rank for rank, keys in enumerate(KINDS) if harm in keys), 3)
+    for other, keys in enumerate(KINDS):
+        for key in keys:
+            assert other >= rank or now[key] <= was[key] or (other == 2 and was[key] > 0), f"{key} must veto"
+            is_worse = now[key] > 1.2 * was[key] + (1e6 if key.endswith("_us") else 0)
+            assert not is_worse or before["harm_kinds"][key] != "exact" or key in offer["worse"], f"{key} is a price"
+
+
+def checked_advice(place, line, with_groups=False):
+    before, advice = ask_json(place, f"run {line}")["impact"], ask_json(place, f"why {line}")
+    offers = advice["remedies"] + advice["trade_offs"]
+    assert sum(offer["recommended"] for offer in offers) <= 3, line
+    with_groups = with_groups and offers and group_works(place, line)
+    for offer in offers:
+        changed = applied(place, line, offer)
+        try:
+            check_promise(offer, before, ask_json(place, f"run {changed}")["impact"])
+            assert not with_groups or group_works(place, changed), "a group suffers without a fault"
+        except AssertionError as error:
+            raise AssertionError(f"{error}: {line}: {offer}") from error
+    return advice
+
+
+def recommended(advice):
+    return [offer["change"] for offer in advice["remedies"] + advice["trade_offs"] if offer["recommended"]]

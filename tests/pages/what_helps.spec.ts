@@ -1,0 +1,86 @@
+// The page gives the answers of `run` and `why`.
+import { readFileSync } from 'node:fs';
+import { pathToFileURL } from 'node:url';
+import type { Page } from '@playwright/test';
+import {
+  expect, expectAccessible, expectNoSidewaysScroll, fencepost, picturePath, scratchPath, test, writePlayground,
+} from './fixture.ts';
+import { button, clock, curtain, press } from './stage.ts';
+
+const QUESTION = ['--fault', 'cut b2 from b1 for 60s'];
+const TRIALS = { timeout: 120_000 };
+
+const rangeOf = (...words: string[]) => fencepost('run', ...words).stdout.split('\n')[1];
+
+async function open(page: Page, command: string, ...words: string[]): Promise<void> {
+  const path = scratchPath(`${command}.html`);
+  expect(fencepost(command, ...words, '-o', path).status).toBe(0);
+  await page.emulateMedia({ reducedMotion: 'reduce' });
+  await page.goto(pathToFileURL(path).href);
+}
+
+async function savedFile(page: Page): Promise<string> {
+  const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Save').click()]);
+  const path = scratchPath('applied.json');
+  await download.saveAs(path);
+  return path;
+}
+
+test("the README's question has the range and the first remedy of the command line", async ({ page }) => {
+  test.setTimeout(300_000);
+  const row = /^ {2}(--.*?) {2,}(.*?) {2,}(.*)$/m.exec(fencepost('why', ...QUESTION).stdout) ?? [];
+  const [, change, after, price] = row;
+  const range = rangeOf(...QUESTION);
+  await open(page, 'playground', ...QUESTION);
+  await button(page, 'What helps').click(TRIALS);
+  const sheet = page.getByRole('region', { name: 'What helps' });
+  const before = await clock(page).innerText();
+  await button(page, /Next/).click();
+  await expect(clock(page)).not.toHaveText(before);
+  await expect(sheet.getByRole('status')).toContainText('Trying');
+  await expect(sheet.locator('h3')).toHaveText(range, TRIALS);
+  const first = sheet.locator('.remedy').first();
+  for (const part of [change, after, price]) await expect(first).toContainText(part, TRIALS);
+  await expectAccessible(page);
+  await page.screenshot({ path: picturePath('what-helps') });
+  await first.getByRole('button', { name: 'Apply' }).click();
+  await expect(curtain(page)).toContainText(change, TRIALS);
+  await button(page, 'Close').click();
+  expect(rangeOf(await savedFile(page))).toBe(rangeOf(...QUESTION, ...change.split(' ')));
+});
+
+test('a remedy that edits the faults can be compared and kept', async ({ page }) => {
+  await open(page, 'playground', 'tests/cli/questions/killed-in-roll.json');
+  await button(page, 'What helps').click();
+  await button(page, 'Compare').first().click(TRIALS);
+  await expect(page.locator('.sentence')).toContainText('stopped writes falls');
+  await page.screenshot({ path: picturePath('what-helps-compared') });
+  await button(page, 'Go on with B').click();
+  await expect(curtain(page)).toContainText('new run');
+  expect(readFileSync(await savedFile(page), 'utf8').match(/"(stop|crash)"/g)).toEqual(Array(3).fill('"stop"'));
+});
+
+test("the result of a click names the setting and Kafka's default", async ({ page }) => {
+  await page.goto(`${writePlayground().url}#new`);
+  await button(page, 'Crash the leader').click();
+  await expect(curtain(page)).toContainText('Fault added');
+  await button(page, 'Lift the curtain').click();
+  await expect(curtain(page)).toContainText("zookeeper.session.timeout.ms=6000 (Kafka's default is 18000)");
+  await page.screenshot({ path: picturePath('what-helps-result') });
+  await page.setViewportSize({ width: 390, height: 844 });
+  await button(page, 'What helps?').click();
+  await expect(page.locator('.what-helps')).not.toContainText('Trying', TRIALS);
+  await expectNoSidewaysScroll(page);
+  await page.screenshot({ path: picturePath('what-helps-phone') });
+  await press(page, 'Escape');
+  await expect(page.locator('.what-helps')).toHaveCount(0);
+});
+
+test('a report of a window states the range, and draws the worst moment', async ({ page }) => {
+  const words = [...QUESTION, '--rate', '10/s'];
+  const range = rangeOf(...words);
+  await open(page, 'report', ...words);
+  await expect(page.locator('.range')).toContainText(range);
+  await expect(page.locator('.impact')).toContainText(/ to (\S+ s)/.exec(range)?.[1] ?? range);
+  await page.screenshot({ path: picturePath('what-helps-report') });
+});

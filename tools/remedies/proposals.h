@@ -1,0 +1,75 @@
+// Turns the catalogue into the changes that are worth trying against the harm of one run.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "scenarios/json/json_edits.h"
+#include "scenarios/plan/plan_reader.h"
+#include "sim/run/run.h"
+#include "tools/remedies/catalogue.h"
+
+namespace remedies {
+
+// An option of the command line, such as {"--set", "acks=all"}.
+struct Option {
+  std::string name, value;
+  bool operator==(const Option&) const = default;
+};
+using Options = std::vector<Option>;
+
+struct Proposal {
+  std::vector<std::string> names{};  // of its rows in the catalogue; a timeout has its key
+  std::vector<std::string> prices{};
+  Kind kind{};
+  bool removes_cause = false;
+  Options options{};
+  // What no option can change, and the same in words.
+  std::vector<scenarios::JsonEdit> edits{};
+  std::vector<std::string> instructions{};
+  std::int64_t shortened_ms = 0;  // the new value, if it only lowers one timeout
+};
+Proposal proposal_of(Remedy id, Options options = {});
+Option setting_option(std::string_view key, const std::string& value);
+Option setting_option(std::string_view key, std::int64_t value);
+// An option that both have keeps its larger number.
+Proposal together(Proposal a, const Proposal& b);
+void add_to_load_options(const Proposal& proposal, scenarios::LoadOptions& options);
+
+// Loads the scenario as the command line would with this further change. It may respell the options. nullopt: the
+// change does not apply.
+using Loader = std::function<std::optional<sim::Plan>(Proposal&)>;
+
+// A run, and the harm to cure in it. The first rows of sim::kHarmMeasures have the order of sim::EpisodeKind.
+struct Symptom {
+  const sim::Plan& plan;
+  const sim::Outcome& outcome;
+  const scenarios::Value& scenario;  // after the user's options (scenarios::edited_scenario)
+  const Loader& load;
+  sim::EpisodeKind harm{};
+
+  bool waits_for(sim::PhaseKind kind) const;
+  bool is_loss() const;
+  bool is_outage() const;
+};
+
+// A change may come with several values. The one to prefer at equal effect comes first.
+std::vector<Proposal> client_proposals(const Symptom& symptom);
+std::vector<Proposal> design_proposals(const Symptom& symptom);
+std::vector<Proposal> action_proposals(const Symptom& symptom);
+std::vector<Proposal> timeout_proposals(const Symptom& symptom);
+
+// A wait that two timeouts guard lasts until both have expired. So if both proposals lower a timeout, both get the
+// shorter value.
+Proposal pair_of(const Symptom& symptom, const Proposal& a, const Proposal& b);
+// Returns edits that give the Java clients a release. The flag chooses those with or without a release of their own.
+std::vector<scenarios::JsonEdit> client_release_edits(const Symptom& symptom, const std::string& version,
+                                                      bool of_pinned);
+// Adds a consumer group if the scenario has none, so that the plan has __consumer_offsets and a run uses that topic.
+Proposal with_group(const Symptom& symptom, Proposal proposal);
+// Returns --brokers if the cluster has fewer, and the --until that a rolling restart of them needs.
+Options options_for_brokers(const Symptom& symptom, std::size_t brokers);
+
+}  // namespace remedies

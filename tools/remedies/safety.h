@@ -1,0 +1,33 @@
+// When a change that reduces a harm must not be recommended.
+#pragma once
+
+#include <optional>
+#include <span>
+#include <string>
+
+#include "sim/run/experiment/summary.h"
+
+namespace remedies {
+
+// The worst comes first. Skipped records count as lost, and reordered or repeated ones as duplicated.
+enum class Severity : std::uint8_t { lost, failed, duplicated, stopped, slow };
+Severity severity_of_harm(sim::EpisodeKind kind);
+// Only a worse kind of harm vetoes a cure. Any other harm is its price.
+bool vetoes(sim::EpisodeKind caused, sim::EpisodeKind cured);
+
+// These two return words such as "loses more records", or "". The lists have the same moments.
+std::string damage_of(sim::EpisodeKind cured, std::span<const sim::RunResult> before,
+                      std::span<const sim::RunResult> after);
+// Without a fault, nothing may be lost, fail or stop that did not before.
+std::string damage_without_faults(const sim::RunResult& before, const sim::RunResult& after);
+
+// Keeps only the faults that set the cluster up, and ends the run once every client has worked for a while.
+sim::Plan without_faults(sim::Plan plan);
+
+// `changed` has brokers after the first `old_brokers`. If one kind of fault hit all old brokers in `outcome`, but no
+// added one, this function returns a plan in which it hits the added ones too. The failure of a cluster's only broker
+// counts as the failure of one machine.
+std::optional<sim::Plan> with_added_brokers_hit(sim::Plan changed, std::size_t old_brokers,
+                                                const sim::Outcome& outcome);
+
+}  // namespace remedies
