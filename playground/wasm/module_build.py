@@ -36,6 +36,8 @@ COMPILE = [
 ]  # fmt: skip
 # A run spends most of its time in these groups, so they are optimised for speed and the others for size.
 HOT_GROUPS = ("model-broker", "model-client", "model-data", "sim-kernel", "sim-run", "reports-scene", "reports-text")
+# These groups run once for each request, so only their size matters. The page must stay below 3 MB.
+COLD_GROUPS = ("scenarios", "tools", "reports-run", "reports-why", "reports-export", "reports-state", "sim-why")
 STACK_BYTES = 8 << 20  # as much as the native program has
 MEMORY_BYTES = 512 << 20
 LINK = [
@@ -86,7 +88,7 @@ def write_groups() -> list[Path]:
 
 def compile_group(group: Path) -> bool:
     cache = ["ccache"] if shutil.which("ccache") else []
-    level = ["-O2"] if group.stem in HOT_GROUPS else []
+    level = ["-O2"] if group.stem in HOT_GROUPS else ["-Oz"] if group.stem.startswith(COLD_GROUPS) else []
     command = [*cache, *COMPILER, *COMPILE, *level, "-c", str(group), "-o", str(group.with_suffix(".o"))]
     return subprocess.run(command, cwd=ROOT, check=False).returncode == 0
 

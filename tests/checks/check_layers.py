@@ -159,7 +159,8 @@ def problem(root, path, folder, quoted, header):
         target = room_of(header)
         if target is None:
             return f'"{header}" lies in no known folder'
-        if target.startswith("tools/") and not folder.startswith(("tools/", "cli", "tests")):
+        gives_advice = (folder, target) == ("playground", "tools/remedies")  # the page has the remedies of `why`
+        if target.startswith("tools/") and not folder.startswith(("tools/", "cli", "tests")) and not gives_advice:
             return f"the core may not include {target}, whatever ROOMS says"
         if target != folder and target not in MAY_INCLUDE[folder]:
             return f"{folder} may not include {target}"

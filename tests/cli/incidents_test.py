@@ -143,7 +143,7 @@ def test_conflicts():
     for line, message in [
         ("run @duplicates --partitions 4", "--partitions conflicts with the replicas that the file lists for t"),
         ("run @duplicates --brokers 2", "the file is valid, but not with --brokers 2"),
-        ("run @two-stops --brokers 4", "conflicts with the broker ids"),
+        ("run @two-stops --brokers 2", "would remove b2, which has a listed replica"),
         ("run --fault 'crash b1' --until 5s", "give the fault a time"),
         ("run --fault 'crsh b1 at 1s'", 'did you mean "crash"'),
         ("run --fault '{'", "is not one fault"),

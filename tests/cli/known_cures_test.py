@@ -55,7 +55,7 @@ def test_questions():
         ("--fault 'cut b1 from controllers at 10s for 14s'", "--set broker.session.timeout.ms=18000"),
         ("--fault 'hang_disk b1 at 20s for 100s'", "--fault 'crash b1 at 50s for 70s'"),
         (f"--from {QUESTIONS}/clusters/one-replica {crash}", "--replicas 3"),
-        (f"--from {QUESTIONS}/clusters/two-replicas.txt {crash}", "--replicas 3"),
+        (f"--from {QUESTIONS}/clusters/two-replicas.describe {crash}", "--replicas 3"),
     ]:
         same(cures(f"--rate 10/s --seed 1 {line}")[0], cure)
 

@@ -109,7 +109,7 @@ def test_mistakes():
 
 def sources_with_fresh_module(name):
     copy = Path(PLACE.path(name))
-    for folder in ("model", "sim", "scenarios", "reports", "playground", "packaging"):
+    for folder in ("model", "sim", "scenarios", "reports", "tools/remedies", "playground", "packaging"):
         shutil.copytree(Path(ROOT, folder), copy / folder, ignore=shutil.ignore_patterns("node_modules"))
     shutil.copy(Path(ROOT, "meson.build"), copy)
     # The committed module may be stale between releases, so the copy is first marked as fresh.
