@@ -13,6 +13,9 @@ namespace {
 constexpr std::string_view kBrokerKeys[] = {
 #include "scenarios/plan/broker_keys.inc"
 };
+constexpr std::string_view kIdleTopicKeys[] = {
+#include "scenarios/plan/topic_keys.inc"
+};
 constexpr std::string_view kIdleProducerKeys[] = {
 #include "scenarios/plan/producer_keys.inc"
 };
@@ -44,39 +47,6 @@ constexpr auto kMoreBrokerKeys = std::to_array<std::string_view>({
     // KIP-966 names it, and no release has it yet
     "unclean.recovery.strategy",
 });
-
-// LogConfig, from the configuration tables of Kafka 0.10.2 to 4.3.
-constexpr std::string_view kIdleTopicKeys[] = {
-    "cleanup.policy",
-    "compression.gzip.level",
-    "compression.lz4.level",
-    "compression.type",
-    "compression.zstd.level",
-    "delete.retention.ms",
-    "file.delete.delay.ms",
-    "index.interval.bytes",
-    "local.retention.bytes",
-    "local.retention.ms",
-    "max.compaction.lag.ms",
-    "message.downconversion.enable",
-    "message.format.version",
-    "message.timestamp.after.max.ms",
-    "message.timestamp.before.max.ms",
-    "message.timestamp.difference.max.ms",
-    "message.timestamp.type",
-    "min.cleanable.dirty.ratio",
-    "min.compaction.lag.ms",
-    "preallocate",
-    "remote.log.copy.disable",
-    "remote.log.delete.on.disable",
-    "remote.storage.enable",
-    "retention.bytes",
-    "retention.ms",
-    "segment.bytes",
-    "segment.index.bytes",
-    "segment.jitter.ms",
-    "segment.ms",
-};
 
 constexpr std::string_view kListener = "listener.name.";
 // What Confluent Platform adds, and what classes are given that somebody names in another key.

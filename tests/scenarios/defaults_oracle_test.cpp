@@ -21,6 +21,7 @@
 #include "scenarios/plan/settings.h"
 #include "tests/support/json.h"
 #include "tests/support/model/transcripts.h"
+#include "tools/wire/config_table.h"
 
 namespace defaults_oracle_test {
 
@@ -168,6 +169,13 @@ TEST_CASE("every key of Kafka is modelled, or in a list of those without effect"
   check_list("broker", brokers);
   check_list("producer", producers);
   check_list("consumer", consumers);
+}
+
+TEST_CASE("the topic keys without effect are those of any release that the model lacks") {
+  Keys keys;
+  for (const wire::TopicKey& row : wire::topic_keys()) keys.try_emplace(std::string(row.key));
+  erase_modelled(topic_settings(), keys);
+  check_list("topic", keys);
 }
 
 }  // namespace defaults_oracle_test

@@ -5,6 +5,7 @@
 #include "model/base/lower_case.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/plan/late_topics.h"
+#include "tools/wire/config_table.h"
 #include "tools/wire/edge.h"
 
 namespace wire {
@@ -12,23 +13,6 @@ namespace {
 
 constexpr std::int8_t kTopicResource = 2, kBrokerResource = 4;
 constexpr std::int8_t kSetForTopic = 1, kSetForBroker = 4, kDefault = 5;
-constexpr std::int8_t kBooleanType = 1, kIntType = 3, kLongType = 5, kPasswordType = 9;
-
-// A row holds until the next row of the same key. A null value is Kafka's null.
-struct BrokerDefault {
-  std::string_view key;
-  std::int8_t type;
-  bool is_read_only;
-  std::string_view since;
-  const char* value;
-};
-struct TopicDefault {
-  std::string_view key;
-  std::int8_t type;
-  std::string_view broker_key;  // from which the topic inherits; empty: none
-  const char* value;
-};
-#include "tools/wire/config_defaults.inc"
 
 void set_config(ConfigRows& rows, std::string_view key, const std::string& value, std::int8_t source) {
   DescribeConfigsResponse::Config& row = rows[std::string(key)];
@@ -55,7 +39,7 @@ DescribeConfigsResponse::Result configs_of(Edge& edge, model::NodeId broker, con
     model::TopicConfig topic = edge.config.topics[index(known->topic)];
     topic.min_insync_replicas = known->settings.min_insync_replicas;
     topic.unclean_leader_election_enable = known->settings.unclean_leader_election_enable;
-    rows = topic_configs(edge.configs_of_broker(broker), edge.own_configs[topic.name]);
+    rows = topic_configs(edge.configs_of_broker(broker), edge.own_configs[topic.name], edge.release);
     for (const auto& row : scenarios::topic_settings())
       set_if_other(rows, row.key, value_text(row, topic), kSetForTopic);
   } else {
@@ -112,7 +96,7 @@ std::string sentence_of(const NewTopics& topics) {
 
 ConfigRows broker_configs(const Edge& edge, model::NodeId broker) {
   ConfigRows rows;
-  for (const BrokerDefault& row : kBrokerDefaults) {
+  for (const BrokerDefault& row : broker_defaults()) {
     if (edge.release < model::release_of(row.since).value()) continue;
     const std::string key(row.key);
     rows[key] = {key, {}, row.is_read_only, kDefault, row.type == kPasswordType, {}, row.type};
@@ -136,33 +120,18 @@ ConfigRows broker_configs(const Edge& edge, model::NodeId broker) {
   return rows;
 }
 
-ConfigRows topic_configs(const ConfigRows& of_broker, const Configs& own) {
+ConfigRows topic_configs(const ConfigRows& of_broker, const Configs& own, const model::Release& release) {
   ConfigRows rows;
-  for (const TopicDefault& row : kTopicDefaults) {
-    const auto inherited = of_broker.find(std::string(row.broker_key));
-    if (inherited == of_broker.end() && !row.broker_key.empty()) continue;  // the release lacks the setting
+  for (const TopicKey& row : topic_keys()) {
     const std::string key(row.key);
-    rows[key] = {key, row.value, false, kDefault, false, {}, row.type};
+    if (!holds_in(row, release) || (row.value == nullptr && !own.contains(key))) continue;
+    rows[key] = {key, row.value == nullptr ? "" : row.value, false, kDefault, false, {}, row.type};
+    const auto inherited = of_broker.find(std::string(row.broker_key));
     if (inherited != of_broker.end() && inherited->second.value)
       set_config(rows, key, inherited->second.value.value_or(""), inherited->second.config_source);
   }
   for (const auto& [key, value] : own) set_config(rows, key, value, kSetForTopic);
   return rows;
-}
-
-std::string mistake_in(const DescribeConfigsResponse::Config& row) {
-  const std::string value = model::lower_case(scenarios::trimmed(row.value.value_or("")));
-  if (row.config_type == kBooleanType && value != "true" && value != "false") return row.name + " is true or false";
-  const std::map<std::string, std::vector<std::string>> choices{
-      {"cleanup.policy", {"compact", "delete", "compact,delete", "delete,compact", ""}},
-      {"compression.type", {"gzip", "lz4", "producer", "snappy", "uncompressed", "zstd"}},
-      {"message.timestamp.type", {"CreateTime", "LogAppendTime"}}};
-  std::string word = row.value.value_or("");
-  std::erase(word, ' ');
-  if (choices.contains(row.name) && !model::is_among(choices.at(row.name), word))
-    return row.name + " has an unknown value";
-  const bool is_number = row.config_type == kIntType || row.config_type == kLongType;
-  return is_number && !scenarios::whole_number<std::int64_t>(value) ? row.name + " is a whole number" : "";
 }
 
 Exchange translate(Edge& edge, const Caller& caller, const DescribeConfigsRequest& request) {

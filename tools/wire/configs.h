@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "model/rules/releases.h"
 #include "scenarios/plan/scenario_edits.h"
 #include "sim/kernel/plan.h"
 #include "tools/wire/protocol/cluster_messages.h"
@@ -34,8 +35,6 @@ std::string sentence_of(const NewTopics& topics);
 using ConfigRows = std::map<std::string, DescribeConfigsResponse::Config>;
 ConfigRows broker_configs(const Edge& edge, model::NodeId broker);
 // `own` has the settings of the topic itself.
-ConfigRows topic_configs(const ConfigRows& of_broker, const Configs& own);
-// Returns why Kafka refuses the row's value, or "".
-std::string mistake_in(const DescribeConfigsResponse::Config& row);
+ConfigRows topic_configs(const ConfigRows& of_broker, const Configs& own, const model::Release& release);
 
 }  // namespace wire

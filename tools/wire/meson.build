@@ -5,6 +5,7 @@ wire_lib = static_library(
   files(
     'activity.cpp',
     'batch_store.cpp',
+    'config_table.cpp',
     'configs.cpp',
     'controller_requests.cpp',
     'descriptions.cpp',
@@ -19,6 +20,7 @@ wire_lib = static_library(
     'new_topics.cpp',
     'produce.cpp',
     'sequels.cpp',
+    'topic_validation.cpp',
     'writers.cpp',
   ),
   include_directories: root,

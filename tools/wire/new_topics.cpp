@@ -6,11 +6,12 @@
 #include <memory>
 
 #include "scenarios/json/value_tree.h"
-#include "scenarios/plan/apply_key.h"
 #include "scenarios/plan/placement.h"
+#include "scenarios/plan/settings.h"
 #include "scenarios/plan/topics.h"
 #include "scenarios/write/writer.h"
 #include "tools/wire/edge.h"
+#include "tools/wire/topic_validation.h"
 
 namespace wire {
 namespace {
@@ -46,6 +47,9 @@ class TopicPlanner {
 
   NewTopic plan(const CreateTopicsRequest::Topic& asked) {
     if (!scenarios::is_topic_name(asked.name)) return {.error = {kInvalidTopic, "The topic's name is not valid."}};
+    // Kafka 3.3 to 3.8 refuse this name with another error code.
+    if (asked.name == "__cluster_metadata" && edge_.release >= model::release_of("3.3.0").value())
+      return {.error = {ErrorCode::invalid_request, "The name belongs to the metadata log."}};
     if (names_.contains(without_dots(asked.name)))
       return {.error = {kInvalidTopic, "The name differs from that of another topic only in '.' and '_'."}};
     NewTopic topic;
@@ -140,20 +144,18 @@ class TopicPlanner {
     topic.configs = edge_.settings.new_topics.configs;
     if (edge_.settings.new_topics.needs_two_of_three && topic.assignment.front().size() > 2)
       topic.configs["min.insync.replicas"] = "2";
-    model::TopicConfig probe;
     for (const CreateTopicsRequest::Config& config : asked.configs) {
       if (!config.value) return {kInvalidConfig, "A setting has no value."};
-      const scenarios::Complaint complaint =
-          scenarios::apply_key("", config.name.substr(0, kNameBytesMax), *config.value, probe);
-      if (!complaint.message.empty() && !complaint.is_warning)
-        return {kInvalidConfig, complaint.message.substr(0, 4 * kNameBytesMax)};
-      topic.configs[config.name] = *config.value;
+      const TopicKey* row = find_topic_key(config.name, edge_.release);
+      if (row == nullptr)
+        return {kInvalidConfig, fmt::format(R"("{}" is not a topic key of Kafka {})",
+                                            config.name.substr(0, kNameBytesMax), edge_.cluster.plan().version)};
+      const std::optional<std::string> value = parse_setting(*row, *config.value, edge_.release);
+      if (!value) return {kInvalidConfig, config.name + " must be " + accepted_values(*row)};
+      topic.configs[config.name] = *value;
     }
-    for (const auto& entry : topic_configs(edge_.configs_of_broker(broker_), topic.configs)) {
-      const std::string mistake = topic.configs.contains(entry.first) ? mistake_in(entry.second) : "";
-      if (!mistake.empty()) return {kInvalidConfig, mistake};
-    }
-    return {};
+    const std::string conflict = conflict_in_settings(topic.configs, edge_.configs_of_broker(broker_), edge_.release);
+    return {conflict.empty() ? ErrorCode::none : kInvalidConfig, conflict};
   }
 
   Edge& edge_;
@@ -255,7 +257,8 @@ CreateTopicsResponse decide_creation(Edge& edge, Creation& creation, const model
     }
     row.num_partitions = static_cast<std::int32_t>(topic.assignment.size());
     row.replication_factor = static_cast<std::int16_t>(topic.assignment.front().size());
-    for (const auto& [key, config] : topic_configs(edge.configs_of_broker(creation.caller.broker), topic.configs))
+    for (const auto& [key, config] :
+         topic_configs(edge.configs_of_broker(creation.caller.broker), topic.configs, edge.release))
       row.configs.push_back({key, config.value, false, config.config_source});
     if (creation.request.validate_only) continue;
     row.topic_id = uuid_of(edge.topics[name]);

@@ -2,6 +2,8 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
+#include <sstream>
+
 #include "sim/kernel/dice.h"
 #include "tests/support/tools/wire/served_cluster.h"
 
@@ -60,6 +62,7 @@ TEST_CASE("a wrong request for a topic gets Kafka's error, and creates nothing")
       {{"t", 1, 1}, 36},
       {{"a b", 1, 1}, 17},
       {{"__consumer.offsets", 1, 1}, 17},
+      {{"__cluster_metadata", 1, 1}, 42},
       {{"a", 0, 1}, 37},
       {{"a", 1, 4}, 38},
       {{"a", -1, -1, {{0, {1, 1}}}}, 39},
@@ -74,6 +77,87 @@ TEST_CASE("a wrong request for a topic gets Kafka's error, and creates nothing")
             .topics.at(0)
             .num_partitions == 4);
   CHECK(served.cluster.plan().config.late_topics == 0);
+}
+
+std::string with_version(const std::string& version) {
+  return R"("cluster": {"mode": ")" + std::string(version < "4" ? "zookeeper" : "kraft") + R"(", "version": ")" +
+         version + "\"}";
+}
+
+// Blanks separate the topics, and semicolons the settings of one topic. One request creates them all.
+void check_settings(const std::string& members, const std::string& accepted, const std::string& refused) {
+  CreateTopicsRequest request{{}, 3'000};
+  std::map<std::string, std::pair<std::string, int>> expected;
+  for (const int error : {0, 40}) {
+    std::istringstream topics(error == 0 ? accepted : refused);
+    for (std::string text; topics >> text;) {
+      request.topics.push_back({fmt::format("s{}", expected.size()), 1, 1});
+      expected[request.topics.back().name] = {text, error};
+      std::istringstream settings(text);
+      for (std::string one; std::getline(settings, one, ';');)
+        request.topics.back().configs.push_back({one.substr(0, one.find('=')), one.substr(one.find('=') + 1)});
+    }
+  }
+  const auto response = ServedCluster(members).ask<CreateTopicsResponse>(1, request, 3);
+  REQUIRE(response.topics.size() == expected.size());
+  for (const CreateTopicsResponse::Topic& row : response.topics) {
+    CAPTURE(expected[row.name].first);
+    CHECK(static_cast<int>(row.error_code) == expected[row.name].second);
+  }
+}
+
+TEST_CASE("the settings of a new topic get the answers that a real Kafka 4.4.0 gave") {
+  check_settings(
+      "",
+      "retention.ms=1000 retention.ms=-1 segment.bytes=1048576 min.cleanable.dirty.ratio=0.1 "
+      "min.insync.replicas=3 max.message.bytes=0 max.message.bytes=2147483647 flush.messages=9223372036854775807 "
+      "flush.ms=9223372036854775807 cleanup.policy=compact unclean.leader.election.enable=TRUE ",
+      "retention.ms=-2 retention.ms=7d retention.hours=1 log.retention.ms=1 retention.msec=1 colour=blue "
+      "acks=all replication.factor=1 num.partitions=1 confluent.tier.enable=true note=x segment.bytes=1024 "
+      "segment.bytes=4294967296 segment.ms=0 delete.retention.ms=-1 min.cleanable.dirty.ratio=50 "
+      "min.cleanable.dirty.ratio=half min.insync.replicas=0 max.message.bytes=-1 flush.messages=0 "
+      "cleanup.policy=Compact compression.type=none compression.zstd.level=99 remote.storage.enable=true "
+      "message.format.version=2.8 message.downconversion.enable=true message.timestamp.difference.max.ms=1000 "
+      "min.compaction.lag.ms=9;max.compaction.lag.ms=1 ");
+}
+
+TEST_CASE("the keys of a topic and their limits are those of the release") {
+  check_settings(with_version("2.0"), "retention.ms=-2 flush.messages=0",
+                 "compression.type=zstd max.compaction.lag.ms=1");
+  check_settings(with_version("3.9"), "message.format.version=2.8 compression.gzip.level=-1",
+                 "message.format.version=4.0 compression.gzip.level=0 remote.copy.lag.ms=0");
+  check_settings(with_version("4.0"), "segment.bytes=14", "segment.bytes=13 message.format.version=2.8");
+  check_settings(with_version("4.1.0"), "segment.bytes=1048576", "segment.bytes=1048575");
+}
+
+TEST_CASE("a topic with tiered storage is not compacted, and keeps no more locally than in all") {
+  check_settings(R"("cluster": {"config": {"remote.log.storage.system.enable": true}})",
+                 "remote.storage.enable=true;local.retention.ms=5;retention.ms=5 local.retention.ms=6;retention.ms=5",
+                 "remote.storage.enable=true;local.retention.ms=6;retention.ms=5 "
+                 "remote.storage.enable=true;cleanup.policy=compact");
+}
+
+TEST_CASE("a value in any spelling that Kafka reads takes effect") {
+  ServedCluster served;
+  const std::vector<CreateTopicsRequest::Config> configs{{"unclean.leader.election.enable", "\tTRUE "},
+                                                         {"min.insync.replicas", "2147483647"},
+                                                         {"max.message.bytes", " +0100"},
+                                                         {"cleanup.policy", "delete , compact"}};
+  REQUIRE(create(served, {"a", 1, 1, {}, configs}) == ErrorCode::none);
+  served.finish();
+  const model::TopicConfig& topic = served.plan.config.topics.back();
+  CHECK((topic.unclean_leader_election_enable && topic.min_insync_replicas == INT32_MAX &&
+         topic.max_message_bytes == 100));
+}
+
+TEST_CASE("a new topic can copy the described settings of another") {
+  for (const char* version : {"2.0", "3.3", "3.9", "4.4"}) {
+    ServedCluster served(with_version(version));
+    const auto described = served.ask<DescribeConfigsResponse>(1, DescribeConfigsRequest{{{2, "t"}}}, 2);
+    CreateTopicsRequest request{{{"copy", 1, 1}}, 3'000};
+    for (const auto& row : described.results.at(0).configs) request.topics[0].configs.push_back({row.name, row.value});
+    CHECK(served.ask<CreateTopicsResponse>(1, request, 3).topics.at(0).error_code == ErrorCode::none);
+  }
 }
 
 TEST_CASE("only a controller that the broker can reach creates a topic") {
