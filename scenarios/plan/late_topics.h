@@ -12,9 +12,15 @@ namespace scenarios {
 // each other topic that a fault or an expectation names.
 Value late_topics_of(const Value& scenario);
 
+// Whether a fault, or a text such as "leader(t-0)", names the topic or one of its partitions.
+bool names_topic(const Value& fault, std::string_view topic);
+// Replaces the name in all such places.
+void rename_topic(Value& fault, std::string_view from, std::string_view to);
+
 // These settings of brokers have an effect only in a session.
 inline constexpr std::string_view kNumPartitions = "num.partitions", kDefaultReplicas = "default.replication.factor";
-inline constexpr std::array kNewTopicKeys{kAutoCreate, kNumPartitions, kDefaultReplicas};
+inline constexpr std::string_view kDeleteEnable = "delete.topic.enable";
+inline constexpr std::array kNewTopicKeys{kAutoCreate, kNumPartitions, kDefaultReplicas, kDeleteEnable};
 Complaint check_new_topic_setting(std::string_view key, std::string_view text);
 
 // The value of a member of a "config", as a properties file has it.

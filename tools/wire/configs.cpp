@@ -84,6 +84,7 @@ NewTopics new_topics_of(const scenarios::Value& scenario, const std::vector<std:
   take(edits.partitions, scenarios::kNumPartitions, topics.partitions);
   take(edits.replicas, scenarios::kDefaultReplicas, topics.replicas);
   topics.is_automatic = model::lower_case(written[std::string(scenarios::kAutoCreate)]) != "false";
+  topics.deletable = model::lower_case(written[std::string(scenarios::kDeleteEnable)]);
   topics.needs_two_of_three &= !written.contains("min.insync.replicas");
   return topics;
 }
@@ -109,6 +110,7 @@ ConfigRows broker_configs(const Edge& edge, model::NodeId broker) {
     set_if_other(rows, row.key, value_text(row, edge.config.broker(broker)), kSetForBroker);
   const NewTopics& topics = edge.settings.new_topics;
   set_if_other(rows, scenarios::kAutoCreate, topics.is_automatic ? "true" : "false", kSetForBroker);
+  set_if_other(rows, scenarios::kDeleteEnable, topics.deletable, kSetForBroker);
   set_if_other(rows, scenarios::kNumPartitions, std::to_string(topics.partitions), kSetForBroker);
   set_if_other(rows, scenarios::kDefaultReplicas, std::to_string(topics.replicas), kSetForBroker);
   for (const char* key : {"broker.id", "node.id"}) {

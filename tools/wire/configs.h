@@ -24,6 +24,7 @@ struct NewTopics {
   std::int32_t partitions = 1, replicas = 1;
   bool needs_two_of_three = false;  // with three replicas or more, min.insync.replicas is 2
   Configs configs{};                // from --set
+  std::string deletable{};          // delete.topic.enable; empty: the default of the release
 };
 // The default cluster creates topics like its own `t`. `settings` are those of --set.
 NewTopics new_topics_of(const scenarios::Value& scenario, const std::vector<std::string>& settings,

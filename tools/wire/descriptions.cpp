@@ -31,8 +31,9 @@ std::vector<std::int32_t> node_ids(const Edge& edge, const model::Replicas& repl
 
 MetadataResponse::Topic topic_metadata(const Edge& edge, const model::DescribedTopic& topic,
                                        const model::Brokers& live) {
-  const std::string& name = edge.config.topics[index(topic.topic)].name;
-  if (topic.partitions.empty()) return {ErrorCode::unknown_topic_or_partition, name};
+  const std::string& name = edge.topic_names[index(topic.topic)];
+  if (topic.partitions.empty() || edge.deleted.contains(topic.topic))
+    return {ErrorCode::unknown_topic_or_partition, name};
   MetadataResponse::Topic row{ErrorCode::none, name, uuid_of(topic.topic), name == model::kOffsetsTopic};
   for (const model::DescribedPartition& known : topic.partitions) {
     row.partitions.push_back({known.error, static_cast<std::int32_t>(row.partitions.size()), edge.node_id(known.leader),
@@ -113,7 +114,7 @@ Exchange translate(Edge& edge, const Caller& caller, const MetadataRequest& requ
         response.controller_id = edge.node_id(view.controller);
         for (const model::NodeId live : view.brokers) response.brokers.push_back(edge.endpoint(live));
         for (const model::DescribedTopic& topic : view.topics) {
-          if (!request.topics && topic.partitions.empty()) continue;
+          if (!request.topics && (topic.partitions.empty() || edge.deleted.contains(topic.topic))) continue;
           response.topics.push_back(topic_metadata(edge, topic, view.brokers));
           if (request.include_topic_authorized_operations)
             response.topics.back().topic_authorized_operations = kTopicOperations;
@@ -134,7 +135,7 @@ Exchange translate(Edge& edge, const Caller& caller, const ListPartitionReassign
         ListPartitionReassignmentsResponse response;
         if (view.controller != broker) response.error_code = ErrorCode::not_controller;
         for (const model::DescribedTopic& topic : view.topics) {
-          ListPartitionReassignmentsResponse::Topic moving{edge.config.topics[index(topic.topic)].name};
+          ListPartitionReassignmentsResponse::Topic moving{edge.topic_names[index(topic.topic)]};
           for (std::int32_t number = 0; number < std::ssize(topic.partitions); ++number) {
             const model::ReplicaAssignment& assignment = topic.partitions[static_cast<std::size_t>(number)].assignment;
             const auto names_it = [&](const ListPartitionReassignmentsRequest::Topic& asked) {

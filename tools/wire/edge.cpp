@@ -15,6 +15,7 @@ Edge::Edge(LiveCluster& live, EdgeSettings chosen)
       settings(std::move(chosen)),
       release(model::release_of(live.plan().version).value()),
       offered(offered_apis(release)),
+      deleted(live.deleted_topics()),
       writers(config, live.session().writers) {
   if (!config.is_kraft())
     std::erase_if(offered, [](const OfferedApi& api) { return api.key == ApiKey::describe_quorum; });
@@ -25,8 +26,16 @@ Edge::Edge(LiveCluster& live, EdgeSettings chosen)
 }
 
 void Edge::index_topics() {
-  for (std::size_t i = topics.size(); i + cluster.session().awaited_topics.size() < config.topics.size(); ++i)
+  for (std::size_t i = topic_names.size(); i + cluster.session().awaited_topics.size() < config.topics.size(); ++i) {
+    topic_names.push_back(config.topics[i].name);
     topics[config.topics[i].name] = model::topic_id(i);
+  }
+}
+
+void Edge::hide_topic(model::TopicId topic) {
+  cluster.note_deletion(topic);
+  topics.erase(topic_names[index(topic)]);
+  own_configs.erase(topic_names[index(topic)]);
 }
 
 const ConfigRows& Edge::configs_of_broker(model::NodeId broker) {
@@ -66,7 +75,8 @@ void Edge::count_stored(std::size_t bytes) {
 std::optional<model::TopicId> Edge::find_topic(const std::string& name, const Uuid& id) {
   if (name.empty()) {
     const model::TopicId topic = model::topic_id(id[14] * 256 + id[15]);
-    return index(topic) < topics.size() && uuid_of(topic) == id ? std::optional(topic) : std::nullopt;
+    return index(topic) < topic_names.size() && uuid_of(topic) == id && !deleted.contains(topic) ? std::optional(topic)
+                                                                                                 : std::nullopt;
   }
   if (const auto known = topics.find(name); known != topics.end()) return known->second;
   return std::nullopt;
@@ -83,6 +93,11 @@ std::optional<model::PartitionId> Edge::find_partition(const std::string& name, 
 std::optional<model::PartitionId> Edge::need_partition(const std::string& name, const Uuid& id, std::int32_t number) {
   const std::optional<model::PartitionId> partition = find_partition(name, id, number);
   if (partition) return partition;
+  const auto had_it = [&](model::TopicId old) {
+    return (topic_names[index(old)] == name || uuid_of(old) == id) && 0 <= number &&
+           number < std::ssize(config.topics[index(old)].assignment);
+  };
+  if (std::ranges::any_of(deleted, had_it)) return std::nullopt;
   const std::optional<model::TopicId> topic = find_topic(name, id);
   if (topic) refuse(fmt::format("the topic {} has no partition {}", config.topics[index(*topic)].name, number));
   if (!topic) note_missing(name, true);
@@ -117,7 +132,7 @@ Uuid uuid_of(model::TopicId topic) {
 
 void name_missing_topics(Edge& edge) {
   for (const auto& [name, is_needed] : edge.missing_topics) {
-    if (edge.topics.contains(name)) continue;
+    if (model::is_among(edge.topic_names, name)) continue;
     edge.list({scenarios::is_topic_name(name) ? fmt::format(R"(the topic "{0}" does not exist; add --topic {0})", name)
                                               : fmt::format(R"("{}" is not the name of a topic)", name),
                is_needed});
@@ -161,11 +176,14 @@ const model::DescribedTopic* known_topic(const Edge& edge, const model::Describe
   return found == view.topics.end() || found->topic != topic->second || found->partitions.empty() ? nullptr : &*found;
 }
 
+bool can_reach(const sim::World& world, model::NodeId from, model::NodeId target) {
+  if (target == model::kNoNode || !world.is_running(target) || world.is_paused(target)) return false;
+  return target == from || (!world.is_cut(from, target) && !world.is_cut(target, from));
+}
+
 bool can_forward(const Edge& edge, model::NodeId broker) {
   const sim::World& world = edge.cluster.world();
-  const model::NodeId target = edge.config.is_kraft() ? world.controller() : model::kZooKeeper;
-  if (target == model::kNoNode || !world.is_running(target) || world.is_paused(target)) return false;
-  return target == broker || (!world.is_cut(broker, target) && !world.is_cut(target, broker));
+  return can_reach(world, broker, edge.config.is_kraft() ? world.controller() : model::kZooKeeper);
 }
 
 }  // namespace wire

@@ -64,7 +64,9 @@ struct Edge {
   EdgeSettings settings;
   model::Release release;
   std::vector<OfferedApi> offered;
-  std::map<std::string, model::TopicId> topics;        // of the plan; only the model knows whether they exist
+  const std::set<model::TopicId>& deleted;             // the model still has them, but clients do not see them
+  std::vector<std::string> topic_names;                // by id, as clients know them; the plan may rename a deleted one
+  std::map<std::string, model::TopicId> topics;        // except deleted ones; only the model knows whether they exist
   std::map<std::string, Configs> own_configs;          // as each topic was declared or created
   std::map<model::TopicId, model::Duration> creating;  // until when a request keeps asking the controller
   std::map<std::string, bool> missing_topics;          // clients have asked for them; true: to write or read
@@ -86,12 +88,13 @@ struct Edge {
 
   const ConfigRows& configs_of_broker(model::NodeId broker);
   void index_topics();  // after the plan has changed
+  void hide_topic(model::TopicId topic);
   void note_missing(const std::string& topic, bool is_needed);
 
-  // A request has either the name or the id.
+  // A request has either the name or the id. Neither finds a deleted topic.
   std::optional<model::TopicId> find_topic(const std::string& name, const Uuid& id = {});
   std::optional<model::PartitionId> find_partition(const std::string& name, const Uuid& id, std::int32_t number);
-  // For a write or a read: the session is vacuous if the partition does not exist.
+  // For a write or a read: the session is vacuous if the partition has never existed.
   std::optional<model::PartitionId> need_partition(const std::string& name, const Uuid& id, std::int32_t number);
   std::int64_t now_ms() const { return settings.opened_ms + cluster.elapsed().us / 1'000; }  // since 1970
   std::int32_t node_id(model::NodeId broker) const { return broker == model::kNoNode ? -1 : config.kafka_id(broker); }
@@ -105,7 +108,8 @@ struct Edge {
   LeaderIdAndEpoch hint(model::NodeId leader, model::LeaderEpoch epoch, std::vector<NodeEndpoint>& endpoints) const;
 };
 
-inline constexpr ErrorCode kInvalidTopic{17}, kInvalidGroupId{24}, kGroupIdNotFound{69}, kUnknownTopicId{100};
+inline constexpr ErrorCode kInvalidTopic{17}, kInvalidGroupId{24}, kPolicyViolation{44}, kGroupIdNotFound{69},
+    kUnknownTopicId{100};
 // The error for a partition that find_partition() does not know.
 ErrorCode error_of_unknown(Edge& edge, const std::string& name, const Uuid& id);
 
@@ -131,10 +135,14 @@ Exchange describe(const Caller& caller, const Topics& topics,
 const model::DescribedTopic* known_topic(const Edge& edge, const model::DescribeResponse& view,
                                          const std::string& name);
 
+// Whether the target runs, and packets get there and back.
+bool can_reach(const sim::World& world, model::NodeId from, model::NodeId target);
 // The model has no message that passes a client's request on. So the edge hands the request over as an operator's act,
 // provided that the broker can reach the active KRaft controller, or ZooKeeper.
 bool can_forward(const Edge& edge, model::NodeId broker);
 inline constexpr model::Duration kForwardInterval = model::milliseconds(50);  // between two looks at the outcome
+// A brief timeout asks Kafka not to wait. The creation or deletion goes on there, so it gets this long here.
+inline constexpr model::Duration kTopicTimeoutMin = model::seconds(1);
 
 // new_topics.cpp
 inline constexpr std::size_t kCreatedTopicsMax = 1'000, kCreatedPartitionsMax = 20'000;
@@ -142,6 +150,8 @@ Exchange translate(Edge& edge, const Caller& caller, const CreateTopicsRequest& 
 // Starts the creation of the unknown topics in a broker's answer, and sets their errors.
 void create_automatically(Edge& edge, model::NodeId broker, const model::DescribeResponse& view,
                           MetadataResponse& response);
+// delete_topics.cpp
+Exchange translate(Edge& edge, const Caller& caller, const DeleteTopicsRequest& request);
 // configs.cpp
 Exchange translate(Edge& edge, const Caller& caller, const DescribeConfigsRequest& request);
 // produce.cpp

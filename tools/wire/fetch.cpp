@@ -61,6 +61,12 @@ Exchange add_hints(Edge& edge, const Caller& caller, const Places& moved, FetchR
           }};
 }
 
+FetchResponse::Partition unknown_partition(Edge& edge, const FetchResponse::Topic& topic, std::int32_t number) {
+  FetchResponse::Partition row{number, error_of_unknown(edge, topic.topic, topic.topic_id), model::kUnknownOffset};
+  row.aborted_transactions.emplace();
+  return row;
+}
+
 Exchange finish_fetch(Edge& edge, const Caller& caller, const model::FetchResponse& answer, const Places& places,
                       FetchResponse response) {
   Places moved;
@@ -76,6 +82,13 @@ Exchange finish_fetch(Edge& edge, const Caller& caller, const model::FetchRespon
     for (const model::Batch& batch : data.records) append_records(edge, data.partition, batch, row.records);
     if (data.error == ErrorCode::not_leader_or_follower || data.error == ErrorCode::fenced_leader_epoch)
       moved[data.partition] = place;
+  }
+  // The fetch may have waited while a client deleted the topic.
+  for (const auto& [partition, place] : places) {
+    if (!edge.deleted.contains(edge.config.partitions[index(partition)].topic)) continue;
+    FetchResponse::Topic& topic = response.responses[place.first];
+    topic.partitions[place.second] = unknown_partition(edge, topic, edge.config.partitions[index(partition)].number);
+    moved.erase(partition);
   }
   if (moved.empty() || caller.header.api_version < kFetchWithHints ||
       !edge.cluster.plan().rules->refusals_name_new_leader)
@@ -132,8 +145,7 @@ Exchange translate(Edge& edge, const Caller& caller, const FetchRequest& request
     for (const FetchRequest::Partition& asked : topic.partitions) {
       const auto partition = edge.need_partition(topic.topic, topic.topic_id, asked.partition);
       if (!partition) {
-        rows.push_back({asked.partition, error_of_unknown(edge, topic.topic, topic.topic_id), model::kUnknownOffset});
-        rows.back().aborted_transactions.emplace();
+        rows.push_back(unknown_partition(edge, response.responses.back(), asked.partition));
       } else if (edge.config.topic_of(*partition).name == model::kOffsetsTopic) {
         edge.refuse("the records of __consumer_offsets cannot be fetched");
         rows.push_back({asked.partition, kTopicAuthorizationFailed, model::kUnknownOffset});

@@ -87,6 +87,7 @@ OffsetFetchResponse::Group committed_offsets(Edge& edge, const OffsetFetchReques
   OffsetFetchResponse::Group found{asked.group_id, {}, answer.error};
   if (!asked.topics) {
     for (const model::CommittedOffset& stored : answer.offsets) {
+      if (edge.deleted.contains(edge.config.partitions[index(stored.partition)].topic)) continue;
       const Uuid topic = uuid_of(edge.config.partitions[index(stored.partition)].topic);
       if (found.topics.empty() || found.topics.back().topic_id != topic)
         found.topics.push_back({edge.config.topic_of(stored.partition).name, topic});

@@ -8,6 +8,7 @@
 #include "scenarios/json/value_tree.h"
 #include "scenarios/loader.h"
 #include "scenarios/plan/faults.h"
+#include "scenarios/plan/late_topics.h"
 #include "scenarios/plan/names.h"
 #include "scenarios/plan/plan_reader.h"
 #include "scenarios/plan/session.h"
@@ -92,6 +93,8 @@ std::string LiveCluster::add_spoken_fault(std::string_view words) {
   const scenarios::Result<std::string> json = scenarios::spoken_fault(words, at, typed);
   if (!json.value) return scenarios::sentences_of(json.errors);
   const scenarios::Value list = scenarios::tree_of_json("[" + *json.value + "]");
+  std::string obstacle = obstacle_to_naming(list);
+  if (!obstacle.empty()) return obstacle;
   const scenarios::Source source("", "");
   scenarios::Problems checked(source);
   scenarios::read_faults(list, scenarios::Names(typed), typed, checked);
@@ -117,8 +120,65 @@ std::vector<std::int32_t> LiveCluster::fed_numbers() const {
   return numbers;
 }
 
+std::string LiveCluster::obstacle_to_naming(const scenarios::Value& written) const {
+  for (const model::TopicId topic : deleted_) {
+    const std::string& name = plan_.config.topics[index(topic)].name;
+    if (names_topic(written, name)) return "the application has deleted the topic " + name;
+  }
+  return "";
+}
+
+// The plan's rows begin with those of the boot, and a rolling restart has several. So this counts from the end.
+std::vector<std::size_t> LiveCluster::past_faults() const {
+  const scenarios::Value* written = scenario_.find("faults");
+  if (written == nullptr) return {};
+  std::set<std::size_t> applied;
+  for (const sim::RecordedFault& past : story_.faults) applied.insert(static_cast<std::size_t>(past.applied.row));
+  sim::Plan probe = plan_;
+  probe.session = {};
+  const scenarios::Source source("", "");
+  scenarios::Problems checked(source);
+  scenarios::Value list = scenarios::tree_of_json("[]");
+  std::vector<std::size_t> positions;
+  std::size_t row = plan_.faults.size();
+  for (std::size_t end = written->items.size(); end > 0; --end) {
+    list.items = {written->items[end - 1]};
+    scenarios::read_faults(list, scenarios::Names(probe), probe, checked);
+    row -= probe.faults.size();
+    if (applied.contains(row)) positions.push_back(end - 1);
+  }
+  return positions;
+}
+
+void LiveCluster::free_name(const std::string& name, const scenarios::Value& new_topics,
+                            scenarios::Value& scenario) const {
+  constexpr std::size_t kStemMax = 230;  // leaves room for the suffix within Kafka's 249 characters
+  const scenarios::Names names(plan_);
+  const auto topics_of = [&](const char* owner) -> scenarios::Value& {
+    return member_in(member_in(scenario, owner), "topics");
+  };
+  const auto is_taken = [&](const std::string& one) {
+    return names.topic(one) || new_topics.find(one) != nullptr || topics_of("cluster").find(one) != nullptr ||
+           topics_of("session").find(one) != nullptr;
+  };
+  std::string retired = name;
+  for (int number = 1; is_taken(retired); ++number)
+    retired = fmt::format("{}.deleted-{}", name.substr(0, kStemMax), number);
+  for (const char* owner : {"cluster", "session"}) {
+    for (scenarios::Member& topic : topics_of(owner).members) {
+      if (topic.key == name) topic.key = retired;
+    }
+  }
+  for (const std::size_t position : past_faults())
+    rename_topic(member_in(scenario, "faults").items[position], name, retired);
+}
+
 std::string LiveCluster::add_topics(const scenarios::Value& topics) {
   scenarios::Value scenario = scenario_;
+  for (const model::TopicId topic : deleted_) {
+    const std::string& name = plan_.config.topics[index(topic)].name;
+    if (topics.find(name) != nullptr) free_name(name, topics, scenario);
+  }
   merge_patch(member_in(member_in(scenario, "session"), "topics"), topics);
   auto loaded =
       scenarios::load_scenario(plan_.file, json_of(scenario), {.mode = "", .version = "", .takes_session = true});

@@ -4,6 +4,7 @@
 
 #include <map>
 #include <memory>
+#include <set>
 #include <vector>
 
 #include "scenarios/json/json_value.h"
@@ -62,7 +63,14 @@ class LiveCluster final : private sim::Observer {
   std::string add_spoken_fault(std::string_view words);
   // Adds topics to the plan, which an input can then create. `topics` is like "cluster.topics". The model sizes its
   // arrays once, so this boots again and repeats the session. Returns why the plan cannot have the topics, or "".
+  // A deleted topic gives up its name to a new one, and becomes NAME.deleted-1 or the like. Faults that have happened
+  // stay with the deleted topic. All other faults, and the expectations, then mean the new one.
   std::string add_topics(const scenarios::Value& topics);
+  // The run does not change, because only the edge hides the topic.
+  void note_deletion(model::TopicId topic) { deleted_.insert(topic); }
+  const std::set<model::TopicId>& deleted_topics() const { return deleted_; }
+  // Returns a complaint if the fault, or a text such as "leader(t-0)", names a deleted topic, or else "".
+  std::string obstacle_to_naming(const scenarios::Value& written) const;
   model::GroupId add_group(model::RealGroup group);
   // The application has ended. A record that a deposed leader holds is lost only later, so the cluster runs on until
   // the faults are over and have been noticed, and at least until `least`. That time becomes Plan::until.
@@ -70,6 +78,8 @@ class LiveCluster final : private sim::Observer {
   void finish(sim::Time least);
 
  private:
+  std::vector<std::size_t> past_faults() const;  // their positions in the scenario's list
+  void free_name(const std::string& name, const scenarios::Value& new_topics, scenarios::Value& scenario) const;
   void boot();
   void repeat_until(sim::Time end);
   bool wants_events() const override { return true; }
@@ -87,6 +97,7 @@ class LiveCluster final : private sim::Observer {
   ModelledWrites modelled_;
   scenarios::SessionInputWriter inputs_;
   std::vector<Delivery> deliveries_;
+  std::set<model::TopicId> deleted_;
   bool has_begun_ = false, is_repeating_ = false;
 };
 

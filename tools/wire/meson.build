@@ -8,6 +8,7 @@ wire_lib = static_library(
     'config_table.cpp',
     'configs.cpp',
     'controller_requests.cpp',
+    'delete_topics.cpp',
     'descriptions.cpp',
     'drill.cpp',
     'edge.cpp',

@@ -16,10 +16,7 @@
 namespace wire {
 namespace {
 
-constexpr ErrorCode kTopicAlreadyExists{36}, kInvalidPartitions{37}, kInvalidReplicationFactor{38}, kInvalidConfig{40},
-    kPolicyViolation{44};
-// A brief timeout asks Kafka not to wait. The creation goes on there, so it gets this long here.
-constexpr model::Duration kCreationTimeMin = model::seconds(1);
+constexpr ErrorCode kTopicAlreadyExists{36}, kInvalidPartitions{37}, kInvalidReplicationFactor{38}, kInvalidConfig{40};
 
 struct TopicError {
   ErrorCode code = ErrorCode::none;
@@ -37,8 +34,9 @@ class TopicPlanner {
  public:
   TopicPlanner(Edge& edge, model::NodeId broker, const model::DescribeResponse& view)
       : edge_(edge), broker_(broker), view_(view) {
-    for (const auto& [name, id] : edge.topics) {
-      names_.insert(without_dots(name));
+    for (const auto& entry : edge.topics) names_.insert(without_dots(entry.first));
+    for (std::size_t i = 0; i < edge.topic_names.size(); ++i) {
+      const model::TopicId id = model::topic_id(i);
       if (!edge.config.is_late(id)) continue;
       ++topics_;
       partitions_ += edge.config.topics[index(id)].assignment.size();
@@ -162,7 +160,7 @@ class TopicPlanner {
   model::NodeId broker_;
   const model::DescribeResponse& view_;
   std::set<std::string> names_;
-  std::size_t topics_ = 0, partitions_ = 0;  // that the session has created
+  std::size_t topics_ = 0, partitions_ = 0;  // that the session has created, even if it has deleted them
 };
 
 scenarios::Value written_topic(Edge& edge, const NewTopic& topic) {
@@ -288,7 +286,8 @@ Exchange pursue_creation(Edge& edge, const std::shared_ptr<Creation>& shared, mo
     }
     bool waits = false;
     for (CreateTopicsResponse::Topic& row : creation.response->topics) {
-      if (row.topic_id == Uuid{} || known_topic(edge, view, row.name) != nullptr) continue;
+      // A refused topic has no id, and another client may already have deleted a new one.
+      if (!edge.find_topic("", row.topic_id) || known_topic(edge, view, row.name) != nullptr) continue;
       if (is_over) {
         row = {row.name, {}, ErrorCode::request_timed_out};
         continue;
@@ -306,7 +305,7 @@ Exchange pursue_creation(Edge& edge, const std::shared_ptr<Creation>& shared, mo
 
 Exchange translate(Edge& edge, const Caller& caller, const CreateTopicsRequest& request) {
   Creation creation{caller, request,
-                    edge.cluster.elapsed() + std::max(timeout_of(request.timeout_ms), kCreationTimeMin)};
+                    edge.cluster.elapsed() + std::max(timeout_of(request.timeout_ms), kTopicTimeoutMin)};
   for (const CreateTopicsRequest::Topic& asked : request.topics) add_topic(edge, asked.name, creation.topics);
   return pursue_creation(edge, std::make_shared<Creation>(std::move(creation)), {});
 }

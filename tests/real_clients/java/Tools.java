@@ -29,8 +29,7 @@ public class Tools {
     var change = new AlterConfigOp(new ConfigEntry("retention.ms", "1"), AlterConfigOp.OpType.SET);
     var acl = new AclBinding(new ResourcePattern(ResourceType.TOPIC, "words", PatternType.LITERAL),
         new AccessControlEntry("User:a", "*", AclOperation.READ, AclPermissionType.ALLOW));
-    return List.of(admin.deleteTopics(List.of("words", "t")).all(),
-        admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(1))).all(),
+    return List.of(admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(1))).all(),
         admin.describeAcls(AclBindingFilter.ANY).values(),
         admin.createAcls(List.of(acl)).all(),
         admin.deleteAcls(List.of(AclBindingFilter.ANY)).all(),
@@ -70,6 +69,8 @@ public class Tools {
           System.out.println("refused with " + refusal.getCause().getClass().getSimpleName());
         }
       }
+      tool("TopicCommand", "--delete --topic t");
+      System.out.println("topics left: " + admin.listTopics().names().get());
     }
   }
 }

@@ -24,6 +24,8 @@ TEST_CASE("a broker offers the versions that both its release and the codec have
   CHECK(offered("4.4", ApiKey::produce) == "0-13");
   CHECK(offered("4.0.0", ApiKey::join_group) == "2-9");
   CHECK(offered("4.0.1", ApiKey::join_group) == "0-9");
+  CHECK(offered("2.7", ApiKey::delete_topics) == "0-5");
+  CHECK(offered("4.4", ApiKey::delete_topics) == "1-6");
   CHECK(offered("2.3", ApiKey::list_partition_reassignments) == "none");
 }
 

@@ -128,6 +128,7 @@ constexpr auto kSupportedApis = std::to_array<SupportedApi>({
     {ApiKey::sasl_handshake, {0, 1}, INT16_MAX},
     {ApiKey::api_versions, {0, 4}, 3},
     {ApiKey::create_topics, {0, 7}, 5},
+    {ApiKey::delete_topics, {0, 6}, 4},
     {ApiKey::init_producer_id, {0, 5}, 2},
     {ApiKey::offset_for_leader_epoch, {0, 4}, 4},
     {ApiKey::describe_configs, {0, 4}, 4},

@@ -213,6 +213,32 @@ void layout(Stream& stream, CreateTopicsResponse& response) {
   stream.end_struct();
 }
 
+void layout(Stream& stream, DeleteTopicsRequest& request) {
+  for (auto& topic : stream.array(request.topics)) {
+    if (stream.until(5)) {
+      stream.field(topic.name ? *topic.name : topic.name.emplace());
+      continue;
+    }
+    stream.field(topic.name);
+    stream.field(topic.topic_id);
+    stream.end_struct();
+  }
+  stream.field(request.timeout_ms);
+  stream.end_struct();
+}
+
+void layout(Stream& stream, DeleteTopicsResponse& response) {
+  if (stream.since(1)) stream.field(response.throttle_time_ms);
+  for (auto& topic : stream.array(response.responses)) {
+    stream.field(topic.name);
+    if (stream.since(6)) stream.field(topic.topic_id);
+    stream.field(topic.error_code);
+    if (stream.since(5)) stream.field(topic.error_message);
+    stream.end_struct();
+  }
+  stream.end_struct();
+}
+
 void layout(Stream& stream, SaslHandshakeRequest& request) { stream.field(request.mechanism); }
 
 void layout(Stream& stream, SaslHandshakeResponse& response) {

@@ -170,6 +170,27 @@ struct CreateTopicsResponse {
   std::vector<Topic> topics{};
 };
 
+struct DeleteTopicsRequest {
+  struct Topic {
+    std::optional<std::string> name{};  // never null before version 6
+    Uuid topic_id{};
+    auto operator<=>(const Topic&) const = default;
+  };
+  std::vector<Topic> topics{};
+  std::int32_t timeout_ms = 0;
+};
+
+struct DeleteTopicsResponse {
+  struct Topic {
+    std::optional<std::string> name{};
+    Uuid topic_id{};
+    ErrorCode error_code = ErrorCode::none;
+    std::optional<std::string> error_message{};
+  };
+  std::int32_t throttle_time_ms = 0;
+  std::vector<Topic> responses{};
+};
+
 struct SaslHandshakeRequest {
   std::string mechanism{};
 };

@@ -49,6 +49,8 @@ void layout(Stream& stream, ListPartitionReassignmentsRequest& request);
 void layout(Stream& stream, ListPartitionReassignmentsResponse& response);
 void layout(Stream& stream, CreateTopicsRequest& request);
 void layout(Stream& stream, CreateTopicsResponse& response);
+void layout(Stream& stream, DeleteTopicsRequest& request);
+void layout(Stream& stream, DeleteTopicsResponse& response);
 void layout(Stream& stream, SaslHandshakeRequest& request);
 void layout(Stream& stream, SaslHandshakeResponse& response);
 

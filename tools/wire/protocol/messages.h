@@ -22,14 +22,15 @@ using Request =
     std::variant<ProduceRequest, FetchRequest, ListOffsetsRequest, MetadataRequest, OffsetCommitRequest,
                  OffsetFetchRequest, FindCoordinatorRequest, JoinGroupRequest, HeartbeatRequest, LeaveGroupRequest,
                  SyncGroupRequest, DescribeGroupsRequest, ListGroupsRequest, SaslHandshakeRequest, ApiVersionsRequest,
-                 CreateTopicsRequest, InitProducerIdRequest, OffsetForLeaderEpochRequest, DescribeConfigsRequest,
-                 ElectLeadersRequest, ListPartitionReassignmentsRequest, DescribeQuorumRequest, DescribeClusterRequest>;
+                 CreateTopicsRequest, DeleteTopicsRequest, InitProducerIdRequest, OffsetForLeaderEpochRequest,
+                 DescribeConfigsRequest, ElectLeadersRequest, ListPartitionReassignmentsRequest, DescribeQuorumRequest,
+                 DescribeClusterRequest>;
 using Response =
     std::variant<ProduceResponse, FetchResponse, ListOffsetsResponse, MetadataResponse, OffsetCommitResponse,
                  OffsetFetchResponse, FindCoordinatorResponse, JoinGroupResponse, HeartbeatResponse, LeaveGroupResponse,
                  SyncGroupResponse, DescribeGroupsResponse, ListGroupsResponse, SaslHandshakeResponse,
-                 ApiVersionsResponse, CreateTopicsResponse, InitProducerIdResponse, OffsetForLeaderEpochResponse,
-                 DescribeConfigsResponse, ElectLeadersResponse, ListPartitionReassignmentsResponse,
-                 DescribeQuorumResponse, DescribeClusterResponse>;
+                 ApiVersionsResponse, CreateTopicsResponse, DeleteTopicsResponse, InitProducerIdResponse,
+                 OffsetForLeaderEpochResponse, DescribeConfigsResponse, ElectLeadersResponse,
+                 ListPartitionReassignmentsResponse, DescribeQuorumResponse, DescribeClusterResponse>;
 
 }  // namespace wire

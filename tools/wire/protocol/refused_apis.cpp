@@ -132,7 +132,6 @@ struct RefusedApi {
 
 constexpr ApiKey kOffsetDelete{47};  // its error comes before the throttle time
 constexpr auto kRefusedApis = std::to_array<RefusedApi>({
-    {{ApiKey{20}, {1, 3}}, "2.1.0", refuse_names},                     // DeleteTopics
     {{ApiKey{21}, {0, 1}}, "2.0.0", refuse_deleted_records},           // DeleteRecords
     {{ApiKey{29}, {0, 1}}, "2.0.0", refuse_whole},                     // DescribeAcls
     {{ApiKey{30}, {0, 1}}, "2.0.0", refuse_acls<false>},               // CreateAcls
