@@ -50,7 +50,6 @@ def test_questions():
     crash = "--fault 'crash b1 at 10s for 40s'"
     for line, cure in [
         ("--brokers 4 --racks 2 --replicas 4 --fault 'crash rack(a) for 2m'", "--racks 3"),
-        ("--consumers 3 --fault 'crash app1 at 16s for 10s'", "--set group.instance.id=member"),
         (f"--set delivery.timeout.ms=5000 --set request.timeout.ms=3000 {crash}", "--set delivery.timeout.ms=120000"),
         ("--fault 'cut b1 from controllers at 10s for 14s'", "--set broker.session.timeout.ms=18000"),
         ("--fault 'hang_disk b1 at 20s for 100s'", "--fault 'crash b1 at 50s for 70s'"),
@@ -58,6 +57,9 @@ def test_questions():
         (f"--from {QUESTIONS}/clusters/two-replicas.describe {crash}", "--replicas 3"),
     ]:
         same(cures(f"--rate 10/s --seed 1 {line}")[0], cure)
+    # The first remedy cures the repeated records, and the others cure the stop.
+    for_stop = cures("--rate 10/s --seed 1 --consumers 3 --fault 'crash app1 at 16s for 10s'")[1:]
+    same(for_stop, ["--set group.instance.id=member", "--set session.timeout.ms=22500"])
 
 
 def test_two_timeouts():

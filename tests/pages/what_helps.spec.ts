@@ -5,7 +5,7 @@ import type { Page } from '@playwright/test';
 import {
   expect, expectAccessible, expectNoSidewaysScroll, fencepost, picturePath, scratchPath, test, writePlayground,
 } from './fixture.ts';
-import { button, clock, curtain, press } from './stage.ts';
+import { button, curtain, press } from './stage.ts';
 
 const QUESTION = ['--fault', 'cut b2 from b1 for 60s'];
 const TRIALS = { timeout: 120_000 };
@@ -34,9 +34,9 @@ test("the README's question has the range and the first remedy of the command li
   await open(page, 'playground', ...QUESTION);
   await button(page, 'What helps').click(TRIALS);
   const sheet = page.getByRole('region', { name: 'What helps' });
-  const before = await clock(page).innerText();
-  await button(page, /Next/).click();
-  await expect(clock(page)).not.toHaveText(before);
+  const before = await page.locator('.sentence').textContent();
+  await button(page, /^Next$/).click();
+  await expect(page.locator('.sentence')).not.toHaveText(before ?? '');
   await expect(sheet.getByRole('status')).toContainText('Trying');
   await expect(sheet.locator('h3')).toHaveText(range, TRIALS);
   const first = sheet.locator('.remedy').first();

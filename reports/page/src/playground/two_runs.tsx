@@ -16,6 +16,8 @@ import { HOME, Unrunnable } from './unrunnable.tsx';
 export interface Variant {
   before: string;
   label: string;
+  /** Stands in the headline if the label is an instruction. */
+  noun?: string;
   edits: Edit[];
 }
 
@@ -53,9 +55,9 @@ export function TwoRuns({ engine, variants, chosen, shown, onKeep, onLeave }: Tw
   const [problem, setProblem] = useState('');
   useEffect(() => {
     const variant = variants.find((one) => one.label === wanted) ?? variants[0];
-    const { before, label, edits } = variant;
+    const { before, label, noun, edits } = variant;
     setProblem('');
-    const request = { text, label: before, other: withEdits(text, edits), other_label: label };
+    const request = { text, label: before, other: withEdits(text, edits), other_label: noun ?? label };
     void engine.ask('compare', request).then((reply) => {
       if (reply.kind === 'answer') setResult({ ...reply.answer, variant });
       if (reply.kind === 'problems') setProblem(`The run with ${label} was refused: ${problemText(reply.problems[0])}`);

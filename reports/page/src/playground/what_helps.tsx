@@ -38,7 +38,9 @@ export function useFindings(module: string, text: string, isWanted: boolean): Fi
   return findings;
 }
 
-export const variantOf = ({ change, edits }: Remedy): Variant => ({ before: 'as it is', label: change, edits });
+export const variantOf = ({ change, edits }: Remedy): Variant => ({
+  before: 'as it is', label: change, noun: change.startsWith('--') ? change : 'this remedy', edits,
+});
 
 interface WhatHelpsProps {
   findings: Findings;
