@@ -61,6 +61,7 @@ scenarios_sources = with_rules + files(
   'plan/scenario_edits.cpp',
   'plan/session.cpp',
   'plan/session_inputs.cpp',
+  'plan/session_testing.cpp',
   'plan/setting_tables.cpp',
   'plan/spoken.cpp',
   'plan/start_state.cpp',

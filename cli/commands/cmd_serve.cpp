@@ -140,8 +140,9 @@ int serve_drill(ServeArguments arguments, const sim::Plan& plan, const scenarios
   wire::DrillSettings& settings = arguments.live.drill.value();
   if (settings.fault_duration == model::Duration{}) settings.fault_duration = wire::usual_fault_duration(plan.config);
   if (arguments.live.command.empty()) return serve_session(arguments, plan, scenario);
-  const auto serve = [&](const wire::DrillSettings& of_row, const std::string& out) {
+  const auto serve = [&](const wire::DrillSettings& of_row, const std::string& out, const std::string& input) {
     ServeArguments own = arguments;
+    own.live.input = input;
     own.live.drill = of_row;
     own.out = out;
     own.run.format = Format::text;
@@ -194,12 +195,14 @@ vacuous if no fault met the application, or if the simulation fell a second behi
 why and report replay the saved session.
 
 --drill runs the command without a failure, and then strictly under each standard failure that
-applies: crash, zombie, no-reply, outage, exit, coordinator, kill-before-commit, kill-after-commit.
-A service gets SIGTERM once it has caught up, but not before --until. The command and --check share
-an empty folder in FENCEPOST_DIR, and FENCEPOST_FED names a file with the fed values for --check.
+applies: crash, zombie, no-reply, outage, exit, coordinator, kill-before-commit, kill-after-commit,
+kill-while-writing, restart, rebalance. A service is restarted after an error, and gets SIGTERM once
+it has caught up, but not before --until. A row that ends with a lag, or with less output than the
+first row, passes only if --check accepts it. The command and --check share an empty folder in
+FENCEPOST_DIR, and FENCEPOST_FED names a file with the fed values for --check.
 
 Transactions, SASL, TLS and the new group protocol are refused, which makes the session vacuous.
-Calls that delete or alter topics and groups are refused too, but the session can still pass.
+Calls that alter topics or delete groups are refused too, but the session can still pass.
 docs/guide/applications.md has an example, the pytest fixture and the limits.
 
 Examples:

@@ -61,6 +61,7 @@ void Process::Pipe::read_into(std::string& text, std::size_t most) {
 }
 
 Process::Process(ProcessOptions options) : options_(std::move(options)) {
+  if (options_.waits_for_descendants) orphans_.emplace();
   result_.start_error = start();
   if (result_.start_error != 0) has_ended_ = true;
 }
@@ -68,6 +69,7 @@ Process::Process(ProcessOptions options) : options_(std::move(options)) {
 Process::~Process() {
   if (pid_ <= 0) return;
   send(has_ended_ && options_.grace != model::Duration{} ? SIGTERM : SIGKILL);
+  while (orphans_ && !has_ended_) supervise(model::milliseconds(1));
   waitpid(pid_, nullptr, 0);
 }
 
@@ -102,7 +104,7 @@ void Process::become_program(pid_t parent, Pipe& failure) {
   if (options_.has_own_group) setpgid(0, 0);
   dup2(descriptor_for(options_.out, out_.writer()), STDOUT_FILENO);
   dup2(descriptor_for(options_.err, err_.writer()), STDERR_FILENO);
-  if (!options_.reads_input) dup2(::open("/dev/null", O_RDONLY | O_CLOEXEC), STDIN_FILENO);
+  if (!options_.reads_input) dup2(::open(options_.input.c_str(), O_RDONLY | O_CLOEXEC), STDIN_FILENO);
   const int status = options_.folder.empty() ? 0 : chdir(options_.folder.c_str());
   if (status != 0) return;
   for (const auto& [name, value] : options_.variables) {
@@ -121,7 +123,8 @@ void Process::become_program(pid_t parent, Pipe& failure) {
   execvp(words.front(), words.data());
 }
 
-void Process::send(int signal) const {
+void Process::send(int signal) {
+  is_killed_ |= signal == SIGKILL;
   if (options_.has_own_group) kill(-pid_, signal);
   if (!options_.has_own_group || getpgid(pid_) != pid_) kill(pid_, signal);  // a program can leave its group
 }
@@ -139,10 +142,25 @@ void Process::interrupt(Signal signal) {
 }
 
 void Process::stop_at_limit() {
-  if (has_ended_ || is_stopping()) return;
+  if (has_ended_ || died_at_ || is_stopping()) return;
   result_.end = ProcessEnd::stopped_at_limit;
   stopped_at_ = steady_time();
+  if (orphans_) {
+    orphans_->reap(pid_);
+    orphans_->take_exit_code();  // these ends were no answer to the signal
+  }
   send(SIGTERM);
+}
+
+// The program itself is dead.
+bool Process::have_descendants_ended() {
+  if (!orphans_) return true;
+  if (!died_at_ && !is_stopping()) send(SIGTERM);
+  died_at_ = died_at_.value_or(steady_time());
+  const bool lives = orphans_->reap(pid_);
+  if (options_.grace && steady_time() - *died_at_ >= *options_.grace) send(SIGKILL);
+  orphans_->send(pid_, is_killed_ ? SIGKILL : SIGTERM);
+  return !lives;
 }
 
 void Process::supervise(model::Duration longest) {
@@ -160,10 +178,22 @@ void Process::supervise(model::Duration longest) {
   if (pipes[0].revents != 0) out_.read_into(result_.out, kCapturedBytesMax);
   if (pipes[1].revents != 0) err_.read_into(result_.err, kErrorBytesMax);
   if (result_.out.size() > kCapturedBytesMax) stop_at_limit();
-  if (!is_dead || (ready != 0 && !is_stopping())) return;
+  if (orphans_ && steady_time() >= next_reaping_) {
+    next_reaping_ = steady_time() + model::seconds(1);
+    orphans_->reap(pid_);
+  }
+  if (!is_dead) return;
+  const bool is_alone = have_descendants_ended();
+  if (!is_alone || (ready != 0 && !is_stopping() && !is_killed_)) return;
   has_ended_ = true;
   result_.fatal_signal = info.si_code == CLD_EXITED ? 0 : info.si_status;
   result_.exit_code = info.si_status + (result_.fatal_signal == 0 ? 0 : kSignalled);
+  // A shell dies of SIGTERM at once, so the answer to that signal is its child's.
+  if (orphans_ && result_.end == ProcessEnd::stopped_at_limit) {
+    if (result_.fatal_signal == SIGTERM) result_.exit_code = orphans_->take_exit_code().value_or(result_.exit_code);
+    if (is_killed_) result_.fatal_signal = SIGKILL;
+    if (is_killed_) result_.exit_code = kSignalled + SIGKILL;
+  }
   if (!is_stopping() && result_.exit_code == 0) result_.end = ProcessEnd::succeeded;
 }
 

@@ -12,6 +12,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/process/orphans.h"
 #include "cli/process/signals.h"
 #include "model/time.h"
 
@@ -25,12 +26,16 @@ struct ProcessOptions {
   std::vector<std::string> words{};                               // the first is a path, or a name on the PATH
   std::map<std::string, std::optional<std::string>> variables{};  // changes of the environment; nullopt removes one
   std::string folder{};                                           // empty: our working directory
-  bool reads_input = false;                                       // otherwise it reads /dev/null
+  bool reads_input = false;                                       // otherwise it reads `input`
+  std::string input = "/dev/null";
   ProcessOutput out = ProcessOutput::captured, err = ProcessOutput::captured;
   // In a process group of its own, signals also reach the program's children. But only our group may use the terminal.
   bool has_own_group = true;
   // The program is killed this long after it was asked to stop. nullopt: it may take any time to clean up.
   std::optional<model::Duration> grace = model::Duration{};
+  // The program has ended only when its descendants have. Those that it leaves behind get SIGTERM and the grace period.
+  // No other Process may exist meanwhile.
+  bool waits_for_descendants = false;
   // In place of `words`: a copy of this process calls the function, and exits with its result. No other thread may run.
   std::function<int()> work{};
 };
@@ -58,7 +63,7 @@ class Process {
   void interrupt(Signal signal);
   // Sends SIGTERM, unless the program is stopping already.
   void stop_at_limit();
-  void send(int signal) const;  // to its group too, if it has its own
+  void send(int signal);  // to its group too, if it has its own
   // Reads captured output, enforces the grace period and notices the end. Waits for output at most `longest`.
   void supervise(model::Duration longest);
 
@@ -88,11 +93,15 @@ class Process {
   int start();                                       // returns an errno, or 0
   void become_program(pid_t parent, Pipe& failure);  // runs in the child, and returns only after a failure
 
+  bool have_descendants_ended();
+
   ProcessOptions options_;
+  std::optional<Orphans> orphans_;
   Pipe out_, err_;
   pid_t pid_ = 0;
-  std::optional<model::Duration> stopped_at_;
-  bool has_ended_ = false;
+  std::optional<model::Duration> stopped_at_, died_at_;
+  model::Duration next_reaping_;
+  bool has_ended_ = false, is_killed_ = false;
   ProcessResult result_;
 };
 

@@ -10,6 +10,7 @@
 #include "scenarios/json/quantities.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/plan/spoken.h"
+#include "scenarios/write/writer.h"
 
 namespace cli {
 namespace {
@@ -62,7 +63,15 @@ std::optional<ConsoleReply> Console::carry_out(std::string_view line) {
   has_quit_ = line == "quit" || line == "exit";
   if (has_quit_ || line.empty() || line.starts_with('#')) return ConsoleReply{};
   if (line == "help") return ConsoleReply{.text = kConsoleHint};
+  const std::string deleted = cluster_.obstacle_to_naming(scenarios::string_value(std::string(line)));
+  if (!deleted.empty()) return wrong_line(deleted);
   if (verb == "wait") return begin_wait(std::string(rest));
+  if (verb == "drill") {
+    if (cluster_.session().drill.empty()) return wrong_line("this session is no drill");
+    if (rest != "wait" && rest != "begin") return wrong_line("write 'drill wait' or 'drill begin'");
+    postpones_drill_ = rest == "wait";
+    return ConsoleReply{};
+  }
   if (verb != "show") {
     const std::string obstacle = cluster_.add_spoken_fault(line);
     return obstacle.empty() ? ConsoleReply{} : wrong_line(obstacle);

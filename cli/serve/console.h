@@ -3,6 +3,7 @@
 //   show isr(t-0)                a state
 //   wait leader(t-0) != b1       until the condition holds; "within 10s" replaces the limit of a minute
 //   wait 5s
+//   drill wait, drill begin      the failure of --drill=ROW strikes at the first record after the second line
 //   quit
 #pragma once
 
@@ -31,6 +32,7 @@ class Console {
   // Reads standard input without blocking, and works on the next line. Returns a reply when that line is done.
   std::optional<ConsoleReply> proceed();
   bool has_quit() const { return has_quit_; }
+  bool postpones_drill() const { return postpones_drill_; }
   bool is_exhausted() const { return has_input_ended_ && typed_.empty() && !waiting_; }
 
  private:
@@ -49,7 +51,7 @@ class Console {
   wire::LiveCluster& cluster_;
   std::string typed_;
   std::optional<Waiting> waiting_;
-  bool has_quit_ = false, has_input_ended_ = false;
+  bool has_quit_ = false, has_input_ended_ = false, postpones_drill_ = false;
 };
 
 }  // namespace cli

@@ -3,10 +3,13 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
 #include <filesystem>
+#include <fstream>
 #include <map>
 
 #include "cli/load.h"
@@ -50,6 +53,25 @@ std::string command_for_row(const RunArguments& arguments, std::string_view name
   return text;
 }
 
+mode_t kind_of_input() {
+  struct stat status {};
+  fstat(STDIN_FILENO, &status);
+  return status.st_mode;
+}
+
+// Leaves the position of standard input unchanged, because a script may go on reading that file.
+bool copy_input(const std::string& path) {
+  std::ofstream copy(path, std::ios::binary);
+  std::array<char, 65'536> block{};
+  for (off_t position = lseek(STDIN_FILENO, 0, SEEK_CUR); copy.good();) {
+    const ssize_t count = pread(STDIN_FILENO, block.data(), block.size(), position);
+    if (count <= 0) return copy.flush().good();
+    copy.write(block.data(), count);
+    position += count;
+  }
+  return false;
+}
+
 class DrillSessions {
  public:
   DrillSessions(const DrillOptions& options, const RunArguments& arguments)
@@ -66,8 +88,16 @@ class DrillSessions {
       print_error("fencepost serve: " + *obstacle + "\n");
       return kUsage;
     }
+    if (S_ISREG(kind_of_input())) {
+      input_ = input_folder_.emplace().path() + "/input";
+      const bool is_copied = !input_folder_->path().empty() && copy_input(input_);
+      if (!is_copied) print_error("fencepost serve: cannot copy standard input to a temporary file\n");
+      if (!is_copied) return kUsage;
+    }
     run_rows({wire::kDrillRows.front()});
     if (exit_ == kUsage) return kUsage;
+    if (S_ISFIFO(kind_of_input()) && report_.rows.front().verdict == sim::Verdict::vacuous)
+      print_error("fencepost serve: note: the rows get standard input only from a file, not from a pipe\n");
     std::vector<wire::DrillRow> rows;
     for (const wire::DrillRow& row : std::span(wire::kDrillRows).subspan(1)) {
       if (!options_.only.empty() && options_.only != row.name) continue;
@@ -108,7 +138,7 @@ class DrillSessions {
       if (!is_cleared || log < 0) return int{kUsage};
       dup2(log, STDOUT_FILENO);
       dup2(log, STDERR_FILENO);
-      return options_.serve(settings_, path_of(settings_.row, "json"));
+      return options_.serve(settings_, path_of(settings_.row, "json"), input_);
     };
     return {.err = ProcessOutput::to_error, .grace = std::nullopt, .work = work};
   }
@@ -125,7 +155,7 @@ class DrillSessions {
       return;
     }
     const sim::Outcome outcome = sim::run(*plan, {.keep_facts = true, .decides_liveness = true});
-    judge_row(*plan, outcome, report_.rows.front().acknowledged, row);
+    judge_row(*plan, outcome, row);
     if (drilled.failure == wire::Failure::none) settings_.habits = wire::habits_of(*plan, outcome);
   }
 
@@ -146,10 +176,30 @@ class DrillSessions {
                               command_for_row(arguments_, row.name), sim::Verdict::vacuous,
                               "the drill was interrupted"});
     }
+    const bool shares_machine = arguments_.jobs > 1 && rows.size() > 1;
+    run_sessions(rows, first, shares_machine);
+    for (std::size_t i = 0; shares_machine && i < rows.size() && !exit_; ++i) {
+      reports::DrilledRow& row = report_.rows[first + i];
+      if (!row.is_slow) continue;
+      show_rows(first + i);
+      const std::string before = row.text;
+      run_sessions({rows[i]}, first + i, false);
+      const std::string remark = row.text == before ? "repeated alone" : "repeated alone, after: " + before;
+      row.text += (row.text.empty() ? "" : " · ") + remark;
+    }
+    show_rows(report_.rows.size());
+  }
+
+  // `first` is the place of the first of these rows in the report. The caller shows the last row.
+  void run_sessions(const std::vector<wire::DrillRow>& rows, std::size_t first, bool may_repeat) {
     std::map<std::size_t, Process> running;
     for (std::size_t next = 0; !running.empty() || (next < rows.size() && !exit_);) {
       for (; next < rows.size() && std::ssize(running) < arguments_.jobs && !exit_; ++next)
         running.try_emplace(next, session_process(rows[next]));
+      const std::size_t oldest = first + running.begin()->first;
+      while (shown_ < oldest && !(may_repeat && report_.rows[shown_].is_slow)) show_rows(shown_ + 1);
+      progress_.tell(
+          fmt::format("{} ({} running, {} waiting)", report_.rows[oldest].title, running.size(), rows.size() - next));
       const std::optional<Signal> signal = signals_.take();
       if (signal) exit_ = kInterrupted;
       for (auto& [number, process] : running) {
@@ -158,17 +208,13 @@ class DrillSessions {
         if (process.has_ended()) judge(rows[number], process.result(), report_.rows[first + number]);
       }
       std::erase_if(running, [](const auto& entry) { return entry.second.has_ended(); });
-      show_rows(first + (running.empty() ? next : running.begin()->first));
-      if (!running.empty())
-        progress_.tell(
-            fmt::format("{} ({} running, {} waiting)", report_.rows[shown_].title, running.size(), rows.size() - next));
     }
-    show_rows(report_.rows.size());
   }
 
   const DrillOptions& options_;
   const RunArguments& arguments_;
-  std::string folder_;
+  std::string folder_, input_;
+  std::optional<SessionFolder> input_folder_;
   wire::DrillSettings settings_;
   reports::DrillReport report_;
   HeldSignals signals_;

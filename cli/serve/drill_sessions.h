@@ -13,11 +13,12 @@ struct DrillOptions {
   std::string folder{};            // gets NAME.json and NAME.log for each row
   wire::DrillSettings settings{};  // without the row and the habits
   bool has_check = false;
-  // Runs one session, saves it to the path, and returns the exit code of `serve`.
-  std::function<int(const wire::DrillSettings&, const std::string&)> serve{};
+  // Runs one session, saves it to `out`, and returns the exit code of `serve`. `input` is as in LiveOptions.
+  std::function<int(const wire::DrillSettings&, const std::string& out, const std::string& input)> serve{};
 };
 
-// Returns the exit code. If the session without a failure does not pass, no other runs.
+// Returns the exit code. If the session without a failure does not pass, no other runs. If standard input is a file,
+// each row reads a copy.
 int run_drill(const DrillOptions& options, const RunArguments& arguments);
 
 }  // namespace cli

@@ -48,7 +48,8 @@ ProcessOptions command_options(std::vector<std::string> words, const std::string
           .out = format == Format::text ? ProcessOutput::to_output : ProcessOutput::to_error,
           .err = ProcessOutput::to_error,
           .has_own_group = isatty(STDIN_FILENO) == 0,
-          .grace = kGracePeriod};
+          .grace = kGracePeriod,
+          .waits_for_descendants = true};
 }
 
 void raise_file_limit() {
@@ -72,7 +73,7 @@ class LiveSession {
     text_.colour = is_coloured(arguments.colour);
     text_.columns = columns();
     text_.is_verbose = arguments.verbose;
-    if (options.drill) drill_.emplace(cluster, gateway_.activity(), *options.drill);
+    if (options.drill) drill_.emplace(cluster, gateway_, *options.drill);
   }
 
   LiveResult run() {
@@ -85,11 +86,12 @@ class LiveSession {
       look_at_application();
       show_news();
     });
-    gateway_.close_all();
+    const sim::Time ended = cluster_.world().now();
     if (command_) command_->note_end();
+    gateway_.finish(options_.least_end);
+    if (command_ && drill_) cluster_.session().count = drill_->count(ended);
     command_.reset();
     drill_.reset();
-    cluster_.finish(options_.least_end);
     LiveResult result{kGood, shown_until_, cluster_.saved()};
     const sim::Session& session = cluster_.session();
     if (session.has_check && session.limit.empty() && session.command_stop != sim::CommandStop::interrupted)
@@ -179,7 +181,13 @@ class LiveSession {
       if (options_.command.empty()) say(kConsoleHint);
     }
     if (options_.command.empty()) return true;
-    command_.emplace(process_options(options_.command), cluster_, gateway_);
+    ProcessOptions command = process_options(options_.command);
+    if (drill_) command.err = ProcessOutput::captured;
+    command.reads_input = options_.input.empty();
+    if (!command.reads_input) command.input = options_.input;
+    const bool is_service =
+        options_.drill && options_.drill->row.failure != wire::Failure::none && !options_.drill->habits.exits;
+    command_.emplace(std::move(command), cluster_, gateway_, is_service);
     const int error = command_->start_error();
     if (error != 0)
       print_error(fmt::format("fencepost serve: cannot start {}: {}\n", reports::one_line(options_.command.front()),
@@ -188,7 +196,8 @@ class LiveSession {
   }
 
   void strike() {
-    const std::string obstacle = drill_ ? drill_->strike(gateway_.has_connections()) : "";
+    if (drill_ && console_.postpones_drill()) drill_->postpone();
+    const std::string obstacle = drill_ ? drill_->strike() : "";
     if (!obstacle.empty()) gateway_.on_distortion("the failure does not suit this cluster: " + obstacle);
     const std::string line = command_ ? command_->apply_faults() : "";
     if (!line.empty()) say(line);
@@ -200,6 +209,7 @@ class LiveSession {
       cluster_.session().behind = std::max(cluster_.session().behind, now - cluster_.next_event());
     strike();
     std::vector<wire::Output> outputs = gateway_.advance(now);
+    if (drill_) drill_->take(outputs);
     strike();
     for (wire::Output& output : outputs)
       output.closes ? sockets_.close(output.connection) : sockets_.send(output.connection, std::move(output.bytes));
@@ -256,11 +266,10 @@ class LiveSession {
   }
 
   void look_at_command(const std::string& limit) {
-    command_->supervise();
+    const std::string line = command_->supervise();
+    if (!line.empty()) say(line);
     if (ended_at_) {
-      // A shell ends on SIGTERM at once, while its child may still flush and commit.
-      is_over_ =
-          !gateway_.has_connections() || clock() - *ended_at_ > (command_->is_stopping() ? kGracePeriod : kDrainTime);
+      is_over_ = !gateway_.has_connections() || clock() - *ended_at_ > kDrainTime;
     } else if (command_->has_ended()) {
       ended_at_ = clock();
     } else if (!limit.empty() && !command_->is_stopping()) {

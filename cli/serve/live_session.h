@@ -13,6 +13,7 @@ struct LiveOptions {
   wire::EdgeSettings edge{};           // the session sets the ports and the time
   std::string check{};                 // a command for the shell
   std::optional<wire::DrillSettings> drill{};
+  std::string input{};    // a file that each process of the command reads, in place of our standard input
   sim::Time least_end{};  // of the finished cluster
 };
 

@@ -1,4 +1,4 @@
-// The command of a session, with the faults that crash or pause its processes.
+// The command of a session, with the faults that crash, pause or restart its processes.
 #pragma once
 
 #include <optional>
@@ -17,13 +17,13 @@ std::variant<sim::ApplicationFault, std::string> read_application_fault(const st
 
 class ServedCommand {
  public:
-  // Starts the command. Both references outlive it.
-  ServedCommand(ProcessOptions options, wire::LiveCluster& cluster, wire::Gateway& gateway);
+  // Starts the command. Both references outlive it. A service is started again after an error, a few times at most.
+  ServedCommand(ProcessOptions options, wire::LiveCluster& cluster, wire::Gateway& gateway, bool is_service);
 
   // Carries out the session's faults of the application, one at a time. Call it before the gateway's outputs are sent,
   // so that a process never learns of the commit after which it fails. Returns a line of the timeline, or "".
   std::string apply_faults();
-  void supervise() { process_->supervise({}); }
+  std::string supervise();  // returns a line of the timeline, or ""
   // Both end the present fault, and no other follows.
   void interrupt(Signal signal);
   void stop();
@@ -34,16 +34,22 @@ class ServedCommand {
   void note_end();  // in the session
 
  private:
-  bool is_due(const sim::ApplicationFault& fault) const;
+  bool is_due(const sim::ApplicationFault& fault);
+  std::string begin_fault(std::size_t number);
+  std::string follow_fault(sim::ApplicationFault& fault);
   std::string end_fault();
+  model::Duration restart_delay() const;
+  std::string timeline_line(const std::string& what) const;
 
   ProcessOptions options_;
   wire::LiveCluster& cluster_;
   wire::Gateway& gateway_;
   std::optional<Process> process_;
-  std::optional<sim::ApplicationFault> fault_;  // in force
-  sim::Time working_since_{0};
-  bool is_stopping_ = false, is_interrupted_ = false, is_down_ = false;  // `is_down_`: killed, and not started again
+  std::optional<std::size_t> fault_;  // the one of the session's that is in force
+  std::string errors_;                // the end of the present process's standard error, if that is captured
+  int restarts_left_;
+  sim::Time working_since_{0}, down_since_{0};
+  bool is_stopping_ = false, is_interrupted_ = false, is_down_ = false;  // `is_down_`: a fault has ended the process
 };
 
 }  // namespace cli

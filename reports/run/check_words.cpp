@@ -68,8 +68,10 @@ std::vector<std::string> check_lines(const sim::Outcome& outcome) {
   std::vector<std::string> lines;
   for (const sim::Check& check : checks_of_application(outcome)) {
     const std::string text = check_text(check);
+    const char* allowance =
+        check.name == "commits" || check.name == "progress" ? " (--check accepts it)" : " (an expectation allows it)";
     lines.push_back(fmt::format("{:<12} {}{}{}{}", kStates.at(static_cast<std::size_t>(check.state)), claim_of(check),
-                                text.empty() ? "" : ": ", text, check.is_allowed ? " (an expectation allows it)" : ""));
+                                text.empty() ? "" : ": ", text, check.is_allowed ? allowance : ""));
   }
   return lines;
 }

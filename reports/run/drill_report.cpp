@@ -12,6 +12,8 @@
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
 #include "sim/kernel/session.h"
+#include "sim/run/application_checks.h"
+#include "sim/run/session_verdict.h"
 
 namespace reports {
 namespace {
@@ -31,10 +33,14 @@ std::vector<std::string> remarks_on_passed_row(const sim::Plan& plan, const sim:
           fmt::format("{} stopped for {}{}", what, stop.is_exact() ? "" : "at least ", rounded({stop.value})));
   }
   parts.push_back(sent_again_text(outcome));
-  for (std::size_t i = 0; i < plan.config.modelled_producers(); ++i) {
-    const std::int64_t unread = plan.config.producers[i].count - outcome.impact.application.fed_and_fetched;
-    if (is_feed(plan, plan.config.producer_id(i)) && unread > 0)
-      parts.push_back(counted(unread, "fed record") + " left unread");
+  parts.push_back(shortfall_of(*plan.session));
+  const sim::FinalCount count = plan.session->count.value_or(sim::FinalCount{});
+  if (count.unread > 0 && !count.must_read_all)
+    parts.push_back(counted(count.unread.value_or(0), "record") + " of the input left unread");
+  for (const sim::OutputCount& output : count.outputs) {
+    if (plan.session->drill == sim::kHealthyRow && output.expected == 0 && !output.topic.empty())
+      parts.push_back(
+          fmt::format("{} got {}, not one for each fed record", output.topic, counted(output.records, "record")));
   }
   if (plan.session->drill == sim::kHealthyRow && plan.session->command_stop != sim::CommandStop::none)
     parts.push_back("stopped as a service after " +
@@ -48,37 +54,69 @@ const DrilledRow& worst_row(const DrillReport& report) {
                                    [](const DrilledRow& row) { return sim::severity_of(row.verdict); });
 }
 
+std::string restarts_text(const sim::Session& session) {
+  std::int64_t restarts = 0;
+  std::string first;
+  for (const sim::ApplicationFault& fault : session.application_faults) {
+    if (fault.kind != sim::ApplicationFault::Kind::exit) continue;
+    if (restarts == 0) first = fault.text;
+    ++restarts;
+  }
+  if (restarts == 0) return "";
+  return (restarts == 1 ? "restarted after " : fmt::format("restarted {} times, first after ", restarts)) + first;
+}
+
+bool is_only_slow(const sim::Session& session, const sim::Outcome& outcome) {
+  bool is_slow = session.behind >= sim::kBehindMax;
+  for (const sim::Check& check : outcome.checks) {
+    const bool is_late =
+        check.subject == sim::Check::Subject::run &&
+        (check.name == "traffic" || (check.name == "command" && session.command_stop == sim::CommandStop::killed));
+    if (!is_late && severity_of(sim::verdict_of(check)) > severity_of(sim::Verdict::vacuous)) return false;
+    is_slow |= is_late;
+  }
+  return is_slow;
+}
+
 }  // namespace
 
-void judge_row(const sim::Plan& plan, const sim::Outcome& outcome, std::int64_t usual, DrilledRow& row) {
+void judge_row(const sim::Plan& plan, const sim::Outcome& outcome, DrilledRow& row) {
+  using Kind = sim::ApplicationFault::Kind;
   const sim::Session& session = *plan.session;
   const bool has_passed = outcome.verdict == sim::Verdict::passed;
   row.verdict = outcome.verdict;
+  row.is_slow = is_only_slow(session, outcome);
+  row.invisible.clear();
   std::vector<std::string> parts;
+  bool may_lack_records = false, has_whole_output = false;
   for (const sim::Check& check : checks_of_application(outcome)) {
     if (check.state == sim::CheckState::broken)
       parts.push_back(check_text(check) + (check.is_allowed ? " (allowed)" : ""));
+    has_whole_output |= check.name == "abandoned" && check.state == sim::CheckState::held;
     if (check.state != sim::CheckState::undecided) continue;
-    row.invisible.emplace_back(claim_of(check));
-    row.needs_check |=
-        has_passed && check.name == "skipped" && !session.application_faults.empty() && !session.has_check;
+    row.invisible.push_back(check.row);
+    may_lack_records |= check.name == "skipped" || check.name == "abandoned";
+    if (!has_passed && check.name == "abandoned" && outcome.impact.application.left_at_end > 0)
+      parts.push_back(check.reason);
   }
+  row.needs_check = has_passed && may_lack_records && !has_whole_output && !session.has_check &&
+                    std::ranges::count(session.application_faults, Kind::crash, &sim::ApplicationFault::kind) > 0;
   if (sim::ends_with_breach(plan, outcome)) parts.push_back(invariants_in_brief(outcome));
   for (std::string& more :
        has_passed ? remarks_on_passed_row(plan, outcome) : complaints_of(plan, outcome, row.session))
     parts.push_back(std::move(more));
-  row.text = row.needs_check ? "not visible on the wire; add --check" : one_line(joined(parts, " · "));
-  for (std::size_t i = plan.config.modelled_producers(); i < outcome.impact.producers.size(); ++i)
-    row.acknowledged += outcome.impact.producers[i].acknowledged;
-  if (row.acknowledged < usual && (session.has_feed || session.command_stop == sim::CommandStop::none))
-    row.text += fmt::format("{}only {} of the usual {} acknowledged", row.text.empty() ? "" : " · ",
-                            grouped(static_cast<std::uint64_t>(row.acknowledged)), counted(usual, "record"));
+  if (row.needs_check) parts = {"not visible on the wire; add --check"};
+  parts.push_back(restarts_text(session));
+  std::erase(parts, "");
+  row.text = one_line(joined(parts, " · "));
   row.checks.clear();
   JsonWriter json(row.checks);
   write_checks(json, outcome);
   for (const sim::Fault& fault : plan.faults)
     row.fault_duration = std::max(row.fault_duration, fault.lasts.value_or(model::Duration{}));
-  for (const sim::ApplicationFault& fault : session.application_faults) row.fault_duration = fault.lasts;
+  for (const sim::ApplicationFault& fault : session.application_faults) {
+    if (fault.kind != Kind::exit) row.fault_duration = fault.lasts;
+  }
 }
 
 sim::Verdict verdict_of(const DrillReport& report) {
@@ -103,15 +141,22 @@ std::string text_of_row(const DrilledRow& row, bool colour, std::size_t columns)
 }
 
 std::string text_after_rows(const DrillReport& report, bool colour, std::size_t columns) {
-  std::map<std::string, std::vector<std::string>> invisible, left_out;
+  std::map<std::size_t, std::vector<std::string>> invisible;
+  std::map<std::string, std::vector<std::string>> left_out;
   for (const DrilledRow& row : report.rows) {
-    for (const std::string& claim : row.invisible) invisible[claim].push_back(row.name);
+    for (const std::size_t rule : row.invisible) invisible[rule].push_back(row.name);
   }
   for (const auto& [name, reason] : report.left_out) left_out[reason].push_back(name);
   std::string text = "\n";
-  for (const auto& [claim, names] : invisible)
-    text += fmt::format("Not visible on the wire in {}: whether {}. {}\n", listed(names), claim,
+  std::vector<std::string> subjects;
+  for (const auto& [rule, names] : invisible) {
+    subjects.emplace_back(sim::kApplicationRules.at(rule).subject);
+    text += fmt::format("Not visible on the wire in {}: whether {}. {}\n",
+                        names.size() > 1 && names.size() == report.rows.size() ? "any row" : listed(names),
+                        sim::kApplicationRules.at(rule).claim,
                         report.has_check ? "Only your --check decides that." : "Add --check.");
+  }
+  const std::string unseen = subjects.empty() ? "" : " · not visible: " + joined(subjects, ", ");
   for (const auto& [reason, names] : left_out)
     text += fmt::format("Left out, because {}: {}.\n", reason, listed(names));
   if (report.rows.size() > 1)
@@ -127,9 +172,8 @@ std::string text_after_rows(const DrillReport& report, bool colour, std::size_t 
   const auto blind = std::ranges::count(report.rows, true, &DrilledRow::needs_check);
   const auto alike = std::ranges::count(report.rows, result_of(worst), result_of);
   if (worst.verdict != sim::Verdict::passed)
-    return text + fmt::format("  {} of {} · again: {}\n", alike, report.rows.size(), one_line(worst.again));
-  return text + fmt::format("  {} of {}{}\n", alike - blind, report.rows.size(),
-                            blind == 0 ? "" : fmt::format(" · {} not visible", blind));
+    return text + fmt::format("  {} of {}{} · again: {}\n", alike, report.rows.size(), unseen, one_line(worst.again));
+  return text + fmt::format("  {} of {}{}\n", alike - blind, report.rows.size(), unseen);
 }
 
 std::string json_of_drill(const DrillReport& report, int exit) {
@@ -174,7 +218,8 @@ std::string junit_of_drill(const DrillReport& report) {
   JunitSuite suite{"drill"};
   for (const DrilledRow& row : report.rows) {
     std::string text = row.title + ": " + (row.text.empty() ? "ok" : row.text);
-    for (const std::string& claim : row.invisible) text += "\nnot visible: " + claim;
+    for (const std::size_t rule : row.invisible)
+      text += fmt::format("\nnot visible: {}", sim::kApplicationRules.at(rule).claim);
     const JunitResult result = row.verdict == sim::Verdict::passed ? JunitResult::passed : JunitResult::failure;
     suite.cases.push_back({"drill", std::string(row.name), row.session, 1, result,
                            row.verdict == sim::Verdict::vacuous ? "vacuous" : "check", row.text,

@@ -16,14 +16,13 @@ struct DrilledRow {
   sim::Verdict verdict = sim::Verdict::vacuous;
   std::string text{};                    // the harms, or why the row is undecided
   bool needs_check = false;              // it has passed, but the wire does not show the harm that it tries
-  std::vector<std::string> invisible{};  // the claims of checks
+  bool is_slow = false;                  // only a slow start, a slow stop or a late simulation has kept it from passing
+  std::vector<std::size_t> invisible{};  // rows of sim::kApplicationRules
   std::string checks = "[]";             // JSON
   model::Duration fault_duration{};
-  std::int64_t acknowledged = 0;  // records
 };
-// Fills in the members from `verdict` on. `usual`: the acknowledged records of the row without a failure, or 0. Fewer
-// records are only named, because a program may aggregate its input, or write for a fixed time.
-void judge_row(const sim::Plan& plan, const sim::Outcome& outcome, std::int64_t usual, DrilledRow& row);
+// Fills in the members from `verdict` on.
+void judge_row(const sim::Plan& plan, const sim::Outcome& outcome, DrilledRow& row);
 
 struct DrillReport {
   std::vector<DrilledRow> rows{};                               // the first has no failure

@@ -37,6 +37,19 @@ void append_created_topics(const sim::Plan& plan, std::vector<std::string>& line
     lines.push_back(fmt::format("The application created {} with {}.", first_few(names, "topics"), shape));
 }
 
+std::string sentence_of_fault(const sim::ApplicationFault& fault, sim::Time at) {
+  using Kind = sim::ApplicationFault::Kind;
+  const std::string when = seconds_text(at.us), lasts = short_seconds(fault.lasts);
+  if (fault.kind == Kind::visit) return fmt::format("Another member joined at {} s, and left after {}.", when, lasts);
+  if (fault.kind == Kind::pause)
+    return fmt::format("The application was paused at {} s, and resumed after {}.", when, lasts);
+  if (fault.kind == Kind::exit)
+    return fmt::format("The application failed at {} s ({}), and started again after {}.", when, one_line(fault.text),
+                       lasts);
+  return fmt::format("The application was {} at {} s, and started again after {}.",
+                     fault.kind == Kind::crash ? "killed" : "stopped", when, lasts);
+}
+
 }  // namespace
 
 std::string real_client_text(const sim::Plan& plan, model::NodeId client) {
@@ -89,10 +102,7 @@ std::vector<std::string> session_caveats(const sim::Plan& plan, const sim::Outco
     lines.push_back("Refused: " + one_line(refusal.sentence) + ".");
   append_created_topics(plan, lines);
   for (const sim::ApplicationFault& fault : plan.session->application_faults) {
-    if (fault.at)
-      lines.push_back(fmt::format("The application was {} at {} s, and {} after {}.",
-                                  fault.is_pause ? "paused" : "killed", seconds_text(fault.at->us),
-                                  fault.is_pause ? "resumed" : "started again", short_seconds(fault.lasts)));
+    if (fault.at) lines.push_back(sentence_of_fault(fault, *fault.at));
   }
   const std::string sent_again = sent_again_text(outcome);
   if (!sent_again.empty()) lines.push_back("The wire shows " + sent_again + ".");

@@ -15,32 +15,36 @@
 #include "scenarios/plan/names.h"
 #include "scenarios/plan/plan_reader.h"
 #include "scenarios/plan/session_inputs.h"
+#include "scenarios/plan/session_testing.h"
 #include "scenarios/plan/topics.h"
 
 namespace scenarios {
 namespace {
 
 // Format 2 adds "command_stop". Format 3 adds "only_named", "result", "topics" and two kinds of input. Format 4 adds
-// the members of read_testing().
-constexpr std::int64_t kSessionFormat = 4;
+// the members of read_testing(). Format 5 adds "count", "last_error", "reordered" and the "kind" of a fault.
+constexpr std::int64_t kSessionFormat = 5;
 constexpr auto kSessionKeys = std::to_array<std::string_view>({"application_faults",
                                                                "behind_us",
                                                                "check",
                                                                "check_exit",
                                                                "command_exit",
                                                                "command_stop",
+                                                               "count",
                                                                "drill",
                                                                "feed",
                                                                "fingerprint",
                                                                "format",
                                                                "groups",
                                                                "inputs",
+                                                               "last_error",
                                                                "lead_in_us",
                                                                "limit",
                                                                "name",
                                                                "note",
                                                                "only_named",
                                                                "refusals",
+                                                               "reordered",
                                                                "result",
                                                                "strict",
                                                                "stuck",
@@ -48,38 +52,6 @@ constexpr auto kSessionKeys = std::to_array<std::string_view>({"application_faul
                                                                "unacknowledged",
                                                                "until_us",
                                                                "writers"});
-
-// A missing member has its default.
-struct SessionMembers {
-  const Value& object;
-  Problems& problems;
-
-  std::optional<std::int64_t> integer(const std::string& key, std::int64_t least, std::int64_t most) const {
-    const Value* value = object.find(key);
-    return value == nullptr ? std::nullopt : read_integer(*value, json_string(key), least, most, problems);
-  }
-  std::string text(const std::string& key) const {
-    const Value* value = object.find(key);
-    return value == nullptr ? "" : read_text(*value, json_string(key), problems).value_or("");
-  }
-  bool flag(const std::string& key) const {
-    const Value* value = object.find(key);
-    return value != nullptr && read_boolean(*value, json_string(key), problems).value_or(false);
-  }
-  std::span<const Value> list(const std::string& key, std::size_t most) const {
-    const Value* value = object.find(key);
-    if (value == nullptr) return {};
-    if (value->is_array() && value->items.size() <= most) return value->items;
-    problems.error("wrong-type", *value,
-                   fmt::format(R"("{}" is a list of at most {}, not {})", key, most, describe(*value)));
-    return {};
-  }
-  std::vector<std::string> texts(const std::string& key, std::size_t most) const {
-    std::vector<std::string> all;
-    for (const Value& item : list(key, most)) all.push_back(read_text(item, "an entry", problems).value_or(""));
-    return all;
-  }
-};
 
 // "my-service", then "my-service.2". A client.id may have any characters, but the name of a node may not.
 std::string writer_name(std::string stem, const model::ClusterConfig& config) {
@@ -140,70 +112,6 @@ void read_ending(const SessionMembers& members, sim::Session& session) {
   if (const Value* value = members.object.find("result")) {
     const SessionMembers result{*value, members.problems};
     session.stored = {result.text("verdict"), result.texts("lines", kItemsMax)};
-  }
-}
-
-// Each range is "WRITER PARTITION FIRST COUNT SEQUEL". The writer counts from 0, and the partition within its topic.
-std::optional<sim::UnacknowledgedRecords> unacknowledged_in(std::string_view text, const sim::Plan& plan) {
-  std::array<std::int32_t, 5> numbers{};
-  for (std::int32_t& number : numbers) {
-    const std::string_view word = text.substr(0, text.find(' '));
-    number = whole_number<std::int32_t>(word).value_or(-1);
-    if (number < 0 || number > INT32_MAX / 2) return std::nullopt;
-    text.remove_prefix(std::min(text.size(), word.size() + 1));
-  }
-  const auto [writer, partition, first, count, sequel] = numbers;
-  if (writer >= std::ssize(plan.session->writers) || sequel > static_cast<int>(sim::Sequel::implied))
-    return std::nullopt;
-  const model::NodeId id = model::node_id(plan.config.machine_count() + static_cast<std::size_t>(writer));
-  const model::TopicId topic = plan.config.producer(id).topic;
-  if (partition >= std::ssize(plan.config.topics[index(topic)].assignment)) return std::nullopt;
-  return sim::UnacknowledgedRecords{id, plan.config.partition_of(topic, partition), first, count,
-                                    static_cast<sim::Sequel>(sequel)};
-}
-
-void read_testing(const SessionMembers& members, sim::Plan& plan) {
-  sim::Session& session = plan.session.own();
-  session.drill = members.text("drill");
-  session.is_strict = members.flag("strict");
-  session.has_feed = members.flag("feed");
-  session.has_check = members.flag("check");
-  session.is_stuck = members.flag("stuck");
-  if (const auto exit = members.integer("check_exit", 0, 255)) session.check_exit = static_cast<std::int32_t>(*exit);
-  for (const Value& value : members.list("application_faults", kFaultsMax)) {
-    const SessionMembers fault{value, members.problems};
-    session.application_faults.push_back(
-        {fault.text("text"), fault.flag("pause"), {fault.integer("for_us", 0, kUntilMax.us).value_or(0)}});
-    if (const auto at = fault.integer("at_us", 0, 2 * kUntilMax.us)) session.application_faults.back().at = {*at};
-  }
-  if (members.object.find("unacknowledged") == nullptr || members.problems.has_errors()) return;
-  std::vector<sim::UnacknowledgedRecords>& ranges = session.unacknowledged.emplace();
-  for (const Value& value : members.list("unacknowledged", sim::kUnacknowledgedMax)) {
-    const auto records = unacknowledged_in(value.text, plan);
-    if (!records) return members.problems.error("bad-value", value, "these records do not fit the session's writers");
-    ranges.push_back(*records);
-  }
-}
-
-void write_testing(const sim::Plan& plan, Value& value) {
-  const sim::Session& session = *plan.session;
-  merge_patch(
-      value,
-      tree_of_json(fmt::format(
-          R"({{"drill": {}, "strict": {}, "feed": {}, "check": {}, "stuck": {}, "application_faults": []}})",
-          json_string(session.drill), session.is_strict, session.has_feed, session.has_check, session.is_stuck)));
-  for (const sim::ApplicationFault& fault : session.application_faults) {
-    member_in(value, "application_faults")
-        .items.push_back(tree_of_json(fmt::format(R"({{"text": {}, "pause": {}, "for_us": {}{}}})",
-                                                  json_string(fault.text), fault.is_pause, fault.lasts.us,
-                                                  fault.at ? fmt::format(R"(, "at_us": {})", fault.at->us) : "")));
-  }
-  if (!session.unacknowledged) return;
-  Value& ranges = member_in(value, "unacknowledged") = tree_of_json("[]");
-  for (const auto& [writer, partition, first, count, sequel] : *session.unacknowledged) {
-    ranges.items.push_back(tree_of_json(
-        fmt::format(R"("{} {} {} {} {}")", static_cast<std::size_t>(writer) - plan.config.machine_count(),
-                    plan.config.partitions[index(partition)].number, first, count, static_cast<int>(sequel))));
   }
 }
 

@@ -87,7 +87,8 @@ std::string_view name_of(Measure::Kind kind) {
 }
 
 CheckState check_limit(Measure measure, std::int64_t least, std::int64_t most) {
-  if (!measure.is_measured()) return CheckState::undecided;
+  const bool has_bound = measure.doubt == Doubt::plain_writer && measure.most < INT64_MAX;
+  if (!measure.is_measured() && !has_bound) return CheckState::undecided;
   if (measure.doubt == Doubt::never_succeeded) measure.value = INT64_MAX;
   if (measure.value > most) return CheckState::broken;
   if (measure.is_exact()) return measure.value >= least ? CheckState::held : CheckState::broken;

@@ -53,7 +53,7 @@ struct SessionWriter {
 // because a saved one has no contents. The numbers are part of the saved format.
 enum class Sequel : std::uint8_t {
   nothing,
-  killed,      // Fencepost crashed their process
+  killed,      // their process crashed
   sent_again,  // by the program: equal content came as a new record
   restamped,   // likewise, but the library may be one that gives each retry a new timestamp
   retried,     // under a new producer id
@@ -67,16 +67,50 @@ struct UnacknowledgedRecords {
   Sequel sequel{};
 };
 
-// A crash or a pause of the command's processes. The simulation sees only its effect on the inputs.
+// A disturbance of the command's processes. The simulation sees only its effect on the inputs.
 struct ApplicationFault {
-  enum class Trigger : std::uint8_t { time, before_commit, after_commit };
+  enum class Kind : std::uint8_t {
+    crash,
+    pause,
+    restart,  // by SIGTERM
+    exit,     // a service ended with an error, and a drill started it again
+    visit,    // another member was in its groups
+  };
+  enum class Trigger : std::uint8_t { time, before_commit, after_commit, waiting_writes };
   std::string text{};
-  bool is_pause = false;
+  Kind kind{};
   model::Duration lasts{};   // then the command is started again, or resumed
   std::optional<Time> at{};  // empty: it has not happened
-  // A saved session needs neither of these.
+  // A saved session needs none of these.
   Trigger trigger{};
   Time earliest{};
+  model::Duration writes_wait{};  // before the crash of Trigger::waiting_writes
+
+  bool ends_process() const { return kind != Kind::pause && kind != Kind::visit; }
+};
+inline constexpr auto kApplicationFaultKinds =
+    std::to_array<std::string_view>({"crash", "pause", "restart", "exit", "visit"});
+
+// The acknowledged records of a fed program in one topic, or those of another program in all topics.
+struct OutputCount {
+  std::string topic{};                     // empty: all
+  std::int64_t records = 0, distinct = 0;  // neither counts retries; `distinct` compares keys, values and headers
+  std::int64_t expected = 0;               // as in the drill's first row; 0: that row cannot show how many to expect
+  bool repeats_content = false;            // in the first row, so `records` is compared in place of `distinct`
+
+  std::int64_t found() const { return repeats_content ? records : distinct; }
+};
+
+// What a program had done at the end of a drill's row. Its input is what modelled producers have written.
+struct FinalCount {
+  std::optional<std::int64_t> lag{};     // records of the input behind the last commits; empty: nobody commits any
+  std::optional<std::int64_t> unread{};  // records of the input; empty: there is no finite input
+  bool must_read_all = false;            // as the first row did
+  std::vector<OutputCount> outputs{};
+  std::int64_t stale_commits = 0;  // repeated offsets of partitions that another member owned
+  bool has_quit = false;           // a service with endless work has exited with 0
+  bool takes_visitor = false;      // the assignor of a group needs only a member's topics
+  std::optional<Time> stopped{};   // when the drill ended its wait, and sent SIGTERM
 };
 
 // Why a session ended before its command did.
@@ -119,6 +153,10 @@ struct Session {
   CommandStop command_stop{};
   model::Duration behind{};  // the longest delay of the simulation against the wall clock
   std::string limit{};       // the limit that has ended the session; empty: none
+  std::string last_error{};  // a line of the standard error of a drill's command that has failed
+  // Records that a retry has put behind a later one with the same key. Empty: no record has a key, or an older file.
+  std::optional<std::int64_t> reordered{};
+  std::optional<FinalCount> count{};  // of a drill with a command; older files have none
   StoredResult stored{};
 };
 

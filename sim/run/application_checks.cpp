@@ -74,27 +74,58 @@ Check check_duplicated(const Plan& plan, const Outcome& outcome) {
                        allows_harm(plan, outcome, "records_duplicated") || expects_fact(plan, "record_duplicated"));
 }
 
-DoubtWords gap_of_abandoned(const Session& session, const ApplicationFigures& figures) {
+Check check_reordered(const Plan& plan, const Outcome& outcome, std::int64_t records) {
+  DoubtWords gap;
+  if (std::ranges::any_of(plan.session->writers, &SessionWriter::is_ambiguous)) gap = words_of(Doubt::ambiguous_writer);
+  return counted_check(
+      "reordered", records,
+      "at least " + counted(records, "record") + " out of order; a retry came behind later records of its key", gap,
+      allows_harm(plan, outcome, "records_reordered") || expects_fact(plan, "record_reordered"));
+}
+
+// A client or its program can drop records before they reach the wire. Only a count shows that none is missing.
+DoubtWords gap_of_count(const Plan& plan) {
+  const Session& session = *plan.session;
+  if (!session.count) {
+    if (plan.faults.empty() && session.application_faults.empty()) return {};
+    return {"the client may have dropped records that it could not send", kAddCheck};
+  }
+  for (const OutputCount& output : session.count->outputs) {
+    if (output.expected == 0) return {"the first row does not show how many records to expect", kAddCheck};
+    if (output.found() < output.expected) return {"the program wrote fewer records than in the first row", kAddCheck};
+    if (output.repeats_content && output.records > output.expected)
+      return {"the program repeats the content of its records", kAddCheck};
+  }
+  return {};
+}
+
+DoubtWords gap_of_abandoned(const Plan& plan, const ApplicationFigures& figures) {
+  const Session& session = *plan.session;
   if (!session.unacknowledged) return {"this saved session does not say which records were sent again"};
-  if (figures.left_at_end > 0) return {"a signal ended the command before its last records were acknowledged"};
+  if (figures.left_at_end > 0) return {"the command ended before its last records were acknowledged"};
   if (figures.unclear > 0) return {"the program repeats the content of its records", kAddCheck};
-  if (figures.may_have_dropped) return {"the client may have dropped records that it could not send", kAddCheck};
+  const DoubtWords uncounted = gap_of_count(plan);
+  if (!uncounted.reason.empty()) return uncounted;
   if (std::ranges::count(session.writers, model::Acks::none, &SessionWriter::acks) == 0) return {};
   return {"a writer with acks=0 gets no acknowledgement"};
 }
 
-// A service that a signal has ended has not reported on its last records, but it has gone on after the earlier ones.
+// A command that has failed, or that a signal has ended, has not claimed that its last records were delivered. But it
+// has gone on after the earlier ones.
 Check check_abandoned(const Plan& plan, const Outcome& outcome) {
   const Session& session = *plan.session;
   const ApplicationFigures& figures = outcome.impact.application;
   const bool reports_success = session.name.empty() || session.command_exit == 0;
   const std::int64_t records = figures.passed_over + (reports_success ? figures.left_at_end : 0);
-  const char* cause =
-      figures.passed_over > 0 ? "went on after a delivery error" : "did not flush, or ignored a delivery error";
-  return counted_check("abandoned", records,
-                       "at least " + counted(records, "record") + " abandoned; the program " + cause,
-                       gap_of_abandoned(session, figures),
-                       allows_harm(plan, outcome, "records_failed") || expects_fact(plan, "records_failed"));
+  const char* cause = figures.passed_over > 0 ? "or its library went on after a failed write"
+                                              : "did not flush, or ignored a delivery error";
+  Check check =
+      counted_check("abandoned", records, "at least " + counted(records, "record") + " abandoned; the program " + cause,
+                    gap_of_abandoned(plan, figures),
+                    allows_harm(plan, outcome, "records_failed") || expects_fact(plan, "records_failed"));
+  if (records == 0 && figures.left_at_end > 0)
+    check.reason = "the command ended with " + counted(figures.left_at_end, "unacknowledged record");
+  return check;
 }
 
 Check check_skipped(const Plan& plan, const Outcome& outcome, std::int64_t records) {
@@ -102,7 +133,7 @@ Check check_skipped(const Plan& plan, const Outcome& outcome, std::int64_t recor
   const Doubt doubt = outcome.impact.harms[harm_index("records_skipped")].doubt;
   DoubtWords gap = words_of(doubt);
   if (doubt != Doubt::none && figures.skips_doubt == Doubt::inside_application)
-    gap = {"the killed process may not have processed what it had fetched", kAddCheck};
+    gap = {"the earlier process may not have processed what it had fetched", kAddCheck};
   if (!figures.has_group) gap = {"the reader has no group", kAddCheck};
   const char* cause =
       figures.jumped_to_end ? "began again at the end of the log" : "moved past them without fetching them";
@@ -110,20 +141,51 @@ Check check_skipped(const Plan& plan, const Outcome& outcome, std::int64_t recor
                        allows_harm(plan, outcome, "records_skipped"));
 }
 
-Check check_commits(const ApplicationFigures& figures) {
-  Check check = application_check("commits", "");
-  check.state = figures.commits_advance;
-  check.amount = figures.behind_commit;
-  if (check.state == CheckState::undecided) check.reason = "a group made no commit, or none after the last fault";
-  if (check.state != CheckState::broken) return check;
-  check.reason = "commits stand still " + counted(check.amount, "record") + " behind";
+Check check_commits(const Session& session, const ApplicationFigures& figures) {
+  const FinalCount count = session.count.value_or(FinalCount{});
+  if (count.stale_commits > 0)
+    return application_check("commits",
+                             fmt::format("{} repeated an old offset of a partition that another member owned",
+                                         counted(count.stale_commits, "commit")));
+  const std::int64_t lag = count.lag.value_or(figures.behind_commit);
+  std::string harm = (count.lag ? "the commits end " : "commits stand still ") + counted(lag, "record") + " behind";
   if (figures.vain_generations > 1)
-    check.reason += fmt::format("; {} generations fetched the same records, so check max.poll.interval.ms",
-                                figures.vain_generations);
-  return check;
+    harm += fmt::format("; {} generations fetched the same records, so check max.poll.interval.ms",
+                        figures.vain_generations);
+  DoubtWords gap;
+  if (!count.lag && figures.commits_advance == CheckState::undecided)
+    gap = {"a group made no commit, or none after the last fault"};
+  return counted_check("commits", lag, harm, gap, count.lag && session.check_exit == 0);
+}
+
+Check check_progress(const Session& session, const FinalCount& count) {
+  if (session.is_stuck)
+    return application_check("progress", "the program had work left, but made no progress for over a minute");
+  if (count.has_quit) {
+    Check check = application_check("progress", "the service exited with 0, although it ran on in the first row");
+    check.is_allowed = session.check_exit == 0;
+    return check;
+  }
+  const std::int64_t unread = count.unread.value_or(0);
+  DoubtWords gap;
+  if (!count.lag) gap = {"a reader without commits does not show what it has processed", kAddCheck};
+  if (unread > 0) gap = {"the first row left a part of the input unread too", kAddCheck};
+  return counted_check("progress", count.must_read_all ? unread : 0,
+                       counted(unread, "record") + " of the input left unread", gap, session.check_exit == 0);
 }
 
 }  // namespace
+
+std::string shortfall_of(const Session& session) {
+  if (!session.count) return "";
+  for (const OutputCount& output : session.count->outputs) {
+    if (output.found() < output.expected)
+      return fmt::format("{} of the usual {} acknowledged{}",
+                         output.found() == 0 ? "none" : "only " + grouped(static_cast<std::uint64_t>(output.found())),
+                         counted(output.expected, "record"), output.topic.empty() ? "" : " in " + output.topic);
+  }
+  return "";
+}
 
 bool allows_harm(const Plan& plan, const Outcome& outcome, std::string_view harm) {
   for (std::size_t i = 0; i < plan.expectations.size(); ++i) {
@@ -139,15 +201,17 @@ std::vector<Check> application_checks(const Plan& plan, const Outcome& outcome) 
   const Session& session = *plan.session;
   std::vector<Check> checks;
   if (!session.writers.empty()) {
-    checks = {check_lost(plan, outcome), check_duplicated(plan, outcome)};
-    if (session.command_exit.value_or(0) == 0) checks.push_back(check_abandoned(plan, outcome));
+    checks = {check_lost(plan, outcome), check_duplicated(plan, outcome), check_abandoned(plan, outcome)};
+    if (session.reordered) checks.push_back(check_reordered(plan, outcome, *session.reordered));
   }
   const ConsumerFigures& reads = outcome.impact.consumers[plan.config.consumer_index(plan.config.application)];
   if (reads.read + reads.skipped > 0) checks.push_back(check_skipped(plan, outcome, reads.skipped));
-  if (outcome.impact.application.has_group) checks.push_back(check_commits(outcome.impact.application));
-  if (session.is_stuck)
-    checks.push_back(
-        application_check("progress", "the program had work left, but made no progress for over a minute"));
+  const FinalCount count = session.count.value_or(FinalCount{});
+  if (outcome.impact.application.has_group || count.lag)
+    checks.push_back(check_commits(session, outcome.impact.application));
+  const bool has_only_lag = count.unread == 0 && count.lag > 0;  // which the check of the commits reports
+  if (session.is_stuck || count.has_quit || (count.unread && !has_only_lag))
+    checks.push_back(check_progress(session, count));
   if (session.check_exit)
     checks.push_back(application_check(
         "check", session.check_exit == 0 ? "" : fmt::format("--check ended with exit code {}", *session.check_exit)));

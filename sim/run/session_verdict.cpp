@@ -96,7 +96,11 @@ void add_untested_faults(const Plan& plan, const Outcome& outcome, std::vector<C
   if (first != nullptr && !is_related)
     checks.push_back(open_check("fault", dated(*first) + " hit no broker that holds a partition of the application",
                                 "name a role, such as leader(t-0)"));
-  if (session.drill.empty() || session.drill == kHealthyRow || !session.application_faults.empty()) return;
+  const auto is_planned = [](const ApplicationFault& fault) { return fault.kind != ApplicationFault::Kind::exit; };
+  if (session.drill.empty() || session.drill == kHealthyRow ||
+      std::ranges::any_of(session.application_faults, is_planned))
+    return;
+  if (first != nullptr && !session.application_faults.empty()) return;
   if (first == nullptr || !is_felt(plan, outcome, first->at))
     checks.push_back(
         open_check("fault", "the program never felt the failure", "let it write or read for some seconds longer"));
@@ -117,13 +121,19 @@ void add_untested(const Plan& plan, const Outcome& outcome, std::vector<Check>& 
         open_check("traffic", "the application fetched no record of the feed", "give --feed a topic that it reads"));
   if (session.has_check && !session.check_exit) checks.push_back(open_check("check", "--check did not run to its end"));
   add_untested_faults(plan, outcome, checks);
+  const std::string shortfall = shortfall_of(session);
+  if (!shortfall.empty() && session.check_exit != 0)
+    checks.push_back(open_check("output", shortfall,
+                                session.has_check ? "" : "if the program need not write them all, let --check decide"));
   for (const ApplicationFault& fault : session.application_faults) {
     const std::string quoted = '"' + fault.text + '"';
     if (!fault.at)
       checks.push_back(
           open_check("fault", quoted + " never happened", "let the application work and commit for longer"));
-    if (fault.at && last_traffic->at < *fault.at + fault.lasts)
-      checks.push_back(open_check("fault", "the application neither wrote nor read after " + quoted,
+    // A service may have finished its work before its restart.
+    const bool must_return = fault.kind == ApplicationFault::Kind::crash || fault.kind == ApplicationFault::Kind::pause;
+    if (must_return && fault.at && last_traffic->at < *fault.at + fault.lasts)
+      checks.push_back(open_check("traffic", "the application neither wrote nor read after " + quoted,
                                   "let it wait longer than its session.timeout.ms"));
   }
 }
@@ -134,7 +144,8 @@ void add_command_end(const Session& session, std::vector<Check>& checks) {
     const std::string end = session.command_stop == CommandStop::killed
                                 ? " did not end on SIGTERM, and needed SIGKILL"
                                 : fmt::format(" ended with exit code {}", session.command_exit.value_or(0));
-    checks.push_back({Check::Subject::run, 0, "command", CheckState::broken, session.name + end});
+    checks.push_back({Check::Subject::run, 0, "command", CheckState::broken,
+                      session.name + end + (session.last_error.empty() ? "" : ": " + session.last_error)});
   } else if (session.command_exit) {
     checks.push_back(open_check("command", "--check was interrupted before it had ended"));
   } else if (session.has_check) {

@@ -80,7 +80,7 @@ ROOMS = {
             "reports/describe", "reports/lesson", "tools/audit/report", "reports/run", "playground", "playground/file",
             "tools/remedies"],
     "cli/arguments": ["model", "sim/run", "sim/search", "scenarios/json", "scenarios/plan", "reports/text", "cli"],
-    "cli/process": ["model"],
+    "cli/process": ["model", "scenarios/json"],
     "cli/collect": ["model", "scenarios/json", "scenarios/plan", "tools/cluster_files", "tools/audit/report", "cli",
                     "cli/arguments", "cli/process"],
     "cli/rehearse": ["model", "sim/kernel", "sim/replay", "tools/rehearse/compare", "scenarios/json", "scenarios",

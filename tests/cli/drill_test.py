@@ -80,6 +80,36 @@ def test_drill():
     has(done.out, "1 acknowledged record lost; the program writes with acks=1")
 
 
+def test_standard_input():
+    """Each row reads the whole file, and a failed exit quotes the line that names the error"""
+    tap.need("kcat")
+    place = Place(sys.argv[1])
+    script = f"printf 'a\\nb\\n' > lines; \"$0\" serve --drill=zombie -- {KCAT} -P -t t -p 0 -X acks=1 < lines"
+    done = subprocess.run(["sh", "-c", script, place.program], cwd=place.name, capture_output=True, text=True)
+    has(done.stdout, "2 acknowledged records lost")
+    outputs = {
+        "Exception in main: no broker\n\tat Main.main\n": "Exception in main: no broker",
+        "panic: no broker\n\ngoroutine 1:\nlog.Panicf(0x1)\n\tlog.go:9\nexit status 2\n": "panic: no broker",
+        "ERROR retrying\nTraceback (most recent call last):\n  File x\nshop.Closed: now\n": "shop.Closed: now",
+        "ERROR retrying\ngiving up\n\n": "giving up",
+    }
+    fail = ["--drill", "--", "sh", "-c", 'printf %s "$0" >&2; exit 3']
+    check_all([([*fail, output], 11, f"exit code 3: {line} ·") for output, line in outputs.items()])
+
+
+def test_wrappers():
+    """A shell changes no verdict, and no process survives: a survivor would keep the output open"""
+    work = f"{WRITE[-1]}; while :; do sleep 1; done"
+    answers = [("''", 11, "needed SIGKILL"), ("'sleep 1; exit 3'", 11, "exit code 3"), ("'exit 0'", 0, "PASS")]
+    wrappers = ['sh -c "$0"; exit $?', 'timeout 600 sh -c "$0"; exit $?']
+    cases = [
+        (["--until", "2s", "--", "sh", "-c", wrapper, f"trap {action} TERM; {work}"], code, text)
+        for action, code, text in answers
+        for wrapper in wrappers
+    ]
+    check_all([*cases, ([*WRITE[:-1], f"trap '' TERM; sleep 600 & {WRITE[-1]}"], 0, "PASS")])
+
+
 def test_drill_without_evidence():
     """A drill that has tried no failure does not pass"""
     check_all(

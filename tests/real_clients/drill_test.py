@@ -15,7 +15,7 @@ from programs import install, java_command, python_command
 if len(sys.argv) < 3:
     sys.exit(__doc__)
 PROGRAM, CACHE = (Path(text).resolve() for text in sys.argv[1:3])
-DRILLS_AT_ONCE = 4  # a session mostly sleeps
+DRILLS_AT_ONCE = 6  # a session mostly sleeps
 DRILL_SECONDS_MAX = 720
 FEED = ["--feed", "t"]
 # grep prints the fed values that the database lacks, and exits with 1 if there are none.
@@ -29,6 +29,18 @@ BUGS = {
     "no-flush": ("abandoned", []),
     "plain-retries": ("duplicated", []),
 }
+# The bugs of reported_twins.py: the row that shows each, its result, and a part of its text.
+REPORTED = {
+    "queue-full": ("outage", "undecided", "of the usual 300 records"),
+    "reorders": ("outage", "failed", "out of order"),
+    "relay": ("kill-while-writing", "undecided", "of the usual 300 records acknowledged in out"),
+    "off-by-one": ("healthy", "failed", "the commits end 3 records behind"),
+    "stale-commit": ("rebalance", "failed", "that another member owned"),
+    "one-session": ("rebalance", "failed", "records behind"),
+    "hangs": ("healthy", "failed", "records behind"),
+    "quits": ("outage", "failed", "of the input left unread"),
+}
+WRITERS = ("queue-full", "reorders")
 
 
 def broken_checks(row):
@@ -46,7 +58,7 @@ def drill(folder, options, command, must_break=None):
     results = {row["name"]: row["result"] for row in rows}
     assert results["healthy"] == "ok", f"the healthy row did not pass{table}"
     needed = {"crash", "zombie", "no-reply", "outage"}
-    needed |= {"coordinator", "kill-before-commit", "kill-after-commit"} if "--feed" in options else {"exit"}
+    needed |= {"coordinator", "kill-before-commit", "kill-after-commit", "restart"} if "--feed" in options else {"exit"}
     assert needed <= results.keys(), f"the drill left out {needed - results.keys()}{table}"
     if must_break:
         broken = [name for row in rows if row["result"] == "failed" for name in broken_checks(row)]
@@ -59,7 +71,33 @@ def twin(name, kind, folder):
     """A buggy program fails the drill, and its correct twin passes."""
     check, options = BUGS[name]
     command = [*python_command(CACHE, "twins.py"), name, kind]
-    drill(folder, ["--jobs", "8", "--topic", "t:1", *options], command, check if kind == "bad" else None)
+    drill(folder, ["--jobs", "12", "--topic", "t:1", *options], command, check if kind == "bad" else None)
+
+
+def one_row(name, kind, expected, folder):
+    """Only the row that shows the bug runs, to save time."""
+    row, wanted, text = expected
+    words = [PROGRAM, "serve", f"--drill={row}", *([] if name in WRITERS else FEED), "--out", folder / "rows"]
+    command = [*python_command(CACHE, "reported_twins.py"), name, kind]
+    last = run_serve([*words, "--format", "json", "--", *command], folder, DRILL_SECONDS_MAX)[1]["rows"][-1]
+    assert (last["name"], last["result"]) == (row, wanted), last
+    assert text in last["text"], last
+
+
+def correct(name, folder):
+    options = ["--jobs", "12", *([] if name in WRITERS else FEED)]
+    drill(folder, options, [*python_command(CACHE, "reported_twins.py"), name, "good"])
+
+
+def slow_stop(folder):
+    """The second process ignores SIGTERM, so its row runs again."""
+    script = "mkdir first || { mkdir second && trap '' TERM; }; \"$@\"; sleep 600"
+    command = ["sh", "-c", script, "sh", *python_command(CACHE, "reported_twins.py"), "reorders", "good"]
+    words = [PROGRAM, "serve", "--drill", "--jobs", "12", "--out", folder / "rows", "--format", "json", "--", *command]
+    code, result = run_serve(words, folder, DRILL_SECONDS_MAX)
+    texts = [row["text"] for row in result["rows"]]
+    assert code == 0, texts
+    assert sum("repeated alone, after: sh did not end" in text for text in texts) == 1, texts
 
 
 def streams(folder):
@@ -80,6 +118,10 @@ def failures_of(cases):
 
 def main():
     twins = {f"drill-{name}-{kind}": partial(twin, name, kind) for name in BUGS for kind in ("bad", "good")}
+    twins |= {f"drill-{name}-bad": partial(one_row, name, "bad", row) for name, row in REPORTED.items()}
+    twins |= {f"drill-{name}-good": partial(correct, name) for name in ("queue-full", "relay")}
+    restarted = ("outage", "ok", "after exit code 1: the connection broke")
+    twins |= {"drill-quits-good": partial(one_row, "quits", "good", restarted), "drill-slow-stop": slow_stop}
     cases = select(twins | {"drill-streams": streams}, sys.argv[3:])
     install(CACHE, ("frameworks", "python"))
     return report(len(cases), failures_of(cases))

@@ -1,13 +1,14 @@
 // The standard failures of `serve --drill`. A session without a failure shows what the program does. Each other row is
-// a session on a new cluster, in which a Drill aims one failure and decides when the command has done its work.
+// a session on a new cluster, in which a Drill aims one failure, waits for the command, and counts its work.
 #pragma once
 
 #include <array>
 #include <optional>
 #include <string_view>
 
-#include "tools/wire/activity.h"
-#include "tools/wire/live_cluster.h"
+#include "tools/wire/backlog.h"
+#include "tools/wire/habits.h"
+#include "tools/wire/visitor.h"
 
 namespace wire {
 
@@ -20,7 +21,10 @@ enum class Failure : std::uint8_t {
   exit,
   coordinator,
   kill_before_commit,
-  kill_after_commit
+  kill_after_commit,
+  kill_while_writing,
+  restart,
+  rebalance
 };
 struct DrillRow {
   Failure failure{};
@@ -37,18 +41,10 @@ inline constexpr auto kDrillRows = std::to_array<DrillRow>({
     {Failure::coordinator, "coordinator", "the coordinator crashes", true},
     {Failure::kill_before_commit, "kill-before-commit", "killed before its first commit", true},
     {Failure::kill_after_commit, "kill-after-commit", "killed right after a commit", true},
+    {Failure::kill_while_writing, "kill-while-writing", "killed while its writes wait", true},
+    {Failure::restart, "restart", "restarted gracefully", true},
+    {Failure::rebalance, "rebalance", "another member joins and leaves", true},
 });
-
-// What the program did without a failure. With the defaults, a failure strikes at the first record.
-struct Habits {
-  bool exits = false;        // by itself
-  bool reads_input = false;  // of a modelled producer
-  bool has_group = false, commits = false, has_followers = false;
-  std::int64_t written = 0, written_before_last_second = 0;  // records
-  // Its work begins with its first record of the input, or else with its first write. The times count from then.
-  model::Duration last_record{}, last_write{}, end{};
-};
-Habits habits_of(const sim::Plan& plan, const sim::Outcome& outcome);
 
 // Returns why the failure does not apply to the program, or "".
 std::string_view obstacle_to(Failure failure, const Habits& habits);
@@ -65,30 +61,45 @@ struct DrillSettings {
 class Drill {
  public:
   // Both references outlive it. Makes the session strict, and adds a row's fault of the application to it.
-  Drill(LiveCluster& cluster, const Activity& activity, const DrillSettings& settings);
+  Drill(LiveCluster& cluster, Gateway& gateway, const DrillSettings& settings);
 
   // Injects the fault of the cluster when its moment has come. Call it before and after the cluster advances, so that
   // the fault meets a request in flight. Returns why the cluster cannot have the fault, or "".
-  std::string strike(bool has_connections);
+  std::string strike();
+  void postpone();                          // the failure, beyond the records so far
+  void take(std::vector<Output>& outputs);  // removes those of the gateway that are for the other member
 
-  // `stuck`: the command has work left, but has made no progress for longer than its timeouts explain.
+  // `stuck`: the command has work left that no count shows, and has made no progress for longer than its timeouts
+  // explain. `done` only ends the wait: the final count decides whether the work is complete. No failure strikes
+  // afterwards.
   enum class Progress : std::uint8_t { working, done, stuck };
   Progress progress();
+  // Call it after Gateway::finish. `ended`: when the command did.
+  sim::FinalCount count(sim::Time ended) const;
 
  private:
-  enum class Backlog : std::uint8_t { none, uncommitted, unread };
-
+  bool is_first_row() const { return settings_.row.failure == Failure::none; }
+  std::optional<sim::Time> work_begin() const;
   bool is_due() const;
   model::PartitionId target() const;
   std::string fault_words() const;
-  Backlog backlog() const;
+  void disturb_application();
+  sim::Time calm_since() const;
+  std::int64_t missing_output() const;
+  Progress look();
   Progress progress_without_backlog(sim::Time since) const;
   model::Duration patience() const;
 
   LiveCluster& cluster_;
+  Gateway& gateway_;
   const Activity& activity_;
   DrillSettings settings_;
-  std::optional<sim::Time> fault_end_, reset_at_, caught_up_;
+  std::vector<Visitor> visitors_;
+  std::optional<sim::Time> struck_, reset_at_, caught_up_, stopped_;
+  sim::Time not_before_{INT64_MIN}, fault_end_{0}, next_look_{0};
+  std::array<std::int64_t, 4> most_done_{INT64_MIN, INT64_MIN, 0, 0};  // of feeding, writing, committing and fetching
+  sim::Time advanced_{0};                                              // when one of these last grew
+  bool is_input_complete_ = false;                                     // at the last look
 };
 
 }  // namespace wire

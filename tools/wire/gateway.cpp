@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "model/data/sizes.h"
+#include "tools/wire/backlog.h"
 #include "tools/wire/protocol/bytes.h"
 
 namespace wire {
@@ -67,16 +68,28 @@ bool Gateway::Connection::has_room_for(ApiKey api) const {
   return api != ApiKey::fetch || std::ranges::none_of(requests, &OpenRequest::is_fetch);
 }
 
-void Gateway::close_all() {
+void Gateway::finish(sim::Time least) {
   while (!connections_.empty()) drop(connections_.begin()->first, true);
+  withholds_commits_ = withholds_writes_ = false;
   name_missing_topics(edge_);
-  edge_.cluster.session().unacknowledged = edge_.writers.unacknowledged();
+  LiveCluster& cluster = edge_.cluster;
+  cluster.session().unacknowledged = edge_.writers.unacknowledged();
+  cluster.finish(least);
+  cluster.session().reordered =
+      edge_.writers.reordered([&](model::PartitionId partition) { return leader_log(cluster, partition); });
 }
 
-void Gateway::on_kill() {
-  edge_.writers.on_kill();
-  note_kill(activity_);
-  has_withheld_commit_ = false;
+void Gateway::on_process_end(bool has_succeeded) {
+  // A full buffer hides the end of its socket.
+  std::vector<std::uint32_t> withheld;
+  for (const auto& [number, connection] : connections_) {
+    if (withholds_writes_ && connection.is_held) withheld.push_back(number);
+  }
+  for (const std::uint32_t number : withheld) drop(number, true);
+  edge_.writers.on_process_end(has_succeeded);
+  note_process_end(activity_);
+  has_withheld_commit_ = withholds_writes_ = false;
+  first_withheld_write_.reset();
 }
 
 std::vector<Output> Gateway::advance(model::Duration until) {
@@ -142,6 +155,11 @@ void Gateway::take_frame(std::uint32_t number, Connection& connection, std::stri
     open.client =
         clients_.try_emplace(caller.header.client_id, static_cast<std::int32_t>(clients_.size())).first->second;
     open.exchange = std::visit([&](auto& request) { return translate(edge_, caller, request); }, decoded.request);
+    const auto* join = std::get_if<JoinGroupRequest>(&decoded.request);
+    if (join != nullptr && !open.exchange.requests.empty()) {
+      GroupActivity& group = activity_.groups[edge_.strings.groups.at(join->group_id)];
+      if (!group.first_join) group.first_join = *join;
+    }
   }
   send(number, connection, open);
 }
@@ -157,7 +175,13 @@ void Gateway::take_frames(std::uint32_t number, Connection& connection) {
       break;
     }
     if (size > std::ssize(reader.rest())) break;
-    connection.is_held = !connection.has_room_for(static_cast<ApiKey>(ByteReader(reader.rest()).integer(2)));
+    const auto api = static_cast<ApiKey>(ByteReader(reader.rest()).integer(2));
+    const bool is_withheld = withholds_writes_ && api == ApiKey::produce;
+    if (is_withheld && !first_withheld_write_) {
+      edge_.cluster.begin();
+      first_withheld_write_ = edge_.cluster.world().now();
+    }
+    connection.is_held = is_withheld || !connection.has_room_for(api);
     if (connection.is_held) break;
     take_frame(number, connection, reader.take(size));
     rest = reader.rest();

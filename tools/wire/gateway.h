@@ -34,15 +34,20 @@ class Gateway {
   void on_sent(std::uint32_t connection, std::size_t bytes);  // the socket has taken so many bytes of its outputs
   bool wants_bytes(std::uint32_t connection) const;
   bool has_connections() const { return !connections_.empty(); }
-  void close_all();  // at the end of the session
+  // Ends the session: closes all connections, calls LiveCluster::finish, and notes what the records' contents show.
+  void finish(sim::Time least);
   // Something outside the model has distorted the session, which becomes vacuous.
   void on_distortion(const std::string& sentence) { edge_.refuse(sentence); }
 
   const Activity& activity() const { return activity_; }
+  const Writers& writers() const { return edge_.writers; }
   // While this is set, a commit that would advance never reaches its broker. The caller must then kill the command.
   void withhold_commits(bool withholds) { withholds_commits_ = withholds; }
   bool has_withheld_commit() const { return has_withheld_commit_; }
-  void on_kill();  // of the command, before its next process starts
+  // While this is set, no write reaches its broker. The end of the process discards the writes, and clears it.
+  void withhold_writes(bool withholds) { withholds_writes_ = withholds; }
+  std::optional<sim::Time> first_withheld_write() const { return first_withheld_write_; }
+  void on_process_end(bool has_succeeded);  // of the command, before its next process starts
 
   // Runs the cluster up to that time since the opening of the ports. Returns what the clients get.
   std::vector<Output> advance(model::Duration until);
@@ -77,7 +82,8 @@ class Gateway {
 
   Edge edge_;
   Activity activity_;
-  bool withholds_commits_ = false, has_withheld_commit_ = false;
+  bool withholds_commits_ = false, has_withheld_commit_ = false, withholds_writes_ = false;
+  std::optional<sim::Time> first_withheld_write_;
   std::map<std::uint32_t, Connection> connections_;
   std::map<std::string, std::int32_t> clients_;
   std::multimap<model::Duration, std::pair<std::uint32_t, OpenRequest*>> paused_;  // by the end of the pause

@@ -1,5 +1,6 @@
-// Finds out at the end of a session what followed on each record that got no acknowledgement. A program may send the
-// record again to another partition or through another producer, so all records of a topic are compared.
+// Compares the contents of records at the end of a session: what followed on each record that got no acknowledgement,
+// and how many records were distinct or out of order. A program may send a record again to another partition or through
+// another producer, so all records of a topic are compared.
 #include <algorithm>
 
 #include "tools/wire/writers.h"
@@ -33,7 +34,9 @@ std::vector<std::vector<Writers::Copy>> Writers::copies_of_open_records() const 
 sim::Sequel Writers::sequel_of(const Copy& copy, const Copy* next, bool repeats_anyway) const {
   using enum sim::Sequel;
   if (copy.record->answer == Answer::implied) return implied;
-  if (copy.writer < killed_) return killed;
+  const std::size_t process = writers_[copy.writer].process;
+  if (process < successes_.size() && !successes_[process]) return killed;
+  if (next != nullptr && writers_[next->writer].process != process) return killed;
   // An ambiguous writer may have repeated a record whose acknowledgement it had missed.
   if (next == nullptr) return repeats_anyway && listed_[copy.writer].is_ambiguous ? unclear : nothing;
   if (repeats_anyway) return unclear;
@@ -70,6 +73,77 @@ std::optional<std::vector<sim::UnacknowledgedRecords>> Writers::unacknowledged()
   }
   if (ranges.size() > sim::kUnacknowledgedMax) return std::nullopt;
   return ranges;
+}
+
+std::vector<sim::OutputCount> Writers::outputs() const {
+  std::map<std::string, std::vector<std::uint64_t>> contents;
+  for (std::size_t writer = 0; writer < writers_.size(); ++writer) {
+    std::vector<std::uint64_t>& hashes = contents[config_.topics[index(listed_[writer].topic)].name];
+    for (const auto& [partition, stream] : writers_[writer].streams) {
+      for (const Record& record : stream.records) {
+        if (record.answer != Answer::none) hashes.push_back(record.summary.hash);
+      }
+    }
+  }
+  std::vector<sim::OutputCount> counts;
+  for (auto& [topic, hashes] : contents) {
+    std::ranges::sort(hashes);
+    counts.push_back({topic, std::ssize(hashes), std::unique(hashes.begin(), hashes.end()) - hashes.begin()});
+  }
+  return counts;
+}
+
+std::map<const Writers::Record*, Writers::Copy> Writers::first_attempts() const {
+  std::map<const Record*, Copy> firsts;
+  for (const std::vector<Copy>& copies : copies_of_open_records()) {
+    const auto has_failed = [](const Copy& one) { return one.record->answer == Answer::none; };
+    if (!std::all_of(copies.begin(), copies.end() - 1, has_failed))
+      continue;  // the program repeats this content anyway
+    for (const Copy& copy : copies) {
+      if (writers_[copy.writer].process == writers_[copies.front().writer].process)
+        firsts[copy.record] = copies.front();
+    }
+  }
+  return firsts;
+}
+
+std::optional<std::int64_t> Writers::reordered(
+    const std::function<const model::Log*(model::PartitionId)>& log_of) const {
+  std::set<model::PartitionId> keyed;
+  for (const Writer& writer : writers_) {
+    for (const auto& [partition, stream] : writer.streams) {
+      if (std::ranges::any_of(stream.records, [](const Record& one) { return one.summary.key != 0; }))
+        keyed.insert(partition);
+    }
+  }
+  if (keyed.empty()) return std::nullopt;
+  const std::map<const Record*, Copy> firsts = first_attempts();
+  std::vector<bool> is_stored(arrivals_);
+  std::int64_t count = 0;
+  for (const model::PartitionId partition : keyed) {
+    const model::Log* log = log_of(partition);
+    if (log == nullptr) continue;
+    std::map<std::pair<std::size_t, std::uint64_t>, const Record*> latest;  // by writer and key
+    const auto note_stored = [&](const Copy& first) {
+      const Record& record = *first.record;
+      if (record.summary.key == 0 || is_stored[record.arrival] || listed_[first.writer].is_ambiguous) return;
+      is_stored[record.arrival] = true;
+      const Record*& other = latest[{first.writer, record.summary.key}];
+      if (other == nullptr || other->arrival < record.arrival) other = &record;
+      // The other record may be the older one, if its first attempt never reached the wire.
+      if (other != &record && other->summary.timestamp >= record.summary.timestamp) ++count;
+    };
+    for (const model::Batch& batch : log->batches) {
+      if (static_cast<std::size_t>(batch.producer) < config_.machine_count()) continue;
+      const std::size_t writer = static_cast<std::size_t>(batch.producer) - config_.machine_count();
+      const std::vector<Record>& records = writers_[writer].streams.at(partition).records;
+      for (std::int32_t i = first_index(batch); i < end_index(batch); ++i) {
+        const Record* record = &records[static_cast<std::size_t>(i)];
+        note_stored(firsts.contains(record) ? firsts.at(record) : Copy{record, writer});
+      }
+    }
+  }
+  return count;
 }
 
 }  // namespace wire

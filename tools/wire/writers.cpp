@@ -89,7 +89,7 @@ std::vector<model::Batch> Writers::identify(const std::string& client_id, model:
           .first->second;
   if (number == sim::kWritersMax) return {};
   if (number == writers_.size()) {
-    writers_.emplace_back();
+    writers_.emplace_back().process = successes_.size();
     listed_.push_back({client_id, topic, acks, is_idempotent});
   }
   Writer& writer = writers_[number];
@@ -157,9 +157,9 @@ void Writers::on_answer(std::uint64_t request, model::Duration at,
   unanswered_.erase(first, end);
 }
 
-void Writers::on_kill() {
+void Writers::on_process_end(bool has_succeeded) {
   numbers_.clear();
-  killed_ = writers_.size();
+  successes_.push_back(has_succeeded);
 }
 
 void Writers::on_closed(std::uint32_t connection) {

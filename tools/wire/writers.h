@@ -5,12 +5,14 @@
 // those of a record whose attempt has failed or hangs. A library may regroup records, also under a new producer epoch.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <set>
 #include <tuple>
 #include <unordered_map>
 #include <vector>
 
+#include "model/data/log.h"
 #include "sim/kernel/session.h"
 #include "tools/wire/protocol/record_batch.h"
 
@@ -26,7 +28,7 @@ struct WriteAttempt {
 
 class Writers {
  public:
-  static constexpr std::size_t kBytesPerRecord = 24;  // that identify it until the end
+  static constexpr std::size_t kBytesPerRecord = 32;  // that identify it until the end
 
   // Both outlive it. New writers are added to `listed`.
   Writers(const model::ClusterConfig& config, std::vector<sim::SessionWriter>& listed)
@@ -39,10 +41,16 @@ class Writers {
   // timeout. So an acknowledged record may come again.
   void on_answer(std::uint64_t request, model::Duration at, const std::map<model::PartitionId, ErrorCode>& failed);
   void on_closed(std::uint32_t connection);
-  // The command has been killed. Its next process has other writers, so the records that it repeats are no retries.
-  void on_kill();
+  // The command's next process has other writers, so the records that it repeats are no retries. A process that has
+  // exited with 0 answers for its unacknowledged records.
+  void on_process_end(bool has_succeeded);
   // Returns nullopt if there are more than sim::kUnacknowledgedMax ranges.
   std::optional<std::vector<sim::UnacknowledgedRecords>> unacknowledged() const;
+  // The acknowledged records of each topic, without an expected number.
+  std::vector<sim::OutputCount> outputs() const;
+  // Counts the records whose first copy in the log stands behind a later record of the same writer and key. `log_of`
+  // may return null. Returns nullopt if no record has a key.
+  std::optional<std::int64_t> reordered(const std::function<const model::Log*(model::PartitionId)>& log_of) const;
   // Whether the timestamp is later than all of that writer's earlier ones in the partition, as a time of sending is.
   bool advances_timestamp(model::NodeId writer, model::PartitionId partition, std::int64_t timestamp);
 
@@ -77,6 +85,7 @@ class Writers {
   struct Writer {
     std::map<model::PartitionId, Stream> streams;
     std::int64_t bytes = 0, records = 0;
+    std::size_t process = 0;         // of the command, from 0
     bool keeps_timestamps = false;   // in a retry
     bool has_equal_records = false;  // in content and timestamp
   };
@@ -100,13 +109,14 @@ class Writers {
   // sequels.cpp
   std::vector<std::vector<Copy>> copies_of_open_records() const;
   sim::Sequel sequel_of(const Copy& copy, const Copy* next, bool repeats_anyway) const;
+  std::map<const Record*, Copy> first_attempts() const;  // of each record that was sent again as a new one
 
   const model::ClusterConfig& config_;
   std::vector<sim::SessionWriter>& listed_;
   std::map<std::tuple<std::string, std::int64_t, model::TopicId, model::Acks>, std::size_t> numbers_;
   std::vector<Writer> writers_;
   std::multimap<std::uint64_t, Unanswered> unanswered_;  // by request
-  std::size_t killed_ = 0;                               // so many writers belong to killed processes
+  std::vector<bool> successes_;                          // of the processes that have ended
   std::uint32_t arrivals_ = 0;
 };
 

@@ -250,6 +250,15 @@ class HarmMeter {
     return unseen.count() >= kLate.us ? unseen.count() : 0;
   }
 
+  // Only the live session sees the keys and contents. A record may also have been passed before it reached the wire.
+  void bound_reordered() {
+    const std::optional<std::int64_t> by_key = plan_.session->reordered;
+    Measure& measure = harms_[harm_index("records_reordered")];
+    if (!by_key || (measure.is_exact() && *by_key <= measure.value)) return;
+    measure = {std::max(measure.value, *by_key), first_doubt(measure.doubt, Doubt::inside_client),
+               sum_over(impact_.producers, &ProducerFigures::sent)};
+  }
+
   void limit_to_wire() {
     const ApplicationFigures& application = impact_.application;
     harms_[harm_index("records_failed")].value -= application.maybe_retried;
@@ -267,6 +276,7 @@ class HarmMeter {
     if (!application.jumped_to_end) doubt(harm_index("records_skipped"), application.skips_doubt);
     widen(harm_index("records_skipped"), Doubt::inside_application, application.left_uncommitted);
     widen(harm_index("records_duplicated"), Doubt::new_timestamps, application.restamped_twice);
+    bound_reordered();
     const std::int64_t of_writes = unseen_time(writes_.unseen, writes_.stopped),
                        of_reads = unseen_time(reads_.unseen, reads_.stopped);
     for (const std::size_t harm : {harm_index("writes_stopped_us"), harm_index("writes_slow_us")})

@@ -48,7 +48,7 @@ void Ledger::note_fetch(Time at, const model::FetchAsked& asked) {
   fetching.position = std::max(fetching.position, offset);
   update_fetch_lag(at, asked.partition);
   const auto is_new_crash = [&](const ApplicationFault& fault) {
-    return !fault.is_pause && fault.at && fetching.starts.back().first < *fault.at + fault.lasts &&
+    return fault.ends_process() && fault.at && fetching.starts.back().first < *fault.at + fault.lasts &&
            *fault.at + fault.lasts <= at;
   };
   if (fetching.starts.empty() || std::ranges::any_of(plan_.session->application_faults, is_new_crash))

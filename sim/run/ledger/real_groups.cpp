@@ -124,7 +124,7 @@ void Ledger::doubt_skips(const Fetching& fetching) {
   }
   // A record that only a killed process has fetched may never have been processed.
   for (const ApplicationFault& fault : plan_.session->application_faults) {
-    if (fault.is_pause || !fault.at) continue;
+    if (!fault.ends_process() || !fault.at) continue;
     const auto later =
         std::ranges::find_if(fetching.starts, [&](const auto& start) { return start.first > *fault.at; });
     if (later == fetching.starts.begin()) continue;
@@ -134,7 +134,8 @@ void Ledger::doubt_skips(const Fetching& fetching) {
 }
 
 // Commits stand still if generation after generation fetches the same records, or if the group has had far more time
-// and records than any earlier commit needed. Time under a fault does not count.
+// and records than any earlier commit needed. Time under a fault does not count. A drill can wait for the last commit,
+// so it judges by FinalCount::lag instead.
 CheckState Ledger::check_commits(model::GroupId group) {
   constexpr model::Duration kSlack = model::seconds(10);  // twice Kafka's auto.commit.interval.ms
   constexpr std::int64_t kSeveral = 3;

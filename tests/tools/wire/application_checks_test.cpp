@@ -3,10 +3,7 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
-#include "reports/run/drill_report.h"
-#include "tests/support/golden.h"
 #include "tests/support/tools/wire/served_cluster.h"
-#include "tools/wire/drill.h"
 
 namespace application_checks_test {
 
@@ -14,13 +11,6 @@ using model::ErrorCode, sim::CheckState, sim::harm_index, sim::Verdict;
 using tests::batch_with, tests::ServedCluster;
 
 constexpr const char* kPause = R"("faults": [{"at": "1s", "pause": "b2", "for": "4s"}])";
-
-sim::Check check_of(const ServedCluster& served, std::string_view name) {
-  const std::vector<sim::Check> checks = sim::application_checks(served.plan, served.outcome);
-  const auto found = std::ranges::find(checks, name, &sim::Check::name);
-  REQUIRE(found != checks.end());
-  return *found;
-}
 
 void write_numbers(ServedCluster& served, int records, std::int64_t gap_ms = 100) {
   for (int i = 0; i < records; ++i) {
@@ -63,7 +53,7 @@ TEST_CASE("a retry under a new producer id is a duplicate, but the output of a r
   for (const bool is_killed : {false, true}) {
     ServedCluster served(kPause);
     time_out(served, 0);
-    if (is_killed) served.gateway.on_kill();
+    if (is_killed) served.gateway.on_process_end(false);
     wire::Bytes batch = batch_with({"a", "b", "c"}, 5, 0);
     wire::overwrite_integer(batch, 43, 8, 8);
     wire::seal_batch(batch);
@@ -199,49 +189,39 @@ TEST_CASE("a fault of a broker without the application's partitions tests nothin
   }
 }
 
-// Writes with acks=1 and without idempotence, and repeats a record at the next broker.
-reports::DrilledRow drill_writer(const wire::DrillRow& row, wire::Habits& habits, int records) {
-  ServedCluster served;
-  wire::Drill drill(served.cluster, served.gateway.activity(), {row, habits, model::seconds(12)});
-  served.patience_ms = 1'100;
-  for (int number = 0, broker = 1; number < records; served.pass(100)) {
-    const bool is_written = served.write(broker, batch_with({std::to_string(number)}), 1).error_code == ErrorCode::none;
-    number += is_written ? 1 : 0;
-    broker = is_written ? broker : broker % 3 + 1;
-    REQUIRE(drill.strike(false) == "");
-  }
+TEST_CASE("a failed exit does not hide the records that the program has passed over") {
+  ServedCluster served(kPause);
+  time_out(served, -1);
+  write_numbers(served, 40);
+  served.cluster.session().name = "job";
+  served.cluster.session().command_exit = 1;
   served.finish();
-  if (row.failure == wire::Failure::none) habits = wire::habits_of(served.plan, served.outcome);
-  reports::DrilledRow drilled{std::string(row.name), std::string(row.title), "row.json", "row.log", "the command"};
-  judge_row(served.plan, served.outcome, 40, drilled);
-  return drilled;
+  CHECK(check_of(served, "abandoned").amount == 3);
 }
 
-TEST_CASE("a drill finds the loss of acks=1 and the duplicates of plain retries, and needs each failure to be felt") {
-  wire::Habits habits;
-  reports::DrillReport report{.fault_duration = model::seconds(12)};
-  for (const wire::DrillRow& row : wire::kDrillRows) {
-    const std::string_view obstacle = obstacle_to(row.failure, habits);
-    if (obstacle.empty()) report.rows.push_back(drill_writer(row, habits, 40));
-    if (!obstacle.empty()) report.left_out.emplace_back(row.name, obstacle);
-  }
-  report.rows.push_back(drill_writer(wire::kDrillRows[3], habits, 11));
-  CHECK(report.rows.back().verdict == Verdict::vacuous);
-  std::string text;
-  for (const reports::DrilledRow& row : report.rows) text += text_of_row(row, false, 100);
-  tests::check_golden("drill.txt", text + text_after_rows(report, false, 100));
-}
-
-TEST_CASE("a drill stops a service that has caught up, and gives up on one that reads no more") {
-  using Progress = wire::Drill::Progress;
-  for (const bool catches_up : {false, true}) {
-    ServedCluster served(R"("clients": [{"producer": "p1", "topic": "t", "count": 40}])");
-    wire::Drill drill(served.cluster, served.gateway.activity(), {wire::kDrillRows.front()});
-    served.read(1, 0);
-    served.pass(3'000);
-    if (catches_up) served.read(1, 0);
-    while (drill.progress() == Progress::working && served.cluster.elapsed() < model::seconds(200)) served.pass(1'000);
-    CHECK(drill.progress() == (catches_up ? Progress::done : Progress::stuck));
+TEST_CASE("a retry breaks the order only behind a later record of its own key, and a limit allows that") {
+  const auto verdict = [](const std::optional<std::string>& key, const std::optional<std::string>& other,
+                          std::int64_t retried_at, const std::string& members = "") {
+    ServedCluster served(members);
+    served.cluster.session().is_strict = true;
+    const auto write = [&](int broker, const wire::KeyAndValue& record, std::int64_t timestamp) {
+      return served.write(broker, wire::build_batch(std::vector{record}, timestamp)).error_code;
+    };
+    REQUIRE(write(2, {key, "a"}, 5) == ErrorCode::not_leader_or_follower);
+    write(1, {other, "b"}, 6);
+    write(1, {key, "a"}, retried_at);
+    served.finish();
+    return served.outcome.verdict;
+  };
+  constexpr const char* kLimit = R"("expect": [{"harm": "records_reordered", "at_most": 9}])";
+  for (const std::int64_t retried_at : {5, 7}) {
+    CHECK(verdict("k", "k", retried_at) == Verdict::not_met);
+    CHECK(verdict("k", "other", retried_at) == Verdict::passed);
+    CHECK(verdict("k", "other", retried_at, kLimit) == Verdict::passed);
+    CHECK(verdict("k", "k", retried_at, R"("expect": [{"harm": "records_reordered", "at_most": 1}])") ==
+          Verdict::vacuous);
+    CHECK(verdict(std::nullopt, std::nullopt, retried_at) == Verdict::passed);
+    CHECK(verdict("k", "k", retried_at, kLimit) == Verdict::passed);
   }
 }
 

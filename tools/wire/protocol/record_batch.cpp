@@ -68,6 +68,12 @@ std::int64_t timestamp_of(std::string_view batch, const Record& record) {
                                    static_cast<std::uint64_t>(record.timestamp_delta));
 }
 
+std::uint64_t hash_of_key(const Record& record) {
+  ByteReader fields(record.content);
+  const std::int32_t size = fields.varint();
+  return size < 0 ? 0 : std::hash<std::string_view>{}(fields.take(size)) | 1U;
+}
+
 void skip_nullable(ByteReader& fields) {
   const std::int32_t size = fields.varint();
   if (size != -1) fields.take(size);
@@ -171,8 +177,9 @@ std::variant<ValidBatch, BatchFailure> validate_batch(std::string_view batch) {
     const Record record = read_record(records);
     if (record.offset_delta != i) records.fail("the offset is not consecutive");
     if (records.failed()) return BatchFailure{kInvalidRecord, "record " + std::to_string(i) + ": " + records.failure()};
-    if (!valid.first_without_key && ByteReader(record.content).varint() < 0) valid.first_without_key = i;
-    valid.records.push_back({timestamp_of(batch, record), std::hash<std::string_view>{}(record.content)});
+    const std::uint64_t key = hash_of_key(record);
+    if (!valid.first_without_key && key == 0) valid.first_without_key = i;
+    valid.records.push_back({timestamp_of(batch, record), std::hash<std::string_view>{}(record.content), key});
   }
   if (!records.rest().empty()) return BatchFailure{kInvalidRecord, "bytes follow the last record"};
   return valid;

@@ -28,6 +28,7 @@ inline constexpr ErrorCode kInvalidRecord{87};
 struct RecordSummary {
   std::int64_t timestamp = 0;  // in milliseconds since 1970
   std::uint64_t hash = 0;      // of the key, the value and the headers; comparable only with hashes from the same build
+  std::uint64_t key = 0;       // a hash of the key alone; 0: the key is null
 };
 
 struct ValidBatch {

@@ -8,8 +8,9 @@
 #include "scenarios/json/value_tree.h"
 #include "scenarios/loader.h"
 #include "scenarios/plan/session.h"
+#include "sim/run/application_checks.h"
 #include "sim/run/impact/impact.h"
-#include "tools/wire/gateway.h"
+#include "tools/wire/drill.h"
 #include "tools/wire/protocol/bytes.h"
 
 namespace tests {
@@ -63,7 +64,9 @@ struct ServedCluster {
         gateway(cluster, {{9001, 9002, 9003}, kOpenedMs, stored_bytes_max}) {}
 
   void pass(std::int64_t ms) {
-    for (wire::Output& output : gateway.advance(cluster.elapsed() + model::milliseconds(ms))) {
+    std::vector<wire::Output> outputs = gateway.advance(cluster.elapsed() + model::milliseconds(ms));
+    if (drill) drill->take(outputs);
+    for (wire::Output& output : outputs) {
       if (output.closes) closed.insert(output.connection);
       if (reads) gateway.on_sent(output.connection, output.bytes.size());
       if (!output.closes) frames[output.connection].push_back(std::move(output.bytes));
@@ -128,8 +131,9 @@ struct ServedCluster {
 
   // Saves, loads and replays the session.
   void finish() {
-    gateway.close_all();
-    cluster.finish({});
+    const sim::Time ended = cluster.world().now();
+    gateway.finish({});
+    if (drill) cluster.session().count = drill->count(ended);
     saved = json_of(cluster.saved());
     plan = load_session(saved).value.value();
     outcome = sim::run(plan, {.keep_facts = true, .decides_liveness = true});
@@ -141,6 +145,7 @@ struct ServedCluster {
   std::string scenario;
   wire::LiveCluster cluster;
   wire::Gateway gateway;
+  std::optional<wire::Drill> drill;
   std::string client_id = "writer";
   std::int16_t produce_version = 11, fetch_version = 16;
   std::int64_t patience_ms = 8'000;
@@ -154,5 +159,12 @@ struct ServedCluster {
   sim::Outcome outcome;
   sim::Harms harms{};
 };
+
+inline sim::Check check_of(const ServedCluster& served, std::string_view name) {
+  const std::vector<sim::Check> checks = sim::application_checks(served.plan, served.outcome);
+  const auto found = std::ranges::find(checks, name, &sim::Check::name);
+  REQUIRE(found != checks.end());
+  return *found;
+}
 
 }  // namespace tests
