@@ -35,7 +35,7 @@ DRILLS = ("crash", "zombie", "no-reply", "outage")
 class Session:
     """A running cluster. It stops at result(), at the end of a `with` block, or when this process ends."""
 
-    def __init__(self, arguments: list[str], out: File) -> None:
+    def __init__(self, arguments: list[str], out: File, deferred: bool = False) -> None:
         self._out = os.path.abspath(out)
         self._result: Optional[Run] = None
         self.has_given_result = False
@@ -56,6 +56,15 @@ class Session:
         self.bootstrap_servers: str = self._read()["bootstrap_servers"]
         if remarks := self._remarks():
             warnings.warn(ScenarioWarning(remarks), stacklevel=3)
+        self.is_deferring = deferred
+        if deferred:
+            self._ask("drill wait")
+
+    def begin_failure(self) -> None:
+        """Lets the failure of a deferred drill strike at the next record. Does nothing in another session."""
+        if self.is_deferring:
+            self._ask("drill begin")
+        self.is_deferring = False
 
     def fault(self, fault: Entry) -> None:
         """Injects a fault now, such as "crash leader(t-0) for 20s". Raises ScenarioError if the fault is wrong."""
@@ -165,17 +174,21 @@ def serve(
     records: Optional[int] = None,
     drill: Optional[str] = None,
     fault_duration: Optional[str] = None,
+    deferred: bool = False,
     **options: Unpack[Options],
 ) -> Session:
     """Starts a cluster. `scenario` and the options are those of run(). `topic` declares topics, such as "orders:6".
 
     With `strict`, a broken check fails the session. `feed` writes `records` numbered records to "TOPIC", or the lines
     of a file with "TOPIC=FILE". `drill` makes the session strict, and names one of DRILLS. That failure begins at the
-    first written or fetched record, and lasts for `fault_duration`, such as "30s".
+    first written or fetched record, and lasts for `fault_duration`, such as "30s". With `deferred`, the records before
+    Session.begin_failure() do not count as the first.
 
     Raises ScenarioError if an argument is wrong. A `with` block that has not called result() raises AssertionError if
     `expect` is given and an expectation is unmet or undecided, or if a strict session does not pass.
     """
+    if deferred and drill is None:
+        raise ScenarioError("deferred needs a drill")
     arguments = [*arguments_of(options), *(["--strict"] if strict else [])]
     arguments += [f"--topic={one}" for one in ([topic] if isinstance(topic, str) else topic)]
     for name, number in (("port", port), ("seed", seed), ("records", records)):
@@ -183,8 +196,8 @@ def serve(
     for name, text in (("feed", feed), ("drill", drill), ("fault-duration", fault_duration)):
         arguments += [] if text is None else [f"--{name}={text}"]
     if not isinstance(scenario, Mapping):
-        return Session([*([] if scenario is None else [as_argument(os.fspath(scenario))]), *arguments], out)
+        return Session([*([] if scenario is None else [as_argument(os.fspath(scenario))]), *arguments], out, deferred)
     # Standard input carries the faults, so the scenario needs a file.
     with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
         print(json.dumps(dict(scenario), indent=2), file=file, flush=True)
-        return Session([file.name, *arguments], out)
+        return Session([file.name, *arguments], out, deferred)

@@ -156,3 +156,57 @@ def test_chosen(fencepost_cluster):
 def test_a_drill_refuses_a_wrong_argument(pytester, arguments):
     pytester.makepyfile(f"import pytest\n@pytest.mark.fencepost_drill({arguments})\ndef test_it(): pass")
     pytester.runpytest().stdout.fnmatch_lines(["test_it: fencepost_drill takes 'crash', *, not 'wrong'"])
+
+
+def test_a_deferred_failure_spares_the_preparation(pytester):
+    pytester.makepyfile(
+        PRELUDE
+        + """
+pytestmark = pytest.mark.fencepost_drill("zombie", deferred=True)
+
+@pytest.mark.parametrize("begins", [True, False])
+def test_seeded(fencepost_cluster, begins):
+    producer = connect(fencepost_cluster, acks=1)
+    for _ in range(3):
+        write(producer)
+    fencepost_cluster.wait_for("high_watermark(t-0) = 3")
+    if begins:
+        fencepost_cluster.begin_failure()
+    write(producer)
+"""
+    )
+    result = pytester.runpytest_subprocess()
+    result.assert_outcomes(failed=2)
+    result.stdout.fnmatch_lines(["*lost 1 record that*", "*never called begin_failure()*"])
+
+
+def test_a_module_shares_a_cluster_whose_session_is_judged(pytester):
+    pytester.makepyfile(
+        PRELUDE
+        + """
+import os
+
+@pytest.fixture(scope="module")
+def kafka(fencepost_serve):
+    with fencepost_serve() as session:
+        yield session
+
+def test_first(kafka):
+    assert os.environ["KAFKA_BOOTSTRAP_SERVERS"] == kafka.bootstrap_servers
+    kafka.fault("cut leader(t-0) from brokers controllers for 30s")
+
+def test_second(kafka):
+    write(connect(kafka, acks=1))
+"""
+    )
+    result = pytester.runpytest_subprocess()
+    result.assert_outcomes(passed=2, errors=1)
+    result.stdout.fnmatch_lines(["*lost 1 record that*"])
+
+
+def test_the_plugin_is_inactive_below_pytest_7(pytester):
+    result = pytester.runpython_c(
+        "import pytest; del pytest.StashKey; from fencepost import pytest_plugin;"
+        "print([name for name in vars(pytest_plugin) if name.startswith('pytest_')])"
+    )
+    assert result.outlines == ["['pytest_configure']"]

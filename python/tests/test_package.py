@@ -12,7 +12,7 @@ from fencepost.options import Options
 PUBLIC = {name: getattr(fencepost, name) for name in fencepost.__all__} | {
     name: value
     for name, value in vars(pytest_plugin).items()
-    if getattr(value, "__module__", None) == pytest_plugin.__name__ and not inspect.isclass(value)
+    if getattr(value, "__module__", "").startswith("fencepost.pytest_") and not inspect.isclass(value)
 }
 
 
