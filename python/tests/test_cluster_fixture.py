@@ -169,7 +169,7 @@ def test_seeded(fencepost_cluster, begins):
     producer = connect(fencepost_cluster, acks=1)
     for _ in range(3):
         write(producer)
-    fencepost_cluster.wait_for("high_watermark(t-0) = 3")
+    fencepost_cluster.wait_for("high_watermark(t-0, b1) = 3")
     if begins:
         fencepost_cluster.begin_failure()
     write(producer)

@@ -3,8 +3,11 @@
 import itertools
 import json
 import shlex
+from typing import Any
 
 from asking import ask, ask_json
+from drawn import Json
+from place import Place
 
 NAMES = (f"applied-{number}" for number in itertools.count())
 # The worst kind comes first.
@@ -16,17 +19,17 @@ KINDS = [
 ]
 
 
-def saved(place, line):
+def saved(place: Place, line: str) -> Any:
     name = next(NAMES)
     ask(place, f"new {name} {line if line.startswith('-') else '--from ' + line}")
     return json.loads(place.read(name + ".json"))
 
 
-def file_of(place, scenario):
-    return place.write(next(NAMES) + ".json", json.dumps(scenario))
+def file_of(place: Place, scenario: Json) -> str:
+    return str(place.write(next(NAMES) + ".json", json.dumps(scenario)))
 
 
-def applied(place, line, offer):
+def applied(place: Place, line: str, offer: Json) -> str:
     line = f"{line} {shlex.join(offer['options'])}"
     if not offer["edits"]:
         return line
@@ -42,7 +45,7 @@ def applied(place, line, offer):
     return file_of(place, scenario)
 
 
-def group_works(place, line):
+def group_works(place: Place, line: str) -> bool:
     """Whether a consumer group reads and commits unharmed in the scenario without its faults."""
     scenario = saved(place, line)
     scenario |= {"faults": [one for one in scenario["faults"] if "create_topic" in one], "until": "45s", "expect": []}
@@ -50,7 +53,7 @@ def group_works(place, line):
     return not any(harms[key] for keys in KINDS for key in keys) and not harms["below_min_isr_us"]
 
 
-def check_promise(offer, before, after):
+def check_promise(offer: Json, before: Json, after: Json) -> None:
     was, now, harm = before["harms"], after["harms"], offer["harm"]
     assert (was[harm], now[harm]) == (offer["before"], offer["after"])
     assert 4 * now[harm] <= 3 * was[harm]
@@ -64,7 +67,7 @@ def check_promise(offer, before, after):
             assert not is_worse or before["harm_kinds"][key] != "exact" or key in offer["worse"], f"{key} is a price"
 
 
-def checked_advice(place, line, with_groups=False):
+def checked_advice(place: Place, line: str, with_groups: bool = False) -> Any:
     before, advice = ask_json(place, f"run {line}")["impact"], ask_json(place, f"why {line}")
     offers = advice["remedies"] + advice["trade_offs"]
     assert sum(offer["recommended"] for offer in offers) <= 3, line
@@ -79,5 +82,5 @@ def checked_advice(place, line, with_groups=False):
     return advice
 
 
-def recommended(advice):
+def recommended(advice: Json) -> list[str]:
     return [offer["change"] for offer in advice["remedies"] + advice["trade_offs"] if offer["recommended"]]

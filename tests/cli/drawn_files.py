@@ -3,10 +3,13 @@
 import itertools
 import random
 
+from drawn import Json
+from place import Place
+
 FOLDERS = (f"files-{number}" for number in itertools.count())
 
 
-def draw_cluster(seed):
+def draw_cluster(seed: int) -> Json:
     draw = random.Random(f"files {seed}")
     brokers, replicas = draw.randint(3, 5), draw.randint(1, 3)
     return {
@@ -27,7 +30,7 @@ def draw_cluster(seed):
     }
 
 
-def draw_faults(seed, cluster):
+def draw_faults(seed: int, cluster: Json) -> str:
     draw = random.Random(f"faults {seed}")
     one = draw.choice(cluster["topics"]["orders"])[0] if cluster["topics"] else 1
     choices = [
@@ -39,7 +42,7 @@ def draw_faults(seed, cluster):
     return " ".join(f"--fault '{fault}'" for fault in draw.choice(choices))
 
 
-def options_for(place, cluster):
+def options_for(place: Place, cluster: Json) -> str:
     """Writes the files, and returns the options that read them."""
     stem, names = next(FOLDERS), []
     for broker in range(1, cluster["brokers"] + 1):

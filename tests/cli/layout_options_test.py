@@ -36,7 +36,8 @@ def grown_topics(line, old):
     grown = {name: topic["partitions"] if isinstance(topic, dict) else topic for name, topic in topics.items()}
     for name, partitions in old.items():
         for was, now in zip(partitions, grown[name], strict=True):
-            assert now[: len(was)] == was and len(set(now)) == 3, (was, now)
+            assert now[: len(was)] == was
+            assert len(set(now)) == 3, (was, now)
     return grown
 
 
@@ -95,7 +96,8 @@ def test_other_commands():
     files, setting = options_for(PLACE, cluster), "default.replication.factor=3"
     text = ask(PLACE, f"compare {files} --rate 2/s --fault 'crash b1 at 10s for 60s' --set-b {setting}")
     has(text, "Better in")
-    assert "no effect" not in text and "ignores" not in text, text
+    assert "no effect" not in text
+    assert "ignores" not in text, text
     has(ask(PLACE, f"audit {files} --pairs 1 --repair 1m --tolerate 1 --replicas 3"), "Survives", "no fix has commands")
 
 
