@@ -59,6 +59,17 @@ def test_every_kind_of_source():
     same([name for name in edited if not builds_after_edit(name)], [])
 
 
+def test_progress():
+    """Without a terminal, the first build mentions the playground, and reports each tenth on standard error"""
+    os.chmod(PLACE.path(PLACE.write("counting/ninja", "#!/bin/sh\nseq -f '[%g/50] Compiling' 50\n")), 0o755)
+    builds()
+    os.remove(PLACE.path("build/fencepost.stamp"))
+    environment = {**os.environ, "PATH": PLACE.path("counting") + ":" + os.environ["PATH"], "FENCEPOST_NO_BUILD": ""}
+    done = subprocess.run(["./fencepost"], cwd=PLACE.name, env=environment, check=True, capture_output=True, text=True)
+    has(done.stderr, "playground/index.html", "built 5 of 50", "built 50 of 50")
+    same((done.stdout, done.stderr.count(" of 50")), ("", 10))
+
+
 def test_no_needless_build():
     """No build starts without an edit, or after an edit of a scenario"""
     builds()
