@@ -8,7 +8,7 @@ called += ['docs_links', 'impact', 'incidents', 'own_invariants', 'protocol', 'r
 called += ['answers', 'blame', 'laws', 'set_owners', 'guards', 'one_input', 'what_if', 'groups', 'gate', 'teachers']
 called += ['audit_patch', 'drill', 'from_files', 'equal_answers', 'gate_script', 'outputs', 'group_promises']
 called += ['blind_spots', 'limits', 'measures', 'moments', 'on_kafka', 'one_answer', 'races']
-called += ['drawn_remedies', 'known_cures', 'layout_options']
+called += ['ci_turns', 'drawn_remedies', 'known_cures', 'layout_options']
 called += ['questions', 'rehearse_virtual', 'remedies', 'timeouts', 'translations']
 foreach area : called
   test(

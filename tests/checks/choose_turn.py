@@ -1,0 +1,68 @@
+#!/usr/bin/env python3
+"""Prints the turn of slow checks that a change needs: `choose_turn.py NUMBER TURN...`, in a Git checkout.
+
+The turn that covers most of the changed files wins. NUMBER, which comes from the commit's hash, breaks a tie, and
+chooses among all turns if none covers a file. The change begins at the merge base with FENCEPOST_BASE (default:
+origin/main). If that is unknown or is HEAD itself, the change is the last commit."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+import sys
+
+# The beginnings of the paths that each slow check covers.
+COVERED = {
+    "audits": ("tools/audit/", "tools/cluster_files/"),
+    "clients": ("tools/wire/", "cli/serve/sockets", "tests/real_clients/"),
+    "current-toolchain": ("meson.build", "meson_options.txt"),
+    "drills": (
+        *("cli/serve/", "cli/process/", "sim/run/application_checks", "sim/run/session_verdict", "reports/run/drill"),
+        *(f"tools/wire/{name}" for name in ("activity", "backlog", "drill", "habits", "sequels", "visitor", "writers")),
+        *(f"tests/real_clients/{name}" for name in ("account", "drill", "python/reported_twins", "python/twins")),
+    ),
+    "kafka-suite": ("scenarios/kafka/", "python/fencepost/rehearse/invariants/", "tools/rehearse/verdict/"),
+    "linters": ("tests/lint",),
+    "macos": ("tests/build-for-macos", "subprojects/"),
+    "packages": ("packaging/", "pyproject.toml", "tests/packages"),
+    "pages": ("playground/", "reports/page/", "reports/scene/", "scenarios/lessons/", "tests/pages/"),
+    "properties": ("sim/run/", "tools/remedies/"),
+    "real-kafka": ("cli/collect/", "tests/real_kafka/live_audit"),
+    "rehearsal": ("cli/rehearse/", "python/fencepost/rehearse/", "tools/rehearse/", "tests/real_kafka/rehearsal"),
+    "sanitized-tests": ("scenarios/json/", "scenarios/plan/"),
+    "sanitizers": ("model/base/", "sim/kernel/"),
+    "searches": ("model/", "sim/search/", "tests/random/"),
+    "threads": ("sim/run/experiment/",),
+    "virtual": ("jvm/", "python/fencepost/rehearse/virtual/", "tests/jvm/"),
+}
+# These change along with sources of any kind.
+GENERATED = ("packaging/fencepost.1", "tests/linting/tidied.txt")
+
+
+def git(*words: str) -> str:
+    return subprocess.run(["git", *words], capture_output=True, text=True, errors="replace", check=False).stdout
+
+
+def changed_paths() -> list[str]:
+    for revisions in (f"{os.environ.get('FENCEPOST_BASE', 'origin/main')}...HEAD", "HEAD~1..HEAD"):
+        names = git("diff", "--name-only", "-z", revisions, "--")
+        if names:
+            return names.split("\0")
+    return []
+
+
+def check_for(path: str) -> str:
+    """Returns the check with the longest matching beginning, or ""."""
+    matches = [(len(start), check) for check, starts in COVERED.items() for start in starts if path.startswith(start)]
+    return "" if not matches or path in GENERATED or path.endswith(".md") else max(matches)[1]
+
+
+def choose(paths: list[str], number: int, turns: list[str]) -> str:
+    checks = [check_for(path) for path in paths]
+    covered = {turn: sum(checks.count(check) for check in turn.split()) for turn in turns}
+    best = [turn for turn in turns if covered[turn] == max(covered.values())]
+    return best[number % len(best)]
+
+
+if __name__ == "__main__":
+    print(choose(changed_paths(), int(sys.argv[1]), sys.argv[2:]))
