@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures the simulator's figures in docs/evidence and README.md again, and rewrites them. Use a quiet machine.
+"""Measures the simulator's figures in docs/evidence again, and rewrites them. Use a quiet machine.
 
 Each part is between <!-- measured: NAME --> and <!-- end -->, and ends with the commit of the measured program. A part
 is written as soon as it is complete, so name the remaining parts to continue after an interruption. `serving` needs
@@ -27,7 +27,7 @@ import sizes
 import validation_figures
 from validation_figures import ROOT, output_of
 
-PAGES = [ROOT / name for name in ("README.md", "docs/evidence/performance.md", "docs/evidence/validation.md")]
+PAGES = [ROOT / name for name in ("docs/evidence/performance.md", "docs/evidence/validation.md")]
 ELECTIONS = ("election-of-controller", "election-of-partition-leader", "election-of-quorum-leader")
 MOST_PARTITIONS = 30_000  # the next size alone takes most of a minute
 SEARCH_RUNS = 3_000

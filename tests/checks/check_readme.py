@@ -3,7 +3,7 @@
 
 - The first session on each of TRANSCRIPT_PAGES is the whole output. ACCEPT=1 rewrites it.
 - Every other session in README.md or docs/ is an excerpt: the program prints each of its lines, in the same order.
-- README.md shows a run that passes, and then a run that fails.
+- README.md shows a run that passes, and then a run that fails. It has at most 900 words.
 - Each of the twenty questions of the guide has one such session.
 - Every complete scenario in README.md or docs/ passes with twenty seeds.
 """
@@ -47,6 +47,13 @@ def does_readme_show_both_verdicts():
         return True
     print('README.md must show a run that passes, and then a run that fails')
     return False
+
+
+def is_readme_short():
+    words = len((ROOT / 'README.md').read_text().split())
+    if words > 900:
+        print(f'README.md has {words} words, and may have 900')
+    return words <= 900
 
 
 def has_each_question_a_session():
@@ -111,6 +118,7 @@ def do_scenarios_pass(program):
 def main():
     program = os.path.abspath(sys.argv[1])
     results = [does_readme_show_both_verdicts(), has_each_question_a_session(), do_scenarios_pass(program)]
+    results.append(is_readme_short())
     results += [is_excerpt_real(program, page, session) for page in PAGES for session in excerpts_of(page)]
     results += [is_transcript_real(program, page) for page in TRANSCRIPT_PAGES]
     return 0 if all(results) else 1

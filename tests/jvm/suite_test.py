@@ -2,6 +2,8 @@
 """`test --on-kafka` on released and changed classes of Kafka: `suite_test.py PROGRAM [TEST...]`. Speaks TAP."""
 
 import json
+import re
+import shlex
 import subprocess
 import sys
 from pathlib import Path
@@ -11,7 +13,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "cli"))
 from kafka_edits import KRAFT_DEFECTS, SKIPPED_EPOCH_FIX, ZOOKEEPER_DEFECTS, write_classes
 
 import tap
-from place import Place
+from place import Place, source
 from tap import has, same
 
 PLACE = Place(sys.argv[1])
@@ -35,6 +37,12 @@ def test_releases():
         found = {row["name"]: row for row in results("--protocol", "--kafka-version", version)}
         same([row["repeat"] for row in found.values() if row["exit"] != 0], [])
         same(found["bug-skipped-epoch"]["kafka"]["bug"], "known")
+
+
+def test_readme():
+    """The README's test passes on Kafka's code"""
+    (options,) = re.findall(r"^\./fencepost test --on-kafka (.*)$", source("README.md"), re.M)
+    same([row["exit"] for row in results(*shlex.split(options))], [0])
 
 
 def test_fix():
