@@ -86,8 +86,7 @@ void add_scenario_options(Options& options, RunArguments& run) {
   options.named("--library").choices = {"java", "librdkafka"};
   options.add({"--combined", &run.edits.is_combined, "", "the first brokers are the KRaft controllers too"});
   options.add({"--acks", &options.texts.acks, "0|1|all", "the same as --set acks=..."}).choices = {"0", "1", "all"};
-  add_set(options, "--set", run, "").about =
-      "change a setting, also as producer.KEY or TOPIC:KEY; can be repeated";
+  add_set(options, "--set", run, "").about = "change a setting, also as producer.KEY or TOPIC:KEY; can be repeated";
   options
       .add({"--mode", &run.mode, alternatives(mode_names()),
             "use this mode; expectations about the other mode are dropped"})
