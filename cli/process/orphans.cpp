@@ -40,7 +40,6 @@ Orphans::Orphans() : inherited_(own_children()) {
 }
 
 bool Orphans::reap(pid_t program) {
-  constexpr int kSignalled = 128;
   bool has_reaped = false;  // its own children may have come to us too late for this list
   living_.clear();
   for (const pid_t child : own_children()) {

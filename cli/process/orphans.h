@@ -9,6 +9,9 @@
 
 namespace cli {
 
+// A shell reports a death by a signal as this code plus the signal's number.
+inline constexpr int kSignalled = 128;
+
 class Orphans {
  public:
   Orphans();  // before the program starts

@@ -165,7 +165,6 @@ bool Process::have_descendants_ended() {
 
 void Process::supervise(model::Duration longest) {
   constexpr std::size_t kErrorBytesMax = std::size_t{1} << 20U;
-  constexpr int kSignalled = 128;
   if (has_ended_) return;
   if (is_stopping() && options_.grace && steady_time() - *stopped_at_ >= *options_.grace) send(SIGKILL);
   // The pipes cannot show the end, because the program's children may keep them open. The program stays a zombie, so
