@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <cstdlib>
+#include <tuple>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -24,21 +25,23 @@ std::int64_t distance(const Expectation& row, Time at) {
   return at < row.from ? row.from.us - at.us : at > row.to ? at.us - row.to.us : 0;
 }
 
-// The nearest is the one with most of the wanted fields; of equals the one that is least out of time.
+// The nearest fact has most of the wanted fields, and is least out of time. Of equals, a fact about the wanted node and
+// partition wins: the read of r2 at another offset refutes "r2 reads from offset 0", and the read of r1 does not.
 Told look_for(const Plan& plan, const CausalRun& run, const Expectation& row) {
   Told told;
-  std::size_t most = 0;
+  FactPattern subject = row.pattern;
+  std::erase_if(subject.fields, [](const auto& field) { return field.first != "node" && field.first != "partition"; });
+  std::tuple<std::size_t, std::int64_t, std::size_t> best;
   for (std::size_t i = 0; i < run.outcome.facts.size(); ++i) {
     const RecordedFact& one = run.outcome.facts[i];
     if (one.fact.index() != row.pattern.fact) continue;
     const std::size_t agreeing = agreeing_fields(row.pattern, plan.config, one.node, one.fact);
     const std::int64_t late = distance(row, one.at);
     if (agreeing == row.pattern.fields.size() && late == 0) told.matching.push_back(i);
-    const bool is_nearer = !told.nearest || agreeing > most ||
-                           (agreeing == most && late < distance(row, run.outcome.facts[*told.nearest].at));
-    if (!is_nearer) continue;
+    const std::tuple nearness(agreeing, -late, agreeing_fields(subject, plan.config, one.node, one.fact));
+    if (told.nearest && nearness <= best) continue;
     told.nearest = i;
-    most = agreeing;
+    best = nearness;
   }
   return told;
 }

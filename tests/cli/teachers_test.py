@@ -4,6 +4,7 @@
 import json
 import os
 import re
+import shlex
 import sys
 import unicodedata
 from pathlib import Path
@@ -166,6 +167,14 @@ def test_kafka4_in_a_check() -> None:
     PLACE.write("votes.json", PLACE.read("votes.json").replace(": null", ': "no"'))
     checked = " ".join(PLACE.run("lab", "check", "votes.json").out.split())
     has(checked, lesson["kafka4"], lesson["questions"][0]["kafka4"])
+
+
+def test_evidence_of_the_asked_node() -> None:
+    """A wrong answer about r2 is refuted by the read of r2, not by a similar read of r1"""
+    same(PLACE.run("lab", "start", "111", "-o", "group.json").returncode, 0)
+    PLACE.write("group.json", PLACE.read("group.json").replace('"1c": null', '"1c": "all five"'))
+    (command,) = re.findall(r"fencepost (why .*)", PLACE.run("lab", "check", "group.json").out)
+    has(PLACE.run(*shlex.split(command)).out.splitlines()[0], "partition t-0", "base_offset 2")
 
 
 def test_translation() -> None:
