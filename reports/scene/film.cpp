@@ -145,6 +145,7 @@ class PartWriter {
     maybe("ring", server.ring);
     text("watches", server.watches);
     text("term", server.term);
+    text("coordinates", server.coordinates);
     text("group", server.group);
     text("duty", server.duty);
     maybe("progress", server.progress);
@@ -162,6 +163,7 @@ class PartWriter {
     refer("epochs", row.epochs);
     maybe("note", row.note);
     maybe("highWatermark", row.high_watermark);
+    list("commits", row.commits);
     list("ghosts", row.ghosts);
     maybe("ring", row.ring);
     list("asides", row.asides);

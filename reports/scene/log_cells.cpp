@@ -68,6 +68,8 @@ class LogPainter {
     const Records& records = log.copy->records();
     row.spans = cells_of(log, records, [&](Stretch column) { return look_of(log, column); });
     name_epochs(log, records, log.start, row);
+    for (const auto& [group, offset] : log.commits)
+      row.commits.push_back({column(offset), Label("{} committed offset {}", Label::verbatim(group), offset)});
     if (log.high_watermark >= 0) {
       row.high_watermark = {column(log.high_watermark),
                             Label("high watermark {}", log.high_watermark).in(Layer::watermarks)};
@@ -251,6 +253,7 @@ void draw_logs(const model::ClusterConfig& config, const std::vector<DrawnLog>& 
   for (const DrawnLog& log : logs) {
     needed.insert(needed.end(), {log.copy->records().end(), log.high_watermark, log.start});
     needed.insert(needed.end(), log.readers.begin(), log.readers.end());
+    for (const auto& [group, offset] : log.commits) needed.push_back(offset);
     add_bounds(log.copy->records().lost, needed);
     for (const Ghost& ghost : log.copy->ghosts()) {
       needed.insert(needed.end(), {ghost.records.from(), ghost.records.end()});

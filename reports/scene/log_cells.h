@@ -3,6 +3,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -26,6 +27,7 @@ struct DrawnLog {
   bool is_leader = false;   // its log is the one that counts
   bool should_catch_up = true;
   std::vector<model::Offset> readers = {};
+  std::map<std::string, model::Offset> commits = {};  // by the name of the group
   // Names a producer's record by its index. Only a log without such records may leave it empty.
   std::function<std::string(model::NodeId, std::int32_t)> name_of = {};
   // Names a record that has no producer. It may be empty.

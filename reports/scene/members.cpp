@@ -73,6 +73,8 @@ void add_members(const Sight& sight, const ServerPast& past, std::vector<ServerV
     view.owned = past.of(id).owned;
     view.duty = duty_of(config, view);
     const auto [coordinator, group] = coordination_of(sight, id);
+    if (coordinator != model::kNoNode)
+      views[static_cast<std::size_t>(coordinator)].coordinates = Label("group coordinator");
     if (group == nullptr) continue;
     bool waits = false;
     for (const model::CoordinatedMember& member : group->members) {

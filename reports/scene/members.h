@@ -1,4 +1,4 @@
-// What the picture says about the members of consumer groups: their partitions and their sessions.
+// What the picture says about the members of consumer groups: their partitions, sessions and coordinators.
 #pragma once
 
 #include <vector>

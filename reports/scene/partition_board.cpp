@@ -11,6 +11,7 @@
 #include "reports/scene/message_words.h"
 #include "reports/scene/partition_waits.h"
 #include "reports/scene/servers.h"
+#include "reports/text/escape.h"
 #include "reports/text/words.h"
 
 namespace reports::scene {
@@ -162,6 +163,11 @@ void PartitionBoard::on_client_fact(NodeId node, const model::Fact& fact) {
   } else if (const auto* read = std::get_if<model::RecordsConsumed>(&fact)) {
     tallies_[node].done += read->count;
     tallies_[node].read_until = read->base_offset + read->count;
+  } else if (const auto* committed = std::get_if<model::OffsetCommitted>(&fact)) {
+    constexpr std::size_t kGroupsMax = 2;
+    if (!config_.consumer(node).subscribes || committed->offset < 0) return;
+    const std::string group = one_line(config_.consumer(node).group_id);
+    if (commits_.size() < kGroupsMax || commits_.contains(group)) commits_[group] = committed->offset;
   } else if (const auto* failed = std::get_if<model::RecordsFailed>(&fact)) {
     tallies_[node].failed += failed->count;
     if (!failed->outcome_unknown) return;
@@ -394,6 +400,7 @@ BoardView PartitionBoard::view(const Sight& sight, const std::vector<ServerView>
     board.rows.push_back(std::move(row));
   }
   for (std::size_t i = 0; i < logs.size(); ++i) logs[i].readers = add_readers(sight, servers, stored.leader, board, i);
+  if (!logs.empty()) logs[row_of(board, {stored.leader})].commits = commits_;
   draw_logs(config_, logs, fates_, board);
   mark_unreadable(sight, board);
   for (std::size_t i = 0; i < logs.size(); ++i) {

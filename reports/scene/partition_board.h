@@ -61,6 +61,7 @@ class PartitionBoard {
   std::vector<model::NodeId> producers_, readers_;  // the first few, and all members of groups
   std::map<model::NodeId, Tally> tallies_;
   std::map<model::LossReason, std::int64_t> losses_;
+  std::map<std::string, model::Offset> commits_;  // of the first few groups
   RecordFates fates_;
   std::int64_t repeated_ = 0;  // records that reached a broker whose log had them already
   model::Replicas adding_, removing_, eligible_;

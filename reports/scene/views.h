@@ -50,7 +50,8 @@ struct ServerView {
   std::optional<Ring> ring = {};
   std::string_view watches = {};  // "/controller"
   std::optional<Progress> progress = {};
-  Label term = {};  // the controller epoch in which a broker believes that it is the controller
+  Label term = {};         // the controller epoch in which a broker believes that it is the controller
+  Label coordinates = {};  // "group coordinator"
   // Only a member of a consumer group has these. Its ring is its session at the group coordinator.
   std::string group = {};
   std::vector<model::PartitionId> owned = {};
@@ -107,6 +108,7 @@ struct RowView {
   std::vector<Span> spans = {};
   std::vector<Note> epochs = {};
   std::optional<Note> note = {}, high_watermark = {};
+  std::vector<Note> commits = {};      // the last acknowledged commits of consumer groups
   std::vector<GhostView> ghosts = {};  // those at offsets that the log uses again
   std::optional<Ring> ring = {};
   std::vector<Label> asides = {};  // "1 vote of 2 needed", "its own"

@@ -4,6 +4,7 @@ import { pathToFileURL } from 'node:url';
 import type { Page } from '@playwright/test';
 import { expectClearPicture } from './drawn.ts';
 import { expect, expectAccessible, fencepost, picturePath, scratchPath, test, writePlayground } from './fixture.ts';
+import { goOn, holdPlayback } from './lesson_files.ts';
 import { button, clock, curtain, sentence } from './stage.ts';
 
 const node = (page: Page, name: string) => page.locator(`.view-picture [data-node="${name}"]`).first();
@@ -66,7 +67,9 @@ test('a group shares the partitions, and a crashed member gets the countdown, Sk
   await expect(curtain(page)).toContainText(/In 3[2-5][\d.]* s, .*reader2/);
   await expect(button(page, 'Restart reader2')).toBeVisible();
   await expectClearPicture(page);
+  await expect(page.locator('.view-picture .commit').first()).toHaveText(/committed offset [1-9]/);
   await page.screenshot({ path: picturePath('group-countdown') });
+  expect(await page.locator('.view-picture').evaluate((view) => view.scrollHeight - view.clientHeight)).toBe(0);
   await button(page, /^Skip 3/).click();
   await expect(sentence(page)).toContainText('reader2');
   await expect(curtain(page)).not.toContainText(/(Trouble|Outage).*have a leader/);
@@ -78,6 +81,29 @@ test('a group shares the partitions, and a crashed member gets the countdown, Sk
   await page.screenshot({ path: picturePath('group-taken-over') });
   await button(page, 'Restart reader2').click();
   await expectSavedRun(page, [{ ...assigned('reader2', 't-1'), between: ['72s', '80s'] }]);
+  await page.getByTitle('t-1 on b1').click();
+  await expect(page.locator('.log .commit')).toHaveText(/committed offset [1-9]/);
+  await expectClearPicture(page);
+  await page.screenshot({ path: picturePath('group-partition') });
+});
+
+test('the topic on groups marks the coordinator and the committed offset', async ({ page }) => {
+  await holdPlayback(page);
+  await page.goto(`${writePlayground().url}#lesson=111`);
+  for (const answer of ['one', 'after about 45 s', 'all five']) {
+    await expect(curtain(page)).toBeVisible();
+    while (!await button(page, answer).isVisible()) await goOn(page);
+    await button(page, answer).click();
+    await expect(button(page, answer)).toBeHidden();
+  }
+  await expect(sentence(page)).toContainText('r2 continues t-0 at offset 2');
+  const log = page.getByTitle('t-0 on b1');
+  await expect(log).toContainText('billing committed offset 2');
+  await expect(log.locator('i:has(.commit-mark)')).toHaveText('E');
+  await expect(node(page, 'b1')).toContainText('group coordinator');
+  await expect(node(page, 'b2')).not.toContainText('coordinator');
+  await expect(page.locator('.duty').first()).toHaveText('down, not in the group');
+  await page.screenshot({ path: picturePath('group-topic') });
 });
 
 test('a member restarts cleanly, and a dissolved group leaves nothing behind', async ({ page }) => {

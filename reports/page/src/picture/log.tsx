@@ -119,6 +119,8 @@ export function Log({ row, columns, hasLetters }: { row: Row; columns: Columns; 
           at !== undefined && <i key={node} class="triangle" style={{ left: `${places[at]}%` }} />)}
       </div>
       <Labels labels={lowerLabels(sight, columns, row)} />
+      {row.commits?.map(({ at, text }) =>
+        <Labels key={text} labels={[{ place: places[at], text, class: 'commit', ends: places[at] >= 50 }]} />)}
       {row.note && <p class="narrow-note"><span class={classes('note', row.note.tone)}>{row.note.text}</span></p>}
       {row.ghosts.map((ghost, i) => <GhostStrip key={i} {...{ ghost, columns }} />)}
     </div>

@@ -26,11 +26,17 @@ function Records({ row, board, most }: { row: Row; board: Board; most: number })
   const shown = singles.slice(held.length > most ? 1 - most : -most);
   const hasOffsets = shown.every(({ from }) => from <= OFFSET_MAX);
   const earlier = held.slice(0, held.length - shown.length).reduce((sum, { count }) => sum + count, 0);
+  const commitAt = (offset: number) => row.commits?.some(({ at }) => board.edges[at] === offset);
   return (
     <span class="records">
       {earlier > 0 && <small>{shortCount(earlier)} {shown.length > 0 ? '+' : say(sight, 'records')}</small>}
-      {shown.map(({ look, label, from }) =>
-        <i key={from} class={cellLook(sight, look)} data-offset={hasOffsets ? from : undefined}>{label}</i>)}
+      {shown.map(({ look, label, from }, i) => (
+        <i key={from} class={cellLook(sight, look)} data-offset={hasOffsets ? from : undefined}>
+          {label}
+          {commitAt(from) && <span class="commit-mark" />}
+          {i + 1 === shown.length && commitAt(from + 1) && <span class="commit-mark after" />}
+        </i>
+      ))}
       {held.length < cells.length && <i class="missing" />}
     </span>
   );
@@ -38,9 +44,9 @@ function Records({ row, board, most }: { row: Row; board: Board; most: number })
 
 function ClientBox({ node, routes, reads }: { node: number; routes: Route[]; reads: boolean }): JSX.Element {
   const sight = useSight();
-  const { look, state, group, duty, ring } = serverOf(sight, node);
+  const { look, state, group, registered, duty, ring } = serverOf(sight, node);
   const [kind, name] = [reads ? say(sight, 'Consumer') : say(sight, 'Producer'), nameOf(sight, node)];
-  const membership = [group && say(sight, 'group {}', group), routes.length === 0 && state, duty];
+  const membership = [registered && group && say(sight, 'group {}', group), routes.length === 0 && state, duty];
   return (
     <div class={classes('client-box', duty && look)}>
       <Pick class="client-name" target={nodeTarget(sight, node)} label={`${kind} ${name}`}><b>{kind}</b> {name}</Pick>
@@ -101,11 +107,11 @@ function BrokerLine(props: MatrixProps & { node: number; boards: Board[] }): JSX
   const { node, boards, hasFollowers, onOpen } = props;
   const sight = useSight();
   const { scene } = sight.data;
-  const { look, state = say(sight, 'running'), badge, marks = [], progress } = serverOf(sight, node);
+  const { look, state = say(sight, 'running'), badge, coordinates, marks = [], progress } = serverOf(sight, node);
   const replicas = replicasAt(scene, node, sight.moment);
   const states = boards.map((_, board) => REPLICA_STATES[replicas.findIndex((group) => group.includes(board, 1))]);
   if (!hasFollowers && !states.some((one) => one?.startsWith('leader'))) return null;
-  const words = [state, hasFollowers && badge, ...marks].filter(Boolean).join(', ');
+  const words = [state, hasFollowers && badge, coordinates, ...marks].filter(Boolean).join(', ');
   const name = nameOf(sight, node);
   const label = [name, words, progress && progressText(sight, progress)].filter(Boolean).join(', ');
   const roles: Partial<Record<string, string>> =
@@ -126,6 +132,7 @@ function BrokerLine(props: MatrixProps & { node: number; boards: Board[] }): JSX
             <span>{row.look === 'zombie' ? row.role : role}</span>
             {row.progress ? <ProgressBar progress={row.progress} />
               : <Records {...{ row, board }} most={Math.floor(RECORDS_MAX / boards.length)} />}
+            {row.commits?.map(({ text }) => <span key={text} class="commit">{text}</span>)}
           </button>
         );
       })}
@@ -142,9 +149,11 @@ export function Matrix(props: MatrixProps): JSX.Element {
   const brokers = nodesOfKind(sight, 'broker');
   const routes = boards.flatMap(({ rows }, board) =>
     rows.flatMap(({ clients = [] }) => clients.map((client) => ({ board, client }))));
+  // The committed offsets of a group need about as much height as one more broker.
+  const isDense = Math.max(brokers.length + Math.min(membersOf(sight).length, 1), boards.length) > 3;
   return (
     <>
-      <div class={classes('matrix', Math.max(brokers.length, boards.length) > 3 && 'dense')}>
+      <div class={classes('matrix', isDense && 'dense')}>
         <Clients routes={routes} reads={false} />
         <div class="broker-lines" style={{ '--partitions': boards.length }}>
           <div class="broker-line head">

@@ -57,6 +57,7 @@ export interface Server {
   holds?: string;
   watches?: string;
   term?: string;
+  coordinates?: string;
   group?: string;
   duty?: string;
   progress?: Progress;
@@ -91,6 +92,7 @@ export interface Row {
   epochs: Note[];
   note?: Note;
   highWatermark?: Note;
+  commits?: Note[];
   ghosts: Ghost[];
   ring?: Ring;
   asides?: string[];
