@@ -23,6 +23,7 @@ constexpr auto kResultTerms = std::to_array<std::pair<const char*, const char*>>
     {"VACUOUS", "A verdict: a fault had no effect, or a required check is undecided."},
     {"BAD", "A verdict: the scenario could not be loaded."},
     {"moment", "One run, with one of the times at which the faults may strike."},
+    {"race", "A further run, in which the fault strikes while a write is in flight."},
     {"seed", "The number from which a run draws its delays, and the time of each fault that has a window."},
     {"fingerprint", "A hash of all events. Two runs with the same fingerprint are the same."},
     {"ISR", "The in-sync replicas of a partition. A write with acks=all waits for all of them."},

@@ -161,8 +161,10 @@ std::string range_sentences(const sim::Plan& plan, const sim::Summary& summary) 
                             ? fmt::format("No record waited for over {}.", short_seconds(sim::kLate))
                             : fmt::format("The waits of records are unknown: {}.", words_of(wait.doubt).reason));
   sentences.push_back(latency_sentence(worst));
+  // A reader may well count a record that its producer has given up as lost.
+  const char* record = worst[sim::harm_index("records_failed")].value > 0 ? "acknowledged record" : "record";
   if (lost.value == 0 && lost.is_measured())
-    sentences.emplace_back(lost.is_exact() ? "No record was lost." : "No record was lost yet.");
+    sentences.push_back(fmt::format("No {} was lost{}.", record, lost.is_exact() ? "" : " yet"));
   std::erase(sentences, "");
   return joined(sentences, " ");
 }

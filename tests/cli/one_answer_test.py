@@ -114,6 +114,11 @@ def test_healthy_again():
     same(*(re.search(r"healthy again at \S+", ask(PLACE, f"{line} {end}"))[0] for end in ("2m", "7m")))
 
 
+def test_failed_records_are_not_called_safe():
+    """An answer with records that were given up denies only the loss of acknowledged records"""
+    has(ask(PLACE, f"run {RANGE} --fault 'crash brokers for 150s'"), "given up", "No acknowledged record was lost.")
+
+
 def test_why_without_harm():
     """why says so if nothing was harmed"""
     has(ask(PLACE, "why --rate 2/s"), "Nothing was harmed")
