@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 """Measures the simulator's figures in docs/evidence again, and rewrites them. Use a quiet machine.
 
-Each part is between <!-- measured: NAME --> and <!-- end -->, and ends with the commit of the measured program. A part
-is written as soon as it is complete, so name the remaining parts to continue after an interruption. `serving` needs
-kcat, `page` the tools of the browser tests, and `growth` 3 GB of memory. New alarms are saved in build/evidence."""
+Each part is between <!-- measured: NAME --> and <!-- end -->. The part `source` names the commit of most of a page's
+parts, and any other part ends with its own commit. A part is written as soon as it is complete, so name the remaining
+parts to continue after an interruption. `serving` needs kcat, `page` the tools of the browser tests, and `growth` 3 GB
+of memory. New alarms are saved in build/evidence."""
 
 from __future__ import annotations
 
@@ -130,7 +131,7 @@ def page(program: str) -> str:
     return f"{table(['action', 'time'], rows)}\n\n{summary}"
 
 
-TIMED_PARTS = {
+PARTS = {
     "sizes": one_run,
     "moments": moments,
     "growth": growth.table,
@@ -139,18 +140,30 @@ TIMED_PARTS = {
     "commands": commands,
     "serving": serving.table,
     "page": page,
+    "pairs": pairs,
+    **validation_figures.PARTS,
 }
-PARTS = {**TIMED_PARTS, "pairs": pairs, **validation_figures.PARTS}
 
 
-def write_part(name: str, text: str) -> None:
-    pattern = re.compile(rf"(<!-- measured: {name} -->\n).*?(<!-- end -->)", re.S)
-    paths = [path for path in PAGES if pattern.search(path.read_text(encoding="utf-8"))]
+def with_part(content: str, name: str, text: str, source: str) -> str:
+    """Replaces a part of a page. All other parts keep their sources, even if the page's usual source changes."""
+    pattern = re.compile(r"(?<=<!-- measured: )(\w+) -->\n(.*?)\n*(?:\*Commit ([^\n]*)\.\*\n)?(?=<!-- end -->)", re.S)
+    parts = {key: (body, own) for key, body, own in pattern.findall(content)} | {name: (text, source)}
+    usual = parts.pop("source")[1]
+    sources = {key: own or usual for key, (_, own) in parts.items()}
+    usual = statistics.mode(sources.values())
+    written = {"source": f"*Commit {usual}.*"}
+    for key, (body, _) in parts.items():
+        written[key] = body if sources[key] == usual else f"{body}\n\n*Commit {sources[key]}.*"
+    return pattern.sub(lambda found: f"{found[1]} -->\n{written[found[1]]}\n", content)
+
+
+def write_part(name: str, text: str, source: str) -> None:
+    paths = [path for path in PAGES if f"<!-- measured: {name} -->" in path.read_text(encoding="utf-8")]
     if not paths:
         sys.exit(f"no page has a part named {name}")
     for path in paths:
-        content = pattern.sub(lambda found: f"{found[1]}{text}\n{found[2]}", path.read_text(encoding="utf-8"))
-        path.write_text(content, encoding="utf-8")
+        path.write_text(with_part(path.read_text(encoding="utf-8"), name, text, source), encoding="utf-8")
 
 
 def main() -> None:
@@ -166,10 +179,10 @@ def main() -> None:
         parser.error("the program's --version names no commit; build it in a Git checkout")
     for name in options.parts or PARTS:
         start = time.monotonic()
-        source = f"{commit[1]}, {machine()}" if name in TIMED_PARTS else commit[1]
-        text = f"{PARTS[name](program)}\n\n*Commit {source}.*"
+        source = commit[1] if name in validation_figures.PARTS else f"{commit[1]}, {machine()}"
+        text = PARTS[name](program)
         print(f"{text}\n{name} took {time.monotonic() - start:.0f} s\n", flush=True)
-        write_part(name, text)
+        write_part(name, text, source)
 
 
 if __name__ == "__main__":

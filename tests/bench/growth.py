@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Measures how the cost of `run` and `report` grows with the cluster, as ratios to a baseline.
+"""Measures how the cost of a simulation and of a report grows with the cluster, as ratios to a baseline.
 
   tests/bench/growth.py build/cli/fencepost            every case; this takes about two minutes and 3 GB of memory
   tests/bench/growth.py build/cli/fencepost report     only the named cases
@@ -11,15 +11,8 @@ load on the machine affects both. A ratio of 1 means that the cost grows in prop
 from __future__ import annotations
 
 import argparse
-import json
-import os
 import random
-import re
-import subprocess
-import sys
-import tempfile
 from dataclasses import dataclass
-from pathlib import Path
 
 import sizes
 
@@ -34,19 +27,19 @@ class Cluster:
 
 @dataclass(frozen=True)
 class Case:
-    command: str
     unit: str  # the cost is compared per "event" or per "partition"
     baseline: Cluster
     large: Cluster
+    command: tuple[str, ...] = ("test",)
 
 
-HEADING = """| command | brokers / partitions | time | memory | baseline | ratio to the baseline |
+HEADING = """| mode | brokers / partitions | time | memory | baseline | ratio to the baseline |
 |---|---:|---:|---:|---:|---:|"""
 CASES = {
-    "report": Case("report", "partition", Cluster(5, 3_500), Cluster(5, 35_000)),
-    "brokers": Case("run", "event", Cluster(50, 3_500), Cluster(500, 35_000)),
-    "zookeeper": Case("run", "partition", Cluster(3, 3_000, 10, "zookeeper"), Cluster(3, 30_000, 100, "zookeeper")),
-    "largest": Case("run", "event", Cluster(30, 10_000, 100), Cluster(300, 100_000, 2_000)),
+    "brokers": Case("event", Cluster(50, 3_500), Cluster(500, 35_000)),
+    "zookeeper": Case("partition", Cluster(3, 3_000, 10, "zookeeper"), Cluster(3, 30_000, 100, "zookeeper")),
+    "largest": Case("event", Cluster(30, 10_000, 100), Cluster(300, 100_000, 2_000)),
+    "report": Case("partition", Cluster(5, 3_500), Cluster(5, 35_000), ("report", "-o", "page.html")),
 }
 
 
@@ -71,29 +64,29 @@ def scenario(cluster: Cluster) -> dict[str, object]:
     return {**story, "cluster": {"mode": cluster.mode, "brokers": cluster.brokers, "topics": topics}}
 
 
-def measure(program: str, command: str, cluster: Cluster) -> sizes.Run:
-    with tempfile.TemporaryDirectory() as folder:
-        file = Path(folder, "cluster.json")
-        file.write_text(json.dumps(scenario(cluster)))
-        page = ["-o", str(Path(folder, "page.html"))] if command == "report" else []
-        process = subprocess.Popen([program, command, str(file), *page], stdout=subprocess.PIPE, text=True)
-        output = process.stdout.read() if process.stdout else ""
-        _, status, usage = os.wait4(process.pid, 0)
-    events = re.search(r"([\d,]+) events", output)
-    if status != 0 or events is None:
-        sys.exit(f"`{command}` failed for {cluster}\n{output[-500:]}")
-    return sizes.Run(usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024, int(events[1].replace(",", "")))
+def measure(program: str, case: Case) -> tuple[sizes.Run, float]:
+    """Returns the large run, and the ratio of its cost to the baseline's."""
 
-
-def row(program: str, case: Case) -> str:
     def cost(cluster: Cluster, run: sizes.Run) -> float:
         return run.seconds / (run.events if case.unit == "event" else cluster.partitions)
 
-    before, large, after = (measure(program, case.command, one) for one in (case.baseline, case.large, case.baseline))
-    ratio = 2 * cost(case.large, large) / (cost(case.baseline, before) + cost(case.baseline, after))
+    clusters = (case.baseline, case.large, case.baseline)
+    before, large, after = (sizes.measure(program, scenario(one), case.command) for one in clusters)
+    return large, 2 * cost(case.large, large) / (cost(case.baseline, before) + cost(case.baseline, after))
+
+
+def row(program: str, case: Case) -> str:
+    large, ratio = measure(program, case)
+    # A report is more than one simulation, so it follows the table.
+    if case is CASES["report"]:
+        return (
+            f"\n`report` takes {large.seconds:.1f} s and {large.megabytes:,.0f} MB for {case.large.brokers} brokers "
+            f"with {case.large.partitions:,} partitions. Each partition costs {ratio:.1f} times as much\nas in a "
+            f"report of {case.baseline.partitions:,} partitions."
+        )
     mode = "KRaft" if case.large.mode == "kraft" else "ZooKeeper"
     return (
-        f"| `{case.command}`, {mode} | {case.large.brokers} / {case.large.partitions:,} | {large.seconds:.1f} s "
+        f"| {mode} | {case.large.brokers} / {case.large.partitions:,} | {large.seconds:.1f} s "
         f"| {large.megabytes:,.0f} MB | {case.baseline.brokers} / {case.baseline.partitions:,} "
         f"| {ratio:.1f} per {case.unit} |"
     )

@@ -4,10 +4,9 @@
 Usage: rates.py PROGRAM
 """
 
-import json
-import os
-import subprocess
 import sys
+
+import sizes
 
 CRASH = {"at": "10s", "crash": "b2", "for": "10s"}
 OUTAGE = {"at": "10s", "crash": "brokers", "for": "40s"}
@@ -22,15 +21,8 @@ def row(program: str, label: str, fault: dict[str, str], rate: int, seconds: int
         "faults": [fault],
         "until": f"{seconds}s",
     }
-    with subprocess.Popen([program, "run", "-"], stdin=subprocess.PIPE, stdout=subprocess.DEVNULL) as process:
-        assert process.stdin is not None
-        process.stdin.write(json.dumps(scenario).encode())
-        process.stdin.close()
-        _, status, usage = os.wait4(process.pid, 0)
-    if status != 0:
-        sys.exit(f"the run with {rate} records per second has failed")
-    time, megabytes = usage.ru_utime + usage.ru_stime, usage.ru_maxrss // 1024
-    return f"| {label} | {rate:,} | {seconds} s | {time:.1f} s | {megabytes:,} MB |"
+    run = sizes.measure(program, scenario)
+    return f"| {label} | {rate:,} | {seconds} s | {run.seconds:.1f} s | {run.megabytes:,.0f} MB |"
 
 
 def table(program: str) -> str:

@@ -17,6 +17,7 @@ import subprocess
 import sys
 import tempfile
 from dataclasses import dataclass
+from pathlib import Path
 
 SIZES = [
     (3, 10, 100),
@@ -51,21 +52,22 @@ def scenario(brokers: int, topics: int, partitions: int) -> dict[str, object]:
     }
 
 
-def run(program: str, brokers: int, topics: int, partitions: int) -> Run:
-    with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
-        json.dump(scenario(brokers, topics, partitions), file)
-        file.flush()
-        process = subprocess.Popen([program, "run", file.name], stdout=subprocess.PIPE, text=True)
+def measure(program: str, story: object, command: tuple[str, ...] = ("test",)) -> Run:
+    """Times a command. `test` simulates once, whereas `run` may simulate again to prove a cause or a timeout."""
+    with tempfile.TemporaryDirectory() as folder:
+        Path(folder, "story.json").write_text(json.dumps(story))
+        words = [os.path.abspath(program), *command, "story.json"]
+        process = subprocess.Popen(words, cwd=folder, stdout=subprocess.PIPE, text=True)
         output = process.stdout.read() if process.stdout else ""
         _, status, usage = os.wait4(process.pid, 0)
     events = re.search(r"([\d,]+) events", output)
     if status != 0 or events is None:
-        sys.exit(f"{brokers} brokers with {partitions} partitions: the run failed\n{output[-500:]}")
+        sys.exit(f"`{command[0]}` failed for {json.dumps(story)[:200]}\n{output[-500:]}")
     return Run(usage.ru_utime + usage.ru_stime, usage.ru_maxrss / 1024, int(events[1].replace(",", "")))
 
 
 def row(program: str, brokers: int, topics: int, partitions: int) -> str:
-    done = run(program, brokers, topics, partitions)
+    done = measure(program, scenario(brokers, topics, partitions))
     return (
         f"| {brokers} | {partitions:,} | {done.events:,} | {done.seconds:.2f} s | {done.megabytes:,.0f} MB "
         f"| {1e6 * done.seconds / done.events:.1f} µs |"
