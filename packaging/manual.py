@@ -1,18 +1,13 @@
 #!/usr/bin/env python3
-"""The manual page, made of what the program says of itself: `manual.py PROGRAM`.
-
-Prints whether packaging/fencepost.1 is that page. ACCEPT=1 writes it anew.
-"""
+"""Prints the manual page, which is made of the program's help: `manual.py [EMULATOR] PROGRAM`."""
 
 from __future__ import annotations
 
 import os
-import pathlib
 import re
 import subprocess
 import sys
 
-PAGE = pathlib.Path(__file__).resolve().parent / "fencepost.1"
 # Every other heading of the top-level help is a group of commands.
 NOT_COMMANDS = ["", "Options:", "Exit codes:", "First steps:"]
 
@@ -36,11 +31,10 @@ The program looks for them in the working directory, then in its own folder and 
 """
 
 
-def help_of(program: str, *words: str) -> list[str]:
+def help_of(program: list[str], *words: str) -> list[str]:
     """The lines of a command's help."""
     environment = {**os.environ, "LC_ALL": "C.UTF-8", "COLUMNS": "100"}
-    told = subprocess.run([program, *words, "--help"], capture_output=True, text=True, check=True, env=environment)
-    return told.stdout.splitlines()
+    return subprocess.check_output([*program, *words, "--help"], encoding="utf-8", env=environment).splitlines()
 
 
 def escaped(text: str) -> str:
@@ -78,7 +72,7 @@ def examples(lines: list[str]) -> list[str]:
     return [".PP", ".nf", *[escaped(line.strip()) for line in lines], ".fi"]
 
 
-def about_command(program: str, name: str) -> list[str]:
+def about_command(program: list[str], name: str) -> list[str]:
     """The part of one command."""
     said = sections(help_of(program, name))
     first, usage, *prose = [line for line in said.pop("") if line]
@@ -90,7 +84,7 @@ def about_command(program: str, name: str) -> list[str]:
     return page
 
 
-def page_of(program: str) -> str:
+def page_of(program: list[str]) -> str:
     """The whole page."""
     said = sections(help_of(program))
     about = [line for line in said[""] if line and not line.startswith("Usage:")]
@@ -112,17 +106,5 @@ def page_of(program: str) -> str:
     return "\n".join(page) + "\n"
 
 
-def main() -> int:
-    """Compare, or write."""
-    page = page_of(os.path.abspath(sys.argv[1]))
-    if PAGE.exists() and PAGE.read_text(encoding="utf-8") == page:
-        return 0
-    if os.environ.get("ACCEPT") == "1":
-        PAGE.write_text(page, encoding="utf-8")
-        return 0
-    print("packaging/fencepost.1 differs from the program's help; ACCEPT=1 writes it again")
-    return 1
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    sys.stdout.buffer.write(page_of([*sys.argv[1:-1], os.path.abspath(sys.argv[-1])]).encode())

@@ -16,8 +16,24 @@ install_subdir(
 )
 install_subdir('../jvm', install_dir: share)
 
-# The manual is made of what the program says of itself (manual.py); a completion asks it for the rest.
-install_man('fencepost.1')
+# The manual page is made of the program's help, so a program for another machine needs an emulator.
+emulator = get_option('emulator') == '' ? [] : [get_option('emulator')]
+manual = {
+  'output': 'fencepost.1',
+  'command': [find_program('python3'), files('manual.py'), emulator, fencepost],
+  'capture': true,
+  'install': true,
+  'install_dir': (get_option('python_module').enabled() ? in_wheel / 'man' : get_option('mandir')) / 'man1',
+}
+manual_page = []
+is_built = get_option('program') == ''
+if is_built and (emulator != [] or not meson.is_cross_build())
+  manual_page = custom_target(kwargs: manual)
+elif not is_built and run_command('sh', '-c', '"$@" --version', 'sh', emulator, fencepost, check: false).returncode() == 0
+  configure_file(kwargs: manual)
+else
+  warning('The program does not run here, so the manual page is left out. -Demulator=COMMAND can run it.')
+endif
 install_data(
   'completions/fencepost',
   install_dir: get_option('datadir') / 'bash-completion' / 'completions',

@@ -35,8 +35,8 @@ COVERED = {
     "threads": ("sim/run/experiment/",),
     "virtual": ("jvm/", "python/fencepost/rehearse/virtual/", "tests/jvm/"),
 }
-# These change along with sources of any kind.
-GENERATED = ("packaging/fencepost.1", "tests/linting/tidied.txt")
+# This file changes along with sources of any kind.
+GENERATED = "tests/linting/tidied.txt"
 
 
 def git(*words: str) -> str:
@@ -54,7 +54,7 @@ def changed_paths() -> list[str]:
 def check_for(path: str) -> str:
     """Returns the check with the longest matching beginning, or ""."""
     matches = [(len(start), check) for check, starts in COVERED.items() for start in starts if path.startswith(start)]
-    return "" if not matches or path in GENERATED or path.endswith(".md") else max(matches)[1]
+    return "" if not matches or path == GENERATED or path.endswith(".md") else max(matches)[1]
 
 
 def choose(paths: list[str], number: int, turns: list[str]) -> str:

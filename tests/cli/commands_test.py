@@ -4,7 +4,6 @@
 import glob
 import json
 import os
-import pty
 import re
 import shutil
 import subprocess
@@ -17,7 +16,7 @@ from tap import has, same
 
 CLEAN = {k: v for k, v in os.environ.items() if k not in ("NO_COLOR", "FORCE_COLOR", "CLICOLOR_FORCE", "CI")}
 PLACE = Place(sys.argv[1], CLEAN)
-run, read, write = PLACE.run, PLACE.read, PLACE.write
+run, read, write, on_terminal = PLACE.run, PLACE.read, PLACE.write, PLACE.on_terminal
 
 
 def library(name):
@@ -431,33 +430,9 @@ def test_documented_exit_codes():
     same(re.findall(in_table, source("docs/reference/commands.md"), re.M), rows)
     pages = glob.glob(os.path.join(ROOT, "docs", "**", "*.md"), recursive=True) + glob.glob(os.path.join(ROOT, "*.md"))
     same([os.path.basename(page) for page in pages if "| exit code |" in source(page).lower()], ["commands.md"])
-    manual = source("packaging", "fencepost.1").split(".SH EXIT STATUS\n")[1].split(".SH")[0]
+    page = subprocess.check_output([sys.executable, os.path.join(ROOT, "packaging", "manual.py"), PLACE.program])
+    manual = page.decode().split(".SH EXIT STATUS\n")[1].split(".SH")[0]
     same(re.findall(r"^\.B (\d+)\n(.+?): (.+)$", manual, re.M), rows)
-
-
-def on_terminal(arguments, env=None, rows_columns=None):
-    """Standard output and standard error are one terminal."""
-    import fcntl
-    import struct
-    import termios
-    ours, theirs = pty.openpty()
-    if rows_columns:
-        fcntl.ioctl(theirs, termios.TIOCSWINSZ, struct.pack("HHHH", *rows_columns, 0, 0))
-    process = subprocess.Popen([PLACE.program, *arguments], cwd=PLACE.name, env={**CLEAN, "TERM": "xterm", **(env or {})},
-                               stdin=subprocess.DEVNULL, stdout=theirs, stderr=theirs)
-    os.close(theirs)
-    output = b""
-    while True:
-        try:
-            part = os.read(ours, 65536)
-        except OSError:  # the other side is closed
-            break
-        if not part:
-            break
-        output += part
-    os.close(ours)
-    process.wait(timeout=60)
-    return output.decode("utf-8", "replace")
 
 
 def test_colour():

@@ -90,6 +90,7 @@ def test_finished_program():
     subprocess.run(["meson", "setup", folder, ROOT, f"-Dprogram={PROGRAM}"], check=True, capture_output=True)
     packed = Place(installed_from(folder, HOST.path("packed-tree")))
     Installed(packed.run, packed.name).tells_the_readme()
+    has(source(os.path.dirname(packed.program), "../share/man/man1/fencepost.1"), ".SS fencepost why")
 
 
 def test_version():

@@ -36,6 +36,7 @@ test(
   'installed',
   python,
   args: [files('installed_test.py'), fencepost, meson.project_build_root()],
+  depends: manual_page,
   protocol: 'tap',
   workdir: source_root,
   timeout: 300,
@@ -45,12 +46,12 @@ test(
   'docs_commands',
   python,
   args: [files('docs_commands_test.py'), fencepost, meson.project_build_root()],
+  depends: manual_page,
   protocol: 'tap',
   workdir: source_root,
   timeout: 300,
   suite: 'unit',
 )
-test('the manual is current', python, args: [files('../../packaging/manual.py'), fencepost], suite: 'lint')
 
 # The player of `rehearse`, without Java.
 foreach area : ['invariants', 'overlaps', 'parts', 'saved_logs', 'virtual']

@@ -1,10 +1,14 @@
 """A folder of its own for the program under test, and calls of it from there. The folder goes when the tests end."""
 
+import fcntl
 import os
+import pty
 import re
+import struct
 import subprocess
 import sys
 import tempfile
+import termios
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 LIBRARY = os.path.join(ROOT, "scenarios", "library")
@@ -57,6 +61,27 @@ class Place:
         result.out = result.stdout.decode("utf-8")
         result.err = result.stderr.decode("utf-8")
         return result
+
+    def on_terminal(self, arguments, env=None, rows_columns=None):
+        """Standard output and standard error are one terminal."""
+        ours, theirs = pty.openpty()
+        if rows_columns:
+            fcntl.ioctl(theirs, termios.TIOCSWINSZ, struct.pack("HHHH", *rows_columns, 0, 0))
+        process = subprocess.Popen([self.program, *arguments], cwd=self.name, env={**self.env, "TERM": "xterm", **(env or {})},
+                                   stdin=subprocess.DEVNULL, stdout=theirs, stderr=theirs)
+        os.close(theirs)
+        output = b""
+        while True:
+            try:
+                part = os.read(ours, 65536)
+            except OSError:  # the other side is closed
+                break
+            if not part:
+                break
+            output += part
+        os.close(ours)
+        process.wait(timeout=60)
+        return output.decode("utf-8", "replace")
 
 
 if __name__ == "__main__":
