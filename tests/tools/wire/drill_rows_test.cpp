@@ -101,6 +101,20 @@ TEST_CASE("a program that exits early must read as much as in the first row") {
   }
 }
 
+TEST_CASE("a service must not exit early, even with 0") {
+  for (const bool exits_in_first_row : {false, true}) {
+    ServedCluster served;
+    wire::Habits habits;
+    habits.exits = exits_in_first_row;
+    habits.end = model::seconds(30);
+    begin_row(served, Failure::crash, habits);
+    served.write(1, batch_with({"a"}));
+    served.cluster.session().command_exit = 0;
+    served.finish();
+    CHECK((served.outcome.verdict == Verdict::not_met) == !exits_in_first_row);
+  }
+}
+
 TEST_CASE("a row with fewer distinct records is undecided, and an endless writer never shows that none is missing") {
   const auto write = [](ServedCluster& served, int distinct) {
     for (int i = 0; i < 20; ++i) served.write(1, batch_with({std::to_string(i % distinct)}, i));
