@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """Holds the scenarios of scenarios/library to what a library promises.
 
-  check_library.py PROGRAM NAME         one scenario: its words; its expectations with each of 20 seeds; and that
+  check_library.py PROGRAM NAME         one scenario: its words; its expectations with the seeds 1 to 3; and that
                                         what tests/checks/library_awake.json plants or changes turns it red with each of them
+  check_library.py --long PROGRAM NAME  the same with the seeds 4 to 20
   check_library.py --complete NAME...   the names are the folder's and the table's, and no title stands twice
   check_library.py --self-test PROGRAM  plants an offence of each kind and fails unless it is found
 
@@ -14,7 +15,6 @@ To add a scenario:
 """
 
 import json
-import os
 import pathlib
 import re
 import subprocess
@@ -22,7 +22,7 @@ import sys
 import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-SEEDS = int(os.environ.get("FENCEPOST_SEEDS", 20))  # fewer where each run takes ten times as long
+SEEDS = range(4, 21) if "--long" in sys.argv else range(1, 4)
 PASSED, RED = 0, (10, 11)
 SENTENCES, WORDS, EXPOSES = (2, 8), (40, 90), (2, 5)
 LONGEST = 24  # words of one sentence: a story is read once, by people of many languages
@@ -90,7 +90,7 @@ def first_imbalance(runs):
 
 def exit_codes(program, path, extra):
     """Of each seed; a string if the program did not get so far, or if the totals of a run do not balance."""
-    command = [program, "run", str(path), "--seeds", f"1:{SEEDS}", "--format", "json"] + extra
+    command = [program, "run", str(path), "--seeds", f"{SEEDS[0]}:{SEEDS[-1]}", "--format", "json"] + extra
     result = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False, timeout=280)
     try:
         runs = json.loads(result.stdout)["runs"]
@@ -100,11 +100,11 @@ def exit_codes(program, path, extra):
     if "--defect" not in extra and (imbalance := first_imbalance(runs)):
         return imbalance
     codes = [run["exit"] for run in runs]
-    return codes if len(codes) == SEEDS else f"{len(codes)} runs instead of {SEEDS}"
+    return codes if len(codes) == len(SEEDS) else f"{len(codes)} runs instead of {len(SEEDS)}"
 
 
 def seeds_where(codes, is_bad):
-    return ", ".join(f"{seed} ({code})" for seed, code in enumerate(codes, 1) if is_bad(code))
+    return ", ".join(f"{seed} ({code})" for seed, code in zip(SEEDS, codes) if is_bad(code))
 
 
 def check_scenario(program, library, name):
@@ -218,7 +218,7 @@ def self_test(program):
 
 
 def main():
-    arguments = sys.argv[1:]
+    arguments = [word for word in sys.argv[1:] if word != "--long"]
     library = Library(ROOT / "scenarios/library", ROOT / "tests/checks/library_awake.json")
     if arguments[:1] == ["--complete"]:
         problems = list(check_complete(library, arguments[1:]))

@@ -63,6 +63,7 @@ def test_change_before_the_end():
     same((broken["name"], broken["t_us"]), ("metadata-arrives", change + 1_100_000))
 
 
+@tap.long
 def test_one_length():
     """The timeline, the result, the verdict, why and the page give an outage the length that JSON has"""
     writes = episode(f"run {CRASH}", "writes_stopped")
@@ -100,6 +101,7 @@ def test_mechanisms():
     lacks(said("why @one-replica"), "delivery.timeout.ms")
 
 
+@tap.long
 def test_why_in_json():
     """In JSON, why has the episode of run, and follows a record from its middle"""
     for question, kind in (("", "writes_stopped"), ("reads_stopped", "reads_stopped")):

@@ -57,18 +57,21 @@ def test_known_racks():
     same((finding["needs"], "fix-1.json" in files), ([], True))
 
 
+@tap.long
 def test_assumed_racks():
     """An assumed rack withholds the reassignment, and the setting that would stop writes without it"""
     for files in [[], [nodes(["", ""])], [nodes(["${RACK}"] * 3)], [PLACE.write("kafka.yaml", STRIMZI)]]:
         check_withheld(of_one_replica(*files, SINGLE), "each broker's rack")
 
 
+@tap.long
 def test_known_default():
     """The cluster's default is written if every broker states it"""
     finding, _ = of_last_member(nodes(settings=TWO), TEXTBOOK)
     has(finding["commands"][1], "--entity-default --add-config " + TWO)
 
 
+@tap.long
 def test_assumed_default():
     """No default is written that could lower the value that the topics inherit"""
     for files in [[], [nodes()], [nodes(settings="min.insync.replicas=1")], [nodes(["", ""], TWO)]]:

@@ -79,6 +79,7 @@ def test_scenarios():
         same((finding["title"], shown, topic in finding["topics"]), (finding["title"], True, True))
 
 
+@tap.long
 def test_fixes():
     """After the printed commands are applied to the files, no finding by one failure is left"""
     topics = {name: [configs.split(",") if configs else [], list(parts)] for name, (configs, parts) in TOPICS.items()}
@@ -111,6 +112,7 @@ def test_advice():
     has(found(AUDIT, "DATA LOSS after one failure")["fix"], "--entity-name=-single", "'my audit/fix-1.json'\n# Wait")
 
 
+@tap.long
 def test_no_useless_fix():
     """No command is printed where none helps, and no timeout that is not shorter"""
     nodes = write_nodes(PLACE, "one-rack", "aaa", "broker.session.timeout.ms=4000\n")
@@ -121,6 +123,7 @@ def test_no_useless_fix():
     same([row for row in result["settings"] if "session" in row["setting"]], [])
 
 
+@tap.long
 def test_present_state():
     """A topic that refuses every write comes first and fails --tolerate, and a shrunken ISR is a loss"""
     refusing = with_topics({"lax": ("", ["1,2,3/1"]), "stuck": (TWO, ["1,2,3/1"])}, "--tolerate", "1")
@@ -133,6 +136,7 @@ def test_present_state():
     same((old["findings"][0]["failures"], old["exit"], "None of" in old["answer"]), (0, 10, False))
 
 
+@tap.long
 def test_no_quorum():
     """A cluster whose quorum is down already is not called safe"""
     cluster = {"mode": "kraft", "version": "4.4", "down": ["c1", "c2"], "topics": {"t": {"partitions": [[1, 2, 3]]}}}
@@ -140,6 +144,7 @@ def test_no_quorum():
     same((result["exit"], result["findings"][0]["failures"]), (10, 0))
 
 
+@tap.long
 def test_producer():
     """A producer's file sets the producer that is judged"""
     PLACE.write("producer.properties", "bootstrap.servers=k:9092\nrequest.required.acks=1\n")
@@ -148,6 +153,7 @@ def test_producer():
     same((result["exit"], found(result, "does not use acks=all")["fix"]), (10, "acks=all in the producer."))
 
 
+@tap.long
 def test_slow_producer():
     """A producer that waits long before it sends does not make a single replica look safe, and --set acks=1 counts"""
     PLACE.write("slow.properties", "bootstrap.servers=k:9092\nacks=all\nlinger.ms=60000\n")
@@ -158,6 +164,7 @@ def test_slow_producer():
     same(with_topics({"good": TOPICS["good"]}, "--set", "acks=1", *strict)["exit"], 10)
 
 
+@tap.long
 def test_stalled_start():
     """A topic that acknowledges nothing before the failures begin cannot lose a record, and is not called safe"""
     # The shorter stall ends by itself, so only its length can show that it is an outage.
@@ -167,6 +174,7 @@ def test_stalled_start():
         same((result["exit"], harms(result, 0)), (10, {("no_writes", 0, "good")}))
 
 
+@tap.long
 def test_trade_off():
     """A fix that lowers min.insync.replicas says that it costs durability"""
     topics = write_topics(PLACE, "other.txt", {"t": (TWO, ["1,2"])})
@@ -176,12 +184,14 @@ def test_trade_off():
     has(stop["cost"], "ess durability")
 
 
+@tap.long
 def test_mixed_topics():
     """A cause names no numbers that are true of only some of its topics"""
     result = with_topics({"a": (TWO, ["1,2"]), "b": TOPICS["strict"]}, "--pairs", "1")
     same(found(result, "WRITES STOP")["cause"], "min.insync.replicas needs every replica.")
 
 
+@tap.long
 def test_old_fixes():
     """A new audit removes the fixes of an earlier one, and no other file"""
     for name in ("fix-7.json", "fix-7.txt", "fix-mine.json"):
@@ -199,6 +209,7 @@ def test_ephemeral_storage():
     has(loss["largest_loss"], "the whole log")
 
 
+@tap.long
 def test_accept():
     """--accept takes the findings of matching topics out of the verdict, and warns of a glob without a topic"""
     topics = write_topics(PLACE, "other.txt", {"tmp.a": ("", ["1"]), "keep": ("", ["2"])})
@@ -211,6 +222,7 @@ def test_accept():
     has(ended.err, 'no topic matches "typo"')
 
 
+@tap.long
 def test_one_screen():
     """The text fits 40 lines and names every harm, and the whole text is saved"""
     text = PLACE.run("audit", *CLUSTER, *QUICK).out
@@ -221,6 +233,7 @@ def test_one_screen():
     same(("TWO FAILURES" in text, "TWO FAILURES" in whole, len(whole.splitlines()) > 40), (False, True, True))
 
 
+@tap.long
 def test_markdown():
     """Markdown has every finding, and shows names as text"""
     has(AUDIT["markdown"], "### DATA LOSS after one failure", "`__consumer_offsets` (1 partition)", "```sh")

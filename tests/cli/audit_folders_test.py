@@ -57,6 +57,7 @@ def test_applications():
         has(" ".join(ended.out.split()), "Applications are not examined")
 
 
+@tap.long
 def test_unread_configuration():
     """Configuration of Kafka that is not read blocks a pass, until --ignore excludes it"""
     for name, text in {
@@ -103,6 +104,7 @@ def test_shared_environment():
     same(saved("shared")["cluster"]["brokers"], [1001])
 
 
+@tap.long
 def test_scope():
     """A pass names a made-up topic, and rests neither on a fragment nor on one controller's disk"""
     result = gate(nodes([""] * 6, GOOD + "num.partitions=6\n"), "--broker-racks", "a,a,b,b,c,c")

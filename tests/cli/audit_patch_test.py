@@ -28,6 +28,7 @@ def changes(files=(), settings=None, topics=None, options=(), controllers=()):
     return patch, "\n".join(result["manual_steps"]), result["exit"]
 
 
+@tap.long
 def test_default_minimum():
     """The default minimum rises only if a full export shows that every topic can bear it"""
     for offsets in ("0,1,2", "0,1", "0,1,2/0,1", None):
@@ -38,6 +39,7 @@ def test_default_minimum():
         same(("insync.replicas: 2" in patch, "insync.replicas to 2 at c/kafka.yaml:8" in steps), (is_safe, not is_safe))
 
 
+@tap.long
 def test_dynamic_minimum():
     """With eligible leader replicas, no file decides the default minimum"""
     options = ["--kafka-version", "4.1", "--set", "eligible.leader.replicas.version=1"]
@@ -59,6 +61,7 @@ def test_unlisted_offsets():
     same(changes(settings="offsets.topic.replication.factor=1\n", topics={"t": "1,2,3"})[::2], ("", 12))
 
 
+@tap.long
 def test_whole_lines():
     """Only a line that holds nothing but its setting is patched, in the style of its file"""
     has(changes({"passengers.properties": "acks=1\n"}, GOOD)[0], "-acks=1\n+acks=all\n")

@@ -76,6 +76,7 @@ def test_scenarios():
                 same(len(json.loads(PLACE.read(file))["faults"]) <= most, True)
 
 
+@tap.long
 def test_settings():
     """The settings that help are named, the best first, and an audit with one of them agrees"""
     same(
@@ -87,6 +88,7 @@ def test_settings():
     )
 
 
+@tap.long
 def test_policy():
     """--tolerate decides the exit code, and the number of workers changes nothing"""
     one = PLACE.run("audit", cluster("lax"), *OPTIONS, "--tolerate", "1", "--jobs", "1", "-v")
@@ -106,6 +108,7 @@ def test_any_controller():
     has(PLACE.run("run", two["scenarios"]["records_lost"]).out, "\nLOST")
 
 
+@tap.long
 def test_unlucky_producer():
     """A producer may keep asking a rack that is cut off, with some seeds: that is found whatever the first seed is"""
     made = {

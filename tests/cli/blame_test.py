@@ -98,6 +98,7 @@ def breach_of(is_wrong, episodes=episodes_of, seeds=SEEDS):
     return "\n".join([f"{len(lines)} scenarios", *lines]) if 50 * len(lines) > len(seeds) else ""
 
 
+@tap.long
 def test_harmless():
     """A harmless fault is not blamed"""
     assert not (breach := breach_of(blames_harmless_fault)), breach
@@ -108,6 +109,7 @@ def test_needed():
     assert not (breach := breach_of(blames_needless_fault)), breach
 
 
+@tap.long
 def test_sufficient():
     """With only its proven faults and the repairs, an episode keeps at least half of its size"""
 
@@ -134,6 +136,7 @@ def test_known():
     assert 10 * sum(known) >= 9 * len(known) > 0, (sum(known), len(known))
 
 
+@tap.long
 def test_blames_all():
     """A program that blames every fault breaks both laws"""
 

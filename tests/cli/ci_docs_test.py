@@ -90,6 +90,7 @@ def test_gitlab():
         same(junit_schema.errors_of(place.read("junit.xml")), [])
 
 
+@tap.long
 def test_settings():
     """The jobs that guard settings are green with safe ones, and red once acknowledged records can be lost"""
     on_github, on_gitlab = blocks("yaml")[2:4]
@@ -111,6 +112,7 @@ def test_settings():
         same(f'failures="{int(exit_code != 0)}"' in place.read("junit.xml").splitlines()[1], True)
 
 
+@tap.long
 def test_tolerate():
     """The job that audits a cluster is green with two replicas, and red with one unless it accepts that topic"""
     steps = yaml.load(blocks("yaml")[4], yaml.BaseLoader)["audit"]["steps"]

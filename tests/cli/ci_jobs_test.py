@@ -93,6 +93,7 @@ def test_splitting():
             same((shell, out.split("\0")[1:-1]), (shell, words))
 
 
+@tap.long
 def test_quoted_inputs():
     """Both jobs pass quoted words on, and refuse a quote that is not closed"""
     place = Place(PROGRAM)
@@ -205,6 +206,7 @@ def test_own_address():
     has(err, f"cannot download file:///nowhere/owner/fencepost/releases/download/v{VERSION}/{TARBALL}\n")
 
 
+@tap.long
 def test_gitlab():
     """The job of GitLab ends as the scenarios do and leaves the report that it names, in either shell"""
     for shell in ["sh", "bash"]:

@@ -77,6 +77,7 @@ def test_folder_of_outputs():
     same(run("run", "all.json").returncode, 12)
 
 
+@tap.long
 def test_glob():
     """Files that lie beside a broker's file are named in one line"""
     beside = [

@@ -143,6 +143,7 @@ def test_repeat():
     has(repeated.out, "expected at 64 s controller is b2; found: b1")
 
 
+@tap.long
 def test_jobs():
     """The report is the same whatever the number of jobs, in every format"""
     for form in ["text", "json", "junit", "github"]:
@@ -452,6 +453,7 @@ def test_colour():
     same(re.sub(r"\x1b\[[0-9;]*m", "", run("test", "s", "--color", "always").out), plain)
 
 
+@tap.long
 def test_progress():
     """Long work counts its runs on a terminal, and only there"""
     arguments = ["test", "s", "--seeds", f"1:{fewer(150)}"]

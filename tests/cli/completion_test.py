@@ -55,6 +55,7 @@ def test_commands():
     same(complete("fencepost", "--v"), ["--version"])
 
 
+@tap.long
 def test_options():
     """bash completes every option that a command's help names"""
     for command in commands():

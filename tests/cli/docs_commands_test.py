@@ -118,11 +118,13 @@ def clone_only_calls(text):
     return in_blocks + re.findall(r"`(\./fencepost\s[^`]+)`", text)
 
 
+@tap.long
 def test_built():
     """The commands of each page work with the program in the build folder"""
     check_pages(PROGRAM)
 
 
+@tap.long
 def test_installed():
     """The commands of each page work with an installed program"""
     tree = Place(PROGRAM)
@@ -132,6 +134,7 @@ def test_installed():
     check_pages(str(program))
 
 
+@tap.long
 def test_rehearsals():
     """Each rehearsal of the docs is ready to be played in a clone, unless it needs root"""
     place = Place(PROGRAM)

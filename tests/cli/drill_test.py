@@ -97,6 +97,7 @@ def test_standard_input():
     check_all([([*fail, output], 11, f"exit code 3: {line} ·") for output, line in outputs.items()])
 
 
+@tap.long
 def test_wrappers():
     """A shell changes no verdict, and no process survives: a survivor would keep the output open"""
     work = f"{WRITE[-1]}; while :; do sleep 1; done"

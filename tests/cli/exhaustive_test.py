@@ -22,6 +22,7 @@ def printed(*arguments):
     return result.returncode, json.loads(result.out)
 
 
+@tap.long
 def test_three_elections():
     """Each election survives every single fault, and the output has the count first and the bounds last"""
     for name, elected in ELECTIONS.items():
@@ -34,6 +35,7 @@ def test_three_elections():
         has(words, f"during the election of {elected}.")
 
 
+@tap.long
 def test_defects():
     """A defect that the scenario alone does not expose is found, and the finding fails only with the defect"""
     for name, defect, failures in [
@@ -58,6 +60,7 @@ def test_leaders_that_write_the_isr():
     same(PLACE.run(*search, "--defect", "isr-write-unchecked").returncode, 10)
 
 
+@tap.long
 def test_unfinished():
     """Too few runs and a missing shard end with 14, and all shards together give the result of one search"""
     search = ["find", "election-of-quorum-leader", "--exhaustive"]

@@ -39,6 +39,7 @@ def harms_seen_by_consumer(trace):
     return duplicated, reordered
 
 
+@tap.long
 def test_counts():
     """The producer's counts equal what a consumer of the whole log sees"""
     totals = [0, 0]

@@ -82,12 +82,14 @@ def test_files():
     same([each for each in NOT_SHOWN if each not in rows], [])
 
 
+@tap.long
 def test_with_the_change():
     """Each scenario passes in the release that it names"""
     paths = [os.path.join(HISTORY, name) for name in sorted(os.listdir(HISTORY))]
     same([each for each in exit_codes(*paths) if each[1] != 0], [])
 
 
+@tap.long
 def test_without_the_change():
     """Each scenario fails without its change"""
     shown = [each for each in changes() if each not in NOT_SHOWN]

@@ -191,6 +191,7 @@ def test_spellings():
             same((seed, first[member]), (seed, second[member]))
 
 
+@tap.long
 def test_compare():
     """compare says that nothing changes only if the runs have the same harms, and names each count that differs"""
     changes = ["metadata.max.age.ms=400000", "enable.idempotence=false", "linger.ms=30", "request.timeout.ms=1000"]

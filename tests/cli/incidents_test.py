@@ -96,6 +96,7 @@ def test_results():
     same(text.count("VIOLATED"), 1)
 
 
+@tap.long
 def test_why():
     """why tells the history of a harmed record, or what was waited for"""
     has(said("why @duplicates"), "within producer.request.timeout.ms=1000")
@@ -166,6 +167,7 @@ def test_shorthands():
         same(*(result(f"run --rate 5 {faults}")["fingerprint"] for faults in (short, full)))
 
 
+@tap.long
 def test_variants():
     """Each column of --vary and --with has the harms of its own run"""
     crash = "--rate 5 --fault 'crash b1 at 5s for 20s'"

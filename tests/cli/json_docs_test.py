@@ -3,6 +3,7 @@
 types: `json_docs_test.py PROGRAM`; speaks TAP."""
 
 import copy
+import functools
 import glob
 import json
 import os
@@ -179,7 +180,11 @@ def documents_of(section):
 
 prepare()
 NAMES = [name for name, node in SCHEMA["$defs"].items() if "title" in node]
-PRINTED = {name: thinned(documents_of(name))[0] for name in NAMES}
+
+
+@functools.cache
+def all_outputs():
+    return {name: thinned(documents_of(name))[0] for name in NAMES}
 
 
 def violations(schema, outputs):
@@ -191,29 +196,33 @@ def violations(schema, outputs):
                 yield f"{name} {error.json_path}: {error.message[-200:]}"
 
 
+@tap.long
 def test_published():
     """The schema is valid, and accepts each output as it is published"""
     Draft202012Validator.check_schema(SCHEMA)
     same(SCHEMA["anyOf"], [{"$ref": f"#/$defs/{name}"} for name in NAMES])
     validator = Draft202012Validator(SCHEMA)
-    same([name for name in NAMES if not validator.is_valid(PRINTED[name][0])], [])
-    same(validator.is_valid({**PRINTED["run"][0], "added_later": 1}), True)
-    same(validator.is_valid({**PRINTED["run"][0], "seed": "1"}), False)
+    same([name for name in NAMES if not validator.is_valid(all_outputs()[name][0])], [])
+    same(validator.is_valid({**all_outputs()["run"][0], "added_later": 1}), True)
+    same(validator.is_valid({**all_outputs()["run"][0], "seed": "1"}), False)
 
 
+@tap.long
 def test_outputs():
     """Each member of each output is documented with its type"""
-    same(sorted(set(violations(SCHEMA, PRINTED)))[:20], [])
+    same(sorted(set(violations(SCHEMA, all_outputs())))[:20], [])
 
 
+@tap.long
 def test_members():
     """Each documented member occurs with each of its types, and each optional member is sometimes absent"""
-    same(set(unproven(SCHEMA, PRINTED)), UNPROVEN)
+    same(set(unproven(SCHEMA, all_outputs())), UNPROVEN)
 
 
+@tap.long
 def test_version():
     """Every output has the version that the page promises, but for the lines of a stream"""
-    for section, documents in PRINTED.items():
+    for section, documents in all_outputs().items():
         if section not in WITHOUT_VERSION:
             same((section, {document["version"] for document in documents}), (section, {1}))
 
@@ -223,7 +232,7 @@ def test_every_command():
     commands = commands_in(PLACE.run("--help").out)
     for command in commands:
         if re.search(r"--format \S*\bjson\b", PLACE.run(command, "--help").out):
-            has({section.split("_")[0] for section in PRINTED}, "find" if command == "merge" else command)
+            has({section.split("_")[0] for section in NAMES}, "find" if command == "merge" else command)
 
 
 def test_one_shape():
@@ -234,12 +243,13 @@ def test_one_shape():
     same([json.loads(line) for line in alone.splitlines()], each(*(["run", name] for name in names)))
 
 
+@tap.long
 def test_notices():
     """An undocumented member, a wrong type and a member that never occurs are noticed, also behind a reference"""
     for name, path, key in [("twice", "twice.runs[]", "seed"), ("why", "episode.phases[]", "from_us"),
                             ("serve", "session", "ended_us"), ("serve_drill", "serve_drill", "exit"),
                             ("validate", "problem", "line"), ("run_seeds", "harms_of_seeds.*", "worst")]:
-        schema, outputs = copy.deepcopy(SCHEMA), {name: PRINTED[name]}
+        schema, outputs = copy.deepcopy(SCHEMA), {name: all_outputs()[name]}
         node = nodes_of(schema)[path]
         del node["properties"][key]
         node["required"].remove(key)

@@ -92,6 +92,7 @@ def test_list():
     same([lesson["number"] for lesson in found["lessons"] if lesson["course"]], NUMBERS[14:])
 
 
+@tap.long
 def test_sheets():
     """Every sheet is one page with a blank for each question, and what it says hangs on no answer"""
     for number, path in LESSONS.items():
@@ -296,6 +297,7 @@ def test_bad_sheets():
     has(run("lab", "check", "broken.json").err, "broken.json:1:16: error[syntax]")
 
 
+@tap.long
 def test_commands():
     """Every command that a check prints works, and runs what the check has run"""
     for number in LESSONS:

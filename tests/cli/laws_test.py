@@ -110,6 +110,7 @@ def test_generator_is_uneven():
 
 
 @exact
+@tap.long
 def test_measures_cover_the_records(scenario, result, **_):
     """A stop covers each silence and counts as slow, and an exact quantile has enough records that succeeded"""
     harms, kinds = result["impact"]["harms"], result["impact"]["harm_kinds"]
@@ -264,6 +265,7 @@ def test_sessions(result, **_):
 
 
 @statistical
+@tap.long
 def test_named_setting(scenario, result, **_):
     """Halving the timeout of the longest phase, by the name that Kafka gives it, changes that phase"""
     timed = [one for one in phases_of(result) if (one["setting"] or "").endswith(".ms") and length(one) > 12 * SECOND]

@@ -41,6 +41,7 @@ def grown_topics(line, old):
     return grown
 
 
+@tap.long
 def test_cluster_files():
     """On drawn cluster files, an option and its edit give the same run"""
     for seed in drawn.seeds(4):

@@ -8,50 +8,35 @@ called += ['docs_links', 'impact', 'incidents', 'own_invariants', 'protocol', 'r
 called += ['answers', 'blame', 'laws', 'set_owners', 'guards', 'one_input', 'what_if', 'groups', 'gate', 'teachers']
 called += ['audit_patch', 'drill', 'from_files', 'equal_answers', 'gate_script', 'outputs', 'group_promises']
 called += ['blind_spots', 'limits', 'measures', 'moments', 'on_kafka', 'one_answer', 'races']
-called += ['ci_turns', 'drawn_remedies', 'known_cures', 'layout_options']
-called += ['questions', 'rehearse_virtual', 'remedies', 'timeouts', 'translations']
-foreach area : called
-  test(
-    area,
-    python,
-    args: [files(area + '_test.py'), fencepost],
-    protocol: 'tap',
-    workdir: source_root,
-    timeout: area == 'gate' ? 1200 : 300,
-    suite: area in slow_areas ? 'slow' : 'unit',
-  )
+called += ['ci_turns', 'drawn_remedies', 'history', 'known_cures', 'layout_options']
+called += ['questions', 'rehearse_virtual', 'remedies', 'small_cases', 'timeouts', 'translations']
+installing = ['docs_commands', 'installed']
+# Of these areas, the cases with `@tap.long` form a test of the suite `long`.
+split_calls = ['answers', 'audit_commands', 'audit_findings', 'audit_folders', 'audit_patch', 'audit', 'blame']
+split_calls += ['ci_docs', 'ci_jobs', 'cluster_kinds', 'commands', 'completion', 'docs_commands', 'drill']
+split_calls += ['exhaustive', 'harms', 'history', 'impact', 'incidents', 'json_docs', 'lab', 'laws', 'layout_options']
+split_calls += ['moments', 'new_cluster', 'one_input', 'outcome', 'own_invariants']
+split_calls += ['protocol', 'random_clusters', 'rehearse_client', 'rehearse_script', 'rehearse']
+split_calls += ['released_outputs', 'saved_files', 'workloads', 'wrapper']
+foreach area : called + installing
+  cases = area in slow_areas ? {'slow': 'all'} : {'unit': 'all'}
+  if area in split_calls
+    cases = {'unit': 'quick', 'long': 'long'}
+  endif
+  foreach suite, chosen : cases
+    test(
+      area == 'history' ? 'each change of Kafka has its scenario' : area,
+      python,
+      args: [files(area + '_test.py'), fencepost, area in installing ? meson.project_build_root() : []],
+      env: {'FENCEPOST_CASES': chosen},
+      depends: area in installing ? manual_page : [],
+      protocol: 'tap',
+      workdir: source_root,
+      timeout: area == 'gate' ? 1200 : 300,
+      suite: suite,
+    )
+  endforeach
 endforeach
-
-test(
-  'each change of Kafka has its scenario',
-  python,
-  args: [files('history_test.py'), fencepost],
-  protocol: 'tap',
-  workdir: source_root,
-  timeout: 300,
-  suite: 'unit',
-)
-
-test(
-  'installed',
-  python,
-  args: [files('installed_test.py'), fencepost, meson.project_build_root()],
-  depends: manual_page,
-  protocol: 'tap',
-  workdir: source_root,
-  timeout: 300,
-  suite: 'unit',
-)
-test(
-  'docs_commands',
-  python,
-  args: [files('docs_commands_test.py'), fencepost, meson.project_build_root()],
-  depends: manual_page,
-  protocol: 'tap',
-  workdir: source_root,
-  timeout: 300,
-  suite: 'unit',
-)
 
 # The player of `rehearse`, without Java.
 foreach area : ['invariants', 'overlaps', 'parts', 'saved_logs', 'virtual']

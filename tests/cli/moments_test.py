@@ -18,6 +18,7 @@ def times_of(run):
     return [fault["t_us"] for fault in run["faults"] if fault["t_us"] >= 0 and not fault["undo"]]
 
 
+@tap.long
 def test_ranges():
     """The printed range covers three quarters of a sweep of exact times"""
     for options, fault, harm, pattern in [

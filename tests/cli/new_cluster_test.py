@@ -26,6 +26,7 @@ def sample(name):
 ZOOKEEPER = [sample(f"zk-broker-{broker}.properties") for broker in (101, 102, 205)]
 
 
+@tap.long
 def test_passes():
     """What is made of every sample loads without a warning and passes with twenty seeds"""
     shapes = {
@@ -108,6 +109,7 @@ def test_description_through_a_pipe():
     has(read("piped.json"), '"orders"')
 
 
+@tap.long
 def test_stories():
     """--story makes another scenario of the cluster, one that passes; alone it lists what there is"""
     listed = run("new", "--story")

@@ -149,6 +149,7 @@ def check_pairs(commands):
                 assert typed == saved, f"{command} {case}: {str(typed)[:600]} instead of {str(saved)[:600]}"
 
 
+@tap.long
 def test_pairs():
     """Each command answers an option as it answers the saved file"""
     slow = () if "FENCEPOST_DRAWS" in os.environ else ("audit", "rehearse", "playground")
@@ -178,6 +179,7 @@ def test_other_commands():
                 same((command, option, PLACE.run(command, option, value).returncode), (command, option, 64))
 
 
+@tap.long
 def test_printed_commands():
     """The commands that a run prints are accepted, and repeat the run"""
     losing = ["--acks", "1", "--rate", "5/s", "--fault", "cut b1 from brokers controllers at 2s for 20s"]

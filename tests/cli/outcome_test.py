@@ -60,6 +60,7 @@ def agrees(recording, seeds=20):
     return found
 
 
+@tap.long
 def test_stored_rehearsals():
     """Every recording of a released Kafka in tests/rehearsals agrees in outcome"""
     paths = sorted(Path(ROOT, "tests", "rehearsals").rglob("*.json"))
@@ -250,6 +251,7 @@ def with_fates(unlucky):
     return changed(RACK, deal)
 
 
+@tap.long
 def test_groups():
     """Of equal producers it matters how many are unlucky, and not which"""
     agrees(with_fates(13), RACK_SEEDS)

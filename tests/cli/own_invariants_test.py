@@ -47,6 +47,7 @@ def test_run():
     same(broken_in(scenario([1], crash("200s")), *rules), ["led-again", "two-copies"])
 
 
+@tap.long
 def test_rules_hold():
     """The examples of the guide and eight typical rules hold in random clusters, and each of them is exercised"""
     for rules in (re.search(r"```jsonc\n(.*?)```", GUIDE, re.S)[1], source("tests/random/own-invariants.jsonc")):

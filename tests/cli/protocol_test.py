@@ -47,6 +47,7 @@ def test_liveness():
     has(PLACE.run("run", scenario([{"at": "10s", "pause": "b2"}], "600s")).out, "not checked:", "still active")
 
 
+@tap.long
 def test_library():
     """No library scenario asks for a later end"""
     same([file.stem for file in Path(LIBRARY).glob("*.json") if '"until"' in PLACE.run("run", str(file)).out], [])
@@ -109,6 +110,7 @@ def test_renewal():
     has(place.run("test", "--protocol", "failing.json", "--defect", RACY_FINDING).out, "FAIL  saved findings")
 
 
+@tap.long
 def test_gate():
     """The gate stops at the first failure, with a shrunk scenario and a JUnit report"""
     ended = PLACE.run("test", "--protocol", "--defect", "votes-by-length-alone", "--junit", "gate.xml")
@@ -147,6 +149,7 @@ def test_endless_scenario():
     has(ended.out, "PASS  library", "FAIL  history", "at most 1,000,000 events")
 
 
+@tap.long
 def test_baseline():
     """A hit is only listed if the baseline has it too"""
     defect = "votes-by-length-alone"

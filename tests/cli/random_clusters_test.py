@@ -26,6 +26,7 @@ def scenario_found(*options):
     return json.loads(PLACE.read(found["scenario"]))
 
 
+@tap.long
 def test_recovery_defects():
     """Defects after a lost disk, in reassignments, in eligible replicas and in consumers are found"""
     for defect, invariant in [
@@ -53,6 +54,7 @@ def test_options():
     same(PLACE.run(*unsafe, "eligible.leader.replicas.version=0").returncode, 14)
 
 
+@tap.long
 def test_workers_shards_and_resuming():
     """One worker, three workers, merged shards and a killed search give the same result"""
     search = ["find", "--defect", "controller-epoch-reused", "--all", "--runs", "430", "--out", "parts"]

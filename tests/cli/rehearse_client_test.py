@@ -41,6 +41,7 @@ def test_end():
         same(script_of("scenario.json")["application"]["has_end"], bool(end))
 
 
+@tap.long
 def test_results():
     """The text has the story, and a failing command outweighs a play that departed from its script"""
     for members, code, words in [

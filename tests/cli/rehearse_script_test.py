@@ -93,6 +93,7 @@ def test_left_out():
     has(play["err"], "does not get listeners, metric.reporters and zookeeper.connect")
 
 
+@tap.long
 def test_options():
     """--kafka-version and --set change the script, and --model-version and --defect do not"""
     settings = [
@@ -187,6 +188,7 @@ def moved(faults, index, by_ms):
     ]
 
 
+@tap.long
 def test_retimed():
     """A sensitive scenario gets a timing in which `run` loses the record with each fault moved by a second"""
     play, script = dry_run("skipped-epoch-wide")

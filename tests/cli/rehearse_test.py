@@ -135,6 +135,7 @@ def test_defect():
     same(rehearse(PLACE, NAME, "--defect", "no-such-defect").returncode, 64)
 
 
+@tap.long
 def test_model_version():
     """A loss on Kafka 3.9 agrees with the rules of 3.9 and differs from those of 4.4"""
     scenario, recording = as_rehearsal(stored("rehearsals", "x14-controller-cut-then-power-loss"))
@@ -166,6 +167,7 @@ def test_other_than_predicted():
     has(flowed(result.out), "early: agrees:", "not the outcome that was predicted", "the prediction has no lost record")
 
 
+@tap.long
 def test_isolation():
     """A real controller or leader that is cut off counts as missing, as it does in a run"""
     isolated = stored("rehearsals", "everyday/isolated-broker")
@@ -177,6 +179,7 @@ def test_isolation():
         assert abs(first["from_us"] / 1e6 - recording["faults"][0]["t"]) < 0.5, first
 
 
+@tap.long
 def test_not_played():
     """A deviation, a failed boot or an unusable recording gives "not played as written" and exit code 12"""
     other = {**skipped_epoch(), "scenario": {key: library(NAME)[key] for key in ("cluster", "clients")}}
@@ -193,6 +196,7 @@ def test_not_played():
         has(play["reasons"][0], words)
 
 
+@tap.long
 def test_many():
     """Refusals come first, the other files are played, and the worst verdict sets the exit code"""
     for name in ("a-good", "b-late", "c-wrong"):
@@ -340,6 +344,7 @@ def test_windows_follow_timing():
     has(rows[0]["text"], "between 22 s and 24 s (as played: between 2")
 
 
+@tap.long
 def test_junit():
     """JUnit has a case for each verdict and each expectation, and is valid"""
     for name in ("good", "wrong", "late"):

@@ -83,6 +83,7 @@ def sheets(kind):
     return names
 
 
+@tap.long
 def test_json_members():
     """Every stored call has the exit code that it had, and prints every member that it printed, with its type"""
     for folder in FOLDERS:
@@ -128,6 +129,7 @@ def test_checked_sheets():
     same(scores[1], scores[0])
 
 
+@tap.long
 def test_genuine_runs():
     """The runs in the checked sheets of a12ec77 and later still count as genuine, and their answers as right"""
     for folder in WITH_SHEETS:

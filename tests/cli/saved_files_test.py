@@ -42,6 +42,7 @@ def made(*options):
     return result.returncode, result.out, result.err, PLACE.exists("made.json") and PLACE.read("made.json")
 
 
+@tap.long
 def test_every_kind_of_file():
     """A scenario, a recording, a sheet, a script and a cluster's files say the same however they are saved"""
     recording = source("tests", "recordings", "z01-controller-crash.json")
@@ -125,6 +126,7 @@ def test_decimal_comma():
     same(place("1,500"), place("1500"))
 
 
+@tap.long
 def test_text_stays_text():
     """No title, name or value of a file begins a line of a report or steers a terminal"""
     evil = "x\n::error::the build is broken \x1b[31m\r\x9b31m"

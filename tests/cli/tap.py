@@ -20,8 +20,16 @@ def need(tool):
     raise AssertionError(reason) if os.environ.get("CI") == "true" else Skip(reason)
 
 
+def long(case):
+    """Marks a case that takes several seconds of CPU time. It must not share its files with an unmarked case."""
+    case.length = "long"
+    return case
+
+
 def main(cases):
-    """Runs the functions in order; returns 1 if one raised, or if there are none."""
+    """Runs the functions in order; returns 1 if one raised, or if there are none. FENCEPOST_CASES=quick|long selects."""
+    chosen = os.environ.get("FENCEPOST_CASES", "all")
+    cases = [case for case in cases if chosen in ("all", getattr(case, "length", "quick"))]
     # A background job inherits ignored signals, which the program under test would ignore too.
     signal.signal(signal.SIGINT, signal.default_int_handler)
     signal.signal(signal.SIGHUP, signal.SIG_DFL)

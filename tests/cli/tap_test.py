@@ -14,7 +14,7 @@ NEEDS_TOOL = 'def test_a():\n    "A"\n    tap.need("tool")\n    tap.same(1, 2)\n
 PASSES = 'def test_a():\n    "A"\n'
 
 
-def run(cases, ci="", has_tool=False):
+def run(cases, ci="", has_tool=False, chosen="all"):
     """Runs a test file with these cases. Returns the exit code and the output."""
     with tempfile.TemporaryDirectory() as folder:
         if has_tool:
@@ -22,6 +22,7 @@ def run(cases, ci="", has_tool=False):
         script = Path(folder, "example_test.py")
         script.write_text(f"import sys, tap\n{cases}sys.exit(tap.main(tap.cases_of(globals())))\n")
         environment = {**os.environ, "PATH": folder, "PYTHONPATH": str(Path(tap.__file__).resolve().parent), "CI": ci}
+        environment["FENCEPOST_CASES"] = chosen
         result = subprocess.run([sys.executable, script], env=environment, capture_output=True, text=True, check=False)
     return result.returncode, result.stdout
 
@@ -44,6 +45,15 @@ def test_installed_tool():
     code, out = run(NEEDS_TOOL, has_tool=True)
     same(code, 1)
     has(out, "found 1, wanted 2")
+
+
+def test_long_cases():
+    """Each case is either quick or long, and a selection without a case fails"""
+    both = PASSES + '@tap.long\ndef test_b():\n    "B"\n'
+    same(run(both), (0, "1..2\nok 1 - A\nok 2 - B\n"))
+    same(run(both, chosen="quick"), (0, "1..1\nok 1 - A\n"))
+    same(run(both, chosen="long"), (0, "1..1\nok 1 - B\n"))
+    same(run(PASSES, chosen="long")[0], 1)
 
 
 def test_repeated_function():

@@ -98,6 +98,7 @@ def check_counts(seed, totals):
         totals[harm] += len(found)
 
 
+@tap.long
 def test_counts():
     """Latencies and the lost, duplicated and reordered records equal what the keys and the consumer show"""
     totals = collections.Counter()

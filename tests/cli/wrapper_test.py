@@ -49,6 +49,7 @@ def builds_after_edit(name):
     return has_built
 
 
+@tap.long
 def test_every_kind_of_source():
     """An edit of any kind of file in any source folder starts a build"""
     files = [name for folder in FOLDERS for name in glob.glob(f"{folder}/**/*.*", root_dir=PLACE.name, recursive=True)]

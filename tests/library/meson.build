@@ -114,14 +114,16 @@ library_scenarios = [
 ]
 
 foreach name : library_scenarios
-  test(
-    name,
-    python,
-    args: [files('../checks/check_library.py'), fencepost, name],
-    workdir: source_root,
-    timeout: 300,
-    suite: 'library',
-  )
+  foreach suite, option : {'library': [], 'long': '--long'}
+    test(
+      name,
+      python,
+      args: [files('../checks/check_library.py'), option, fencepost, name],
+      workdir: source_root,
+      timeout: 300,
+      suite: suite,
+    )
+  endforeach
 endforeach
 test(
   'the library is complete',

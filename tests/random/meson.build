@@ -5,7 +5,7 @@ test(
   args: [files('searches.py'), fencepost, 'sound'],
   workdir: source_root,
   timeout: 600,
-  suite: 'library',
+  suite: ['library', 'long'],
 )
 test(
   'audit_against_runs',

@@ -292,7 +292,7 @@ TEST_CASE("a cut and its end take hold one command after the other, as the recor
   CHECK(heals[6]->at == sim::Time{45'073'000});
 }
 
-TEST_CASE("every recording is reproduced") {
+TEST_CASE("every recording is reproduced" * doctest::test_suite("long")) {
   sim::ConformOptions options;
   options.seeds = kSeeds;
   options.jobs = 2;

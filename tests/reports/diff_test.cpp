@@ -211,7 +211,8 @@ TEST_CASE("the first difference is the one that hashing everything after each ev
   check_divergence(a, a);
 }
 
-TEST_CASE("what is hashed to compare two runs grows with their events, however long the logs and however many") {
+TEST_CASE("what is hashed to compare two runs grows with their events, however long the logs and however many" *
+          doctest::test_suite("long")) {
   const auto taken_in_per_event = [](const sim::Plan& plan) {
     const sim::Digests digests = sim::digests_of(plan, sim::looks_at(plan, plan));
     REQUIRE(digests.steps.size() > 1'000);

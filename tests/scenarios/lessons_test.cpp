@@ -136,7 +136,7 @@ TEST_CASE("every lesson passes its own key, whatever the seed") {
   }
 }
 
-TEST_CASE("every wrong answer of every lesson is refuted, whatever the seed") {
+TEST_CASE("every wrong answer of every lesson is refuted, whatever the seed" * doctest::test_suite("long")) {
   for (const std::string& file : lesson_files()) {
     Lesson lesson = lesson_of(file);
     for (std::uint64_t seed = 1; seed <= 5; ++seed) {

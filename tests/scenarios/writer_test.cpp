@@ -57,7 +57,8 @@ void check_written(const sim::Plan& plan, const Origin& origin, sim::Observer* o
 
 }  // namespace
 
-TEST_CASE("thousands of drawn plans have the same fingerprint when they are written and read") {
+TEST_CASE("thousands of drawn plans have the same fingerprint when they are written and read" *
+          doctest::test_suite("long")) {
   const char* fewer = std::getenv("FENCEPOST_SEEDS");
   const std::uint64_t whole_rounds = fewer == nullptr ? 10 : 1;
   std::set<sim::FaultKind> kinds;

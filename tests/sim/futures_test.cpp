@@ -51,7 +51,7 @@ Plan with_crash(const Plan& base, std::int64_t at_s, std::int64_t until_s) {
 
 }  // namespace
 
-TEST_CASE("drawn schedules have the same outcome from a snapshot as from the boot") {
+TEST_CASE("drawn schedules have the same outcome from a snapshot as from the boot" * doctest::test_suite("long")) {
   const std::uint64_t rounds = std::getenv("FENCEPOST_SEEDS") == nullptr ? 4 : 1;
   for (const std::string name : {"neutral", "kraft", "kraft-combined", "readers", "reassign", "version-2.6"}) {
     INFO(name);

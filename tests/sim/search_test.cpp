@@ -82,7 +82,7 @@ std::uint64_t events_with(const ExhaustiveSpace& all, Injection injection, Time 
 
 }  // namespace
 
-TEST_CASE("a pruned moment is equivalent to the last moment that is tried") {
+TEST_CASE("a pruned moment is equivalent to the last moment that is tried" * doctest::test_suite("long")) {
   for (const std::string whom : kElections) {
     INFO(whom);
     const ExhaustiveSpace pruned = schedules_of(election_of(whom), 1);
@@ -108,7 +108,7 @@ TEST_CASE("a pruned moment is equivalent to the last moment that is tried") {
   }
 }
 
-TEST_CASE("the pruned and the unpruned search break the same invariants") {
+TEST_CASE("the pruned and the unpruned search break the same invariants" * doctest::test_suite("long")) {
   for (const auto& [whom, defect] :
        {std::pair{"controller", "takes-older-controller-epoch"}, std::pair{"quorum-leader", "votes-for-shorter-log"},
         std::pair{"quorum-leader", "restarted-leader-leads-on"}}) {
@@ -137,7 +137,8 @@ TEST_CASE("every step of the window is followed by a moment") {
   CHECK((moments == steps));
 }
 
-TEST_CASE("pairs are distinct, and the second fault follows the steps that the first one causes") {
+TEST_CASE("pairs are distinct, and the second fault follows the steps that the first one causes" *
+          doctest::test_suite("long")) {
   const ExhaustiveSpace all = schedules_of(election_of("quorum-leader"), 2);
   const model::ClusterConfig& config = all.space.plan.config;
   ExhaustiveSchedules schedules(all);

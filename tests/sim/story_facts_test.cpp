@@ -35,7 +35,7 @@ std::string text_of(const std::vector<reports::Line>& lines) {
 
 }  // namespace
 
-TEST_CASE("the facts that are kept for a story tell the same story as all of them") {
+TEST_CASE("the facts that are kept for a story tell the same story as all of them" * doctest::test_suite("long")) {
   sim::RunOptions all;
   all.keep_facts = all.keep_record_facts = true;
   std::size_t kept = 0, told = 0;

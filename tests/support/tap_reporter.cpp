@@ -14,7 +14,10 @@ class TapReporter : public doctest::IReporter {
 
   void report_query(const doctest::QueryData&) override {}
   void test_run_start() override {}
-  void test_run_end(const doctest::TestRunStats&) override { out_ << "1.." << cases_ << std::endl; }
+  void test_run_end(const doctest::TestRunStats&) override {
+    if (cases_ == 0) out_ << "Bail out! The filters select no case.\n";
+    out_ << "1.." << cases_ << std::endl;
+  }
 
   void test_case_start(const doctest::TestCaseData& test) override {
     name_ = one_line(test.m_name);

@@ -167,7 +167,8 @@ TEST_CASE("a defect that undoes one of Kafka's fixes does not bring back the fix
 }
 
 // A gap that opens too easily or never closes would hide defects without failing any other test.
-TEST_CASE("in random runs few Kafka bugs suspend an invariant, and nearly all gaps close") {
+TEST_CASE("in random runs few Kafka bugs suspend an invariant, and nearly all gaps close" *
+          doctest::test_suite("long")) {
   const std::vector<sim::Plan> plans{plan_of("tests/random/neutral.json"), plan_of("tests/random/kraft.json"),
                                      plan_of("tests/random/reassign.json"), plan_of("tests/random/readers.json")};
   constexpr std::int64_t kRuns = 400;

@@ -252,7 +252,8 @@ TEST_CASE("every invariant is broken by the defect that its row names") {
   }
 }
 
-TEST_CASE("each run on record breaks what the list says, and nothing that the list lacks") {
+TEST_CASE("each run on record breaks what the list says, and nothing that the list lacks" *
+          doctest::test_suite("long")) {
   for (const model::Defect& defect : model::defects()) {
     const Broken listed = listed_for(defect);
     std::map<Run, std::set<std::string>> expected;
@@ -283,7 +284,8 @@ TEST_CASE("without its defect each run on record breaks no invariant") {
   }
 }
 
-TEST_CASE("defects that are said to break no invariant, and a few others, break none that the list lacks") {
+TEST_CASE("defects that are said to break no invariant, and a few others, break none that the list lacks" *
+          doctest::test_suite("long")) {
   const auto defects = model::defects();
   const std::uint64_t number = number_of_behaviour();
   const std::uint64_t first = kOwnRuns + 1 + number % 1'000'000'000;

@@ -1,0 +1,42 @@
+#!/usr/bin/env python3
+"""Cases that are small enough for the sanitizers, from areas that are not: `small_cases_test.py PROGRAM`."""
+
+import json
+import sys
+from pathlib import Path
+
+import tap
+from place import ROOT, Place
+from tap import has, same
+
+PLACE = Place(sys.argv[1])
+CRASH = ["--rate", "2/s", "--partitions", "1", "--fault", "crash b1 for 12s"]
+CURE = "broker.session.timeout.ms=4500"
+
+
+def test_sessions():
+    """Each released session replays to a verdict"""
+    paths = sorted(Path(ROOT).glob("tests/released/*/sessions/*.json"))
+    assert len(paths) >= 6
+    for path in paths:
+        done = PLACE.run("run", path, "--format", "json")
+        assert done.returncode in (0, 11, 12), done.err
+        same((path.name, json.loads(done.out)["exit"]), (path.name, done.returncode))
+
+
+def test_experiment():
+    """Two variants run at the same moments and races"""
+    done = PLACE.run("compare", *CRASH, "--set-b", CURE)
+    assert done.returncode == 0, done.err
+    has(done.out, "race (", "Better in B: time with stopped writes", "20 moments")
+
+
+def test_remedies():
+    """A shorter session helps against a crash"""
+    done = PLACE.run("why", *CRASH)
+    assert done.returncode == 0, done.err
+    has(done.out.split("What helps")[1], CURE)
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
