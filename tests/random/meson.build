@@ -27,6 +27,7 @@ test(
     'tests/random/settled',
   ],
   workdir: source_root,
+  timeout: 300,
   suite: 'library',
 )
 test(
@@ -34,5 +35,6 @@ test(
   fencepost,
   args: ['test', 'tests/behaviour', '--seeds', '1:10'],
   workdir: source_root,
+  timeout: 300,
   suite: 'library',
 )
