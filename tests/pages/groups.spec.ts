@@ -83,6 +83,7 @@ test('a group shares the partitions, and a crashed member gets the countdown, Sk
   await expectSavedRun(page, [{ ...assigned('reader2', 't-1'), between: ['72s', '80s'] }]);
   await page.getByTitle('t-1 on b1').click();
   await expect(page.locator('.log .commit')).toHaveText(/committed offset [1-9]/);
+  await expect(page.locator('.replica .card', { hasText: 'group coordinator' })).toHaveCount(1);
   await expectClearPicture(page);
   await page.screenshot({ path: picturePath('group-partition') });
 });

@@ -14,7 +14,8 @@ export function Card({ row, hasBadge }: { row: Row; hasBadge: boolean }): JSX.El
   const name = nameOf(sight, row.node);
   // A card has room for the controller epoch only if it has no detail. A zombie's card grows instead.
   const term = hasBadge && (server.zombie ?? !row.detail) ? server.term : undefined;
-  const words = [name, hasBadge && server.badge, row.role, row.term, row.detail, term];
+  const coordinates = hasBadge && server.coordinates;
+  const words = [name, hasBadge && server.badge, row.role, row.term, row.detail, term, coordinates];
   return (
     <Pick class={classes('card', row.look, epochClass(sight, row.epoch))} target={nodeTarget(sight, row.node)}
       label={words.filter(Boolean).join(', ')}>
@@ -25,6 +26,7 @@ export function Card({ row, hasBadge }: { row: Row; hasBadge: boolean }): JSX.El
       <b class="role">{row.role}{row.term && <>, <small>{row.term}</small></>}</b>{' '}
       <span class="detail">{row.detail}</span>{' '}
       {term && <b class="term">{term}</b>}
+      {coordinates && <span class="coordinates"> {coordinates}</span>}
       <Bolt />
     </Pick>
   );

@@ -48,8 +48,7 @@ export interface ReplicaRowProps {
 export function ReplicaRow({ row, columns, isQuorum, line }: ReplicaRowProps): JSX.Element {
   const sight = useSight();
   const rack = sight.data.scene.racks[row.node];
-  const { marks = [], coordinates } = serverOf(sight, row.node);
-  const asides = [...(row.asides ?? []), ...marks];
+  const asides = [...(row.asides ?? []), ...(serverOf(sight, row.node).marks ?? [])];
   const [clients, distant] = [false, true].map((isDistant) => (row.clients ?? [])
     .filter(({ distance }) => Boolean(distance) === isDistant)
     .map((one) => <ClientPill key={one.node} client={one} broker={row.node} />));
@@ -70,7 +69,6 @@ export function ReplicaRow({ row, columns, isQuorum, line }: ReplicaRowProps): J
             {asides.map((text) => <span key={text} class="aside">{text}</span>)}
             {!isQuorum && row.ring && <Timer ring={row.ring} />}
             {fit && clients}
-            {!isQuorum && coordinates && <span class="aside">{coordinates}</span>}
           </div>
         </div>
         {!fit && <div class="clients-below">{clients}</div>}
