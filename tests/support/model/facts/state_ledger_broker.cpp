@@ -284,7 +284,8 @@ Facts BrokerLedger::derive(const BrokerLife& now) const {
   if (life_.busy && now.generation == life_.generation + 1 && now.queued == life_.queued && now.reads_controller) {
     facts.push_back(model::ControllerMoved{life_.epoch});
   }
-  if (zk_closed && now.phase == model::BrokerPhase::loading) facts.push_back(model::StartFailed{});
+  const bool is_starting = now.phase == model::BrokerPhase::connecting || now.phase == model::BrokerPhase::loading;
+  if (zk_closed && is_starting) facts.push_back(model::StartFailed{});
   if (is_stopping && life_.stage == Stage::closing && now.stage == Stage::running) facts.push_back(model::Stopped{});
   for (std::size_t i = 0; i < now.topic_settings.size() && i < life_.topic_settings.size(); ++i) {
     const model::TopicSettings& settings = now.topic_settings[i];
