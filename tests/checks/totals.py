@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
 """Prints `N passed, N failed` for the last `meson test` of each build folder given; 1 when anything failed
-or nothing ran (which counts as one failure). Skipped tests are named only when there are any."""
+or nothing ran (which counts as one failure). Skipped tests are named only when there are any. Each failed
+case of a TAP test is printed first."""
 
 import glob
 import json
 import os
+import re
 import sys
 import xml.etree.ElementTree as ElementTree
 
@@ -34,6 +36,9 @@ def totals(build):
                 continue
             # The name of a suite if it speaks TAP, else of a case.
             name = test["name"]
+            # Meson's --print-errorlogs omits the output of a test that speaks TAP.
+            for case in re.findall(r"^not ok .*(?:\n#.*){0,40}", test.get("stdout", ""), re.M):
+                print(f"{name}: {case}")
             if not any(bad == name or bad.endswith("." + name) for bad in failed_names):
                 failed += 1
     return passed, failed, skipped
