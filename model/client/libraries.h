@@ -23,6 +23,7 @@ struct LibraryRules {
   bool setup_timeout_grows = true;
   bool has_handshake_timeout = false;    // api.version.request.timeout.ms
   bool prefers_untried_brokers = false;  // rd_kafka_connect_any
+  bool prefers_oldest_attempt = true;    // if its release has KIP-601 (NetworkClient.leastLoadedNode)
   bool reconnects_at_timeout = false;    // its back-off counts from the last attempt
 
   // --- producers ---
@@ -68,6 +69,7 @@ inline constexpr std::array kLibraryRules{
         .setup_timeout_grows = false,
         .has_handshake_timeout = true,
         .prefers_untried_brokers = true,
+        .prefers_oldest_attempt = false,
         .reconnects_at_timeout = true,
         .sends_one_partition = true,
         .records_in_flight = 5,

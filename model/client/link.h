@@ -221,18 +221,25 @@ bool can_use_any(const Links& links, const Brokers& alive) {
 }
 
 // NetworkClient.leastLoadedNode: of the open connections with room, the one with the fewest requests. If none is open,
-// returns nullptr, and begins to connect unless an attempt or a back-off is under way. `alive`: the brokers in the last
-// metadata; empty: the client only knows the bootstrap list.
+// returns nullptr, and begins to connect unless an attempt or a back-off is under way. Since KIP-601, that attempt goes
+// to the broker that was tried least recently. `alive`: the brokers in the last metadata; empty: the client only knows
+// the bootstrap list.
 template <typename Links, typename HasRoom>
 auto least_loaded(const Network& network, Links& links, const Brokers& alive, HasRoom has_room)
     -> decltype(links.begin()) {
   using Link = std::remove_reference_t<decltype(*links.begin())>;
+  // A later attempt has a higher number.
+  const bool prefers_oldest = network.connects_time_out && network.library.prefers_oldest_attempt;
+  const auto last_attempt = [&](const Link& link) { return prefers_oldest ? link.connection : 0; };
   SmallVec<Link*, 8> best, closed;
   bool connecting = false;
   for (Link& link : links) {
     if (!alive.empty() && !alive.contains(link.broker)) continue;
     connecting |= is_preparing(link);
-    if (link.state == LinkState::closed) closed.push_back(&link);
+    if (link.state == LinkState::closed) {
+      if (!closed.empty() && last_attempt(link) < last_attempt(*closed.front())) closed.clear();
+      if (closed.empty() || last_attempt(link) == last_attempt(*closed.front())) closed.push_back(&link);
+    }
     if (link.state != LinkState::open || !has_room(link)) continue;
     if (!best.empty() && link.in_flight.size() < best.front()->in_flight.size()) best.clear();
     if (best.empty() || link.in_flight.size() == best.front()->in_flight.size()) best.push_back(&link);
