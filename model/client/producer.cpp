@@ -394,6 +394,7 @@ void fire_of_broker(Client& client, const TimerKey& key) {
     enter_state(network_of(client), *link, LinkState::closed);
   }
   if (key.kind == TimerKind::client_connect_timeout && gives_up_attempt(network_of(client), *link)) {
+    note_unanswered_attempt(client);
     close_link(client, *link, ErrorCode::network_exception);
   }
 }

@@ -218,7 +218,9 @@ Gap no_rebootstrap_gap() {
       .name = "gap-no-rebootstrap",
       .kind = GapKind::by_design,
       .what = "Every broker in a client's metadata is down, and the client does not return to its bootstrap servers.",
-      .harm = "The client waits until one of those brokers returns, unless metadata.recovery.strategy=rebootstrap.",
+      .harm =
+          "The client waits until one of those brokers returns. metadata.recovery.strategy=rebootstrap ends the wait "
+          "at once only if the machines refuse connections, and not if they are silent.",
       .evidence = "NetworkClient.DefaultMetadataUpdater, KIP-899",
       .scope = GapScope::node,
       .damages = {Property::write_path, Property::read_path},

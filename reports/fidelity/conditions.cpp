@@ -80,6 +80,19 @@ bool connects_through_cut(const FinishedRun& run) {
   });
 }
 
+bool outlasts_rebootstrap_trigger(const FinishedRun& run) {
+  constexpr model::Duration kNearlyTrigger = model::seconds(240);  // the gap opens only after the first timeouts
+  return std::ranges::any_of(run.outcome.gaps, [&](const model::OpenGap& gap) {
+    if (gap.what.gap != model::GapId::no_rebootstrap) return false;
+    const model::NodeId client = gap.what.broker;
+    const model::RecoveryStrategy strategy = run.config.is_producer(client)
+                                                 ? run.config.producer(client).metadata_recovery_strategy
+                                                 : run.config.consumer(client).metadata_recovery_strategy;
+    const std::int64_t until_us = gap.until ? gap.until->us : run.plan.until.us;
+    return strategy == model::RecoveryStrategy::rebootstrap && until_us - gap.since.us > kNearlyTrigger.us;
+  });
+}
+
 bool times_out_control_request(const FinishedRun& run) {
   if (run.config.is_kraft()) return false;
   return std::ranges::any_of(run.config.brokers, [&](const model::BrokerSettings& controller) {

@@ -35,6 +35,7 @@ bool outlasts_tcp(const FinishedRun& run);
 bool reconnects_old_broker(const FinishedRun& run);
 bool waits_during_packet_loss(const FinishedRun& run);
 bool connects_through_cut(const FinishedRun& run);
+bool outlasts_rebootstrap_trigger(const FinishedRun& run);
 bool times_out_control_request(const FinishedRun& run);
 bool hangs_broker_disk(const FinishedRun& run);
 bool loses_zookeeper_site(const FinishedRun& run);

@@ -59,6 +59,15 @@ void add_network(std::vector<Deviation>& rows) {
                   "After a lost connection brokers try again at intervals of 50 to 100 ms, without the jitter and "
                   "growth of Kafka's reconnect back-off. The time-out of an attempt grows as in Kafka.",
                   "Recordings show no difference; a producer's back-off is Kafka's.", kBelowTimeouts});
+  rows.push_back(
+      {"rebootstrap-trigger",
+       "A client returns to its bootstrap servers only if all its brokers are backing off. It ignores "
+       "metadata.recovery.rebootstrap.trigger.ms (KIP-1102).",
+       "A client that knows only silent machines can wait for longer than a real one.",
+       LimitCondition{outlasts_rebootstrap_trigger,
+                      "a client with the strategy rebootstrap knows only dead brokers for more than 4 minutes",
+                      "Since Kafka 4.0, a real client returns to its bootstrap servers after 5 minutes without "
+                      "metadata."}});
   rows.push_back({"producer-start",
                   "A producer hands over its first record when its process starts; a real producer waits for classes "
                   "to load and then catches up with about ten records at once.",

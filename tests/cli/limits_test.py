@@ -47,6 +47,12 @@ CASES = [
         "800000",
     ),
     ("connect-before-2.7", question("--fault 'cut b1 from b2 at 1s for 45s'", until="50s", version="@"), "2.6", "2.7"),
+    (
+        "rebootstrap-trigger",
+        question("--fault 'power_loss brokers at 2s' --set reconnect.backoff.max.ms=50", until="400s", version="@"),
+        "4.0",
+        "3.9",
+    ),
     ("packet-loss", question("--fault 'lose b1 ratio @ at 1s'", until="20s"), "50%", "1%"),
     ("slow-disk", question("--fault 'slow_disk b1 by 50ms at 1s'", [*CROWD, {"@": "ninth"}]), "producer", "consumer"),
     (
