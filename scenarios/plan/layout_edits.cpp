@@ -1,6 +1,7 @@
 #include "scenarios/plan/layout_edits.h"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <functional>
