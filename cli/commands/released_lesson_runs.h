@@ -1,4 +1,4 @@
-// The fingerprints that the lessons' runs had in release 0.2.0 and in commits a12ec77, 2bd8c9a, 5d0ec69 and e6d09acf.
+// The fingerprints that the lessons' runs had in release 0.2.0 and in each later released commit (CONTRIBUTING.md).
 // When the model changes, `lab grade` must not call a sheet of those releases invented.
 #pragma once
 
@@ -156,6 +156,9 @@ inline constexpr auto kReleasedLessonRuns = std::to_array<ReleasedLessonRun>({
     {"108-outside-the-isr", "1", "18f5a84ee8839f53"},
     {"111-sharing-a-topic", "1", "70275ac314a9f4ff"},
     {"111-sharing-a-topic", "2", "cacc85147e4ccbf0"},
+    // Commit 9df23089, where it differs from the earlier ones.
+    {"108-outside-the-isr", "1", "7ed34f4f30eda792"},
+    {"108-outside-the-isr", "2", "78d1d795d03f7f51"},
 });
 
 inline bool is_released(const ReleasedLessonRun& run) {

@@ -22,7 +22,7 @@ PLACE = Place(sys.argv[1])
 shutil.copytree(os.path.join(ROOT, "tests", "released", "b67fbb9"), PLACE.name, dirs_exist_ok=True)
 # The calls of a release also use the inputs of the releases before it.
 WITH_SHEETS = ["a12ec77", "2bd8c9a", "5d0ec69"]
-LATER = [*WITH_SHEETS, "e6d09acf"]
+LATER = [*WITH_SHEETS, "e6d09acf", "9df23089"]
 for release in LATER:
     shutil.copytree(os.path.join(ROOT, "tests", "released", release), PLACE.path(release))
 FOLDERS = [".", *LATER]
@@ -299,6 +299,33 @@ def test_sessions_of_format_4():
         same((name, replay["fingerprint"], replay["exit"]), (name, live["fingerprint"], live["exit"]))
         same((name, record_counts(replay)), (name, record_counts(live)))
         same((name, check_states(live["session"]) - check_states(replay["session"])), (name, set()))
+
+
+def test_sessions_of_format_5():
+    """A session of format 5 replays exactly with the live checks, also those that rest on a drill's count at the end"""
+    live, replay = outputs_then_and_now("session-crashed-leader.json", "9df23089")
+    same((replay["fingerprint"], replay["exit"]), (live["fingerprint"], live["exit"]))
+    same(record_counts(replay), record_counts(live))
+    same(check_states(live["session"]) - check_states(replay["session"]), set())
+    row, replay = (
+        stored("9df23089/json/drill-service.json")["rows"][1],
+        output_of("run", "9df23089/sessions/drill-row.json"),
+    )
+    same((replay["exit"], check_states(row) - check_states(replay["session"])), (0, set()))
+
+
+def test_virtual_recording():
+    """A recording of the virtual clock is still reproduced, and `rehearse --virtual` reads the same play from it"""
+    [recording] = outputs_then_and_now("conform-virtual.json", "9df23089")[1]["recordings"]
+    same((recording["reproduced"], recording["outcome_agrees"]), (True, True))
+    plays = {"tiny": stored("9df23089/virtual-recording.json")}
+    shutil.copy(PLACE.path("9df23089/leader-returns.json"), PLACE.path("tiny.json"))
+    result = rehearsing.rehearse(PLACE, "--virtual", "tiny.json", "--format", "json", plays=plays)
+    old, new = stored("9df23089/json/rehearse-virtual.json"), result.json
+    same((result.returncode, sorted(members(old) - members(new))), (0, []))
+    for key in ("verdict", "seed", "jdk", "fingerprint"):
+        same((key, new["plays"][0][key]), (key, old["plays"][0][key]))
+    same(new["plays"][0]["recorded"]["acknowledged"], old["plays"][0]["recorded"]["acknowledged"])
 
 
 def test_fault_windows():
