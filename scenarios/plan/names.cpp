@@ -20,6 +20,18 @@ std::string quoted_name(std::string_view name) {
   return "\"" + std::string(name.substr(0, kShownMax)) + (name.size() > kShownMax ? "...\"" : "\"");
 }
 
+std::string advice_on_partitions(const model::ClusterConfig& config) {
+  constexpr std::size_t kShownMax = 4;
+  std::vector<std::string> topics;
+  for (const model::TopicConfig& topic : config.topics) {
+    if (topic.name != model::kOffsetsTopic) topics.push_back(topic.name);
+  }
+  if (topics.empty()) return "the cluster has no topic";
+  std::string hint = "partitions are written topic-number, as in \"" + topics.front() + "-0\"";
+  for (std::size_t i = 1; i < std::min(topics.size(), kShownMax); ++i) hint += " or \"" + topics[i] + "-0\"";
+  return topics.size() > kShownMax ? hint + "; there are " + std::to_string(topics.size()) + " topics" : hint;
+}
+
 struct Role {
   std::string_view word;
   Target::Form form;
@@ -315,7 +327,7 @@ std::optional<model::PartitionId> Names::find_partition(std::string_view name, P
   const std::string meant = meant_partition(name, *this);
   std::string hint = meant.empty() ? nearest_partition(name) : "did you mean \"" + meant + "\"?";
   if (hint.empty()) hint = advice_on_text(name);
-  if (hint.empty()) hint = "partitions are written topic-number, as in \"t-0\"";
+  if (hint.empty()) hint = advice_on_partitions(config_);
   problems.error("unknown-partition", at, end, quoted_name(name) + " is not a partition", hint);
   return std::nullopt;
 }
