@@ -12,6 +12,7 @@
 #include "scenarios/plan/mode_change.h"
 #include "scenarios/plan/own_invariants.h"
 #include "scenarios/plan/release.h"
+#include "scenarios/plan/spoken_entries.h"
 #include "scenarios/plan/vacuous_expectations.h"
 
 namespace scenarios {
@@ -33,6 +34,7 @@ bool is_foreign_member(const Problem& error) {
 sim::Plan::Notes apply_options(const LoadOptions& options, Value& root, Problems& problems) {
   sim::Plan::Notes notes;
   const Value* cluster = root.find("cluster");
+  expand_words(root);
   if (cluster == nullptr || !cluster->is_object() || root.find("session") != nullptr) return notes;
   if (cluster->find("mode") == nullptr && implies_kraft(cluster->find("version"))) {
     Value mode = *cluster->find("version");  // the edits read the mode from the JSON
@@ -46,6 +48,7 @@ sim::Plan::Notes apply_options(const LoadOptions& options, Value& root, Problems
   }
   const Value original = changes_mode ? root : Value{};
   add_typed_faults(options.edits, root, problems);
+  expand_words(root);
   if (changes_mode) change_mode(options, root, notes);
   if (options.served) {
     apply_served_edits(*options.served, options.edits, root, problems);
@@ -61,8 +64,8 @@ sim::Plan::Notes apply_options(const LoadOptions& options, Value& root, Problems
   if ((options.edits.is_combined || !options.edits.controllers.empty()) &&
       is_other_mode(*root.find("cluster"), "kraft"))
     notes.sentences.emplace_back("--controllers and --combined have no effect in ZooKeeper mode");
+  notes.sentences.push_back(add_windows(options, root, problems));
   std::erase(notes.sentences, "");
-  add_windows(options, root, problems);
   fix_moment(options.edits.moment, root, problems);
   if (changes_mode) notes.dropped_expectations = keep_portable_expectations(original, options, problems.source(), root);
   return notes;
@@ -79,7 +82,7 @@ Result<sim::Plan> load_scenario(std::string_view file_name, std::string_view tex
     sim::Plan::Notes notes = apply_options(options, *root, problems);
     plan = read_plan(*root, file_name, problems, options);
     plan.notes = std::move(notes);
-    plan.origins.has_typed_faults = !options.edits.faults.empty();
+    plan.origins.has_typed_faults = std::ranges::any_of(part_or_null(*root, "faults").items, is_from_words);
     plan.origins.has_written_end = root->find("until") != nullptr && root->find("until")->at.line > 0;
     if (!problems.has_errors()) {
       mark_vacuous_expectations(plan);

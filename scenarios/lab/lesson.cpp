@@ -13,8 +13,10 @@
 #include "scenarios/lab/lesson_members.h"
 #include "scenarios/lab/translation.h"
 #include "scenarios/plan/expectations.h"
+#include "scenarios/plan/fault_windows.h"
 #include "scenarios/plan/names.h"
 #include "scenarios/plan/plan_reader.h"
+#include "scenarios/plan/spoken_entries.h"
 #include "scenarios/plan/state_words.h"
 #include "sim/kernel/fault_moment.h"
 
@@ -328,7 +330,9 @@ Result<Lesson> load_lesson(std::string_view file_name, std::string_view text) {
   const Source source(file_name, text);
   Problems problems(source);
   Lesson lesson;
-  if (const auto root = parse_json_file(problems, {"lesson", "cluster{"})) {
+  if (auto root = parse_json_file(problems, {"lesson", "cluster{"})) {
+    expand_words(*root);
+    add_windows({}, *root, problems);
     read_plan(*root, file_name, problems);
     if (!problems.has_errors() && root->find("lesson") == nullptr) {
       problems.error("missing-key", root->at, root->at.offset + 1, "the scenario has no \"lesson\"");

@@ -16,6 +16,7 @@
 #include "scenarios/plan/fact_patterns.h"
 #include "scenarios/plan/harm_expectations.h"
 #include "scenarios/plan/own_invariants.h"
+#include "scenarios/plan/spoken_entries.h"
 #include "scenarios/plan/state_words.h"
 
 namespace scenarios {
@@ -208,7 +209,7 @@ void explain_missing_form(const Value& object, Problems& problems) {
 
 void read_expectation(const Value& object, const Context& context, std::vector<Expectation>& expectations) {
   if (!object.is_object()) {
-    context.problems.error("wrong-type", object, "an expectation is an object, not " + describe(object));
+    context.problems.error("wrong-type", object, "an expectation is words or an object, not " + describe(object));
     return;
   }
   if (object.find("harm") == nullptr && is_own_invariant(object)) {
@@ -257,7 +258,11 @@ void read_expectations(const Value& list, const Names& names, sim::Plan& plan, P
     return;
   }
   std::vector<Expectation> expectations;
-  for (const Value& item : list.items) read_expectation(item, {names, plan, problems}, expectations);
+  for (const Value& item : list.items) {
+    read_entry(EntryKind::expectation, item, plan, problems, [&](const Value& object, Problems& own) {
+      read_expectation(object, {names, plan, own}, expectations);
+    });
+  }
   plan.expectations = std::move(expectations);
 }
 

@@ -9,6 +9,7 @@
 #include "scenarios/json/value_tree.h"
 #include "scenarios/plan/settings.h"
 #include "scenarios/plan/spoken.h"
+#include "scenarios/plan/spoken_entries.h"
 #include "sim/kernel/fault_moment.h"
 
 namespace scenarios {
@@ -21,7 +22,6 @@ constexpr sim::Time kWindowStart{10'000'000};
 bool is_window(const Value* at) { return at != nullptr && at->text.find(kWindowSign) != std::string::npos; }
 bool lacks_time(const Value& fault) { return fault.find("at") == nullptr && fault.find("when") == nullptr; }
 bool is_drawn(const Value& fault) { return lacks_time(fault) || is_window(fault.find("at")); }
-bool is_typed(const Value& fault) { return fault.at.line == 0; }
 
 void put_typed(Value& object, std::string_view key, const std::string& text) {
   Value& value = member_in(object, key) = tree_of_json(json_string(text));
@@ -30,8 +30,9 @@ void put_typed(Value& object, std::string_view key, const std::string& text) {
 
 void give_window(Value& root, sim::Time last) {
   for (Value& fault : member_in(root, "faults").items) {
-    if (!is_typed(fault) || !lacks_time(fault)) continue;
+    if (!is_from_words(fault) || !lacks_time(fault)) continue;
     put_typed(fault, "at", fmt::format("{}..{}", spelled_time(kWindowStart), spelled_time(last)));
+    move_to(member_in(fault, "at"), fault);
     std::rotate(fault.members.begin(), fault.members.end() - 1, fault.members.end());
   }
 }
@@ -72,18 +73,20 @@ std::optional<sim::FaultWindow> read_fault_time(const Value& at, DurationRange r
   return sim::FaultWindow{{first->us}, {last->us}};
 }
 
-void add_windows(const LoadOptions& options, Value& root, Problems& problems) {
-  if (options.edits.faults.empty() || root.find("faults") == nullptr) return;
+std::string add_windows(const LoadOptions& options, Value& root, Problems& problems) {
   const auto any_typed = [&](bool (*holds)(const Value&)) {
-    return std::ranges::any_of(root.find("faults")->items,
-                               [&](const Value& fault) { return is_typed(fault) && holds(fault); });
+    return std::ranges::any_of(part_or_null(root, "faults").items,
+                               [&](const Value& fault) { return is_from_words(fault) && holds(fault); });
   };
-  if (!any_typed(is_drawn)) return;
+  if (!any_typed(is_drawn)) return "";
   // The periods are known only once the settings have been read. The real load reports any mistake.
   const sim::Time placeholder = kWindowStart + model::microseconds(1);
   Problems ignored(problems.source());
   Value draft = root;
   give_window(draft, placeholder);
+  for (Value& fault : member_in(draft, "faults").items) {
+    if (is_from_words(fault)) fault.at.line = 0;  // end_of_recovery() knows them by that
+  }
   put_typed(draft, "until", spelled_time({kUntilMax.us}));
   for (Value& client : member_in(draft, "clients").items) {
     // Until so late an end, a producer would exceed the limit of records.
@@ -98,15 +101,22 @@ void add_windows(const LoadOptions& options, Value& root, Problems& problems) {
                                                    : read_duration(*root.find("until"), "", {{1}, kUntilMax}, ignored);
   const sim::Time last = kWindowStart + period;
   const sim::Time end = end_of_recovery(plan, period, placeholder);
-  if (until && options.edits.until.empty() && until->us < end.us) put_typed(root, "until", spelled_time(end));
+  std::string note;
+  if (until && options.edits.until.empty() && until->us < end.us) {
+    if (options.edits.faults.empty() && root.find("until") != nullptr)
+      note = fmt::format(R"(the run lasts {} instead of "until", so that it covers the recovery from each moment)",
+                         spelled_time(end));
+    put_typed(root, "until", spelled_time(end));
+  }
   if (until && !options.edits.until.empty() && until->us < last.us && any_typed(lacks_time)) {
     problems.error("out-of-range", *root.find("until"),
-                   fmt::format("a --fault without a time strikes at {}..{}, but the run ends earlier",
+                   fmt::format("a fault without a time strikes at {}..{}, but the run ends earlier",
                                spelled_time(kWindowStart), spelled_time(last)),
                    "raise --until, or give the fault a time");
     put_typed(root, "until", spelled_time(end));
   }
   give_window(root, last);
+  return note;
 }
 
 void fix_moment(const std::string& times, Value& root, Problems& problems) {

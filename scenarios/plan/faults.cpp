@@ -12,6 +12,7 @@
 #include "scenarios/plan/fault_windows.h"
 #include "scenarios/plan/pins.h"
 #include "scenarios/plan/rolling_restart.h"
+#include "scenarios/plan/spoken_entries.h"
 #include "scenarios/plan/state_words.h"
 
 namespace scenarios {
@@ -146,7 +147,7 @@ void read_trigger(const Value& object, Fault& fault, const FaultContext& context
 
 void read_fault(const Value& object, const FaultContext& context, std::vector<Fault>& faults) {
   if (!object.is_object()) {
-    context.problems.error("wrong-type", object, "a fault is an object, not " + describe(object));
+    context.problems.error("wrong-type", object, "a fault is words or an object, not " + describe(object));
     return;
   }
   Fault fault;
@@ -208,7 +209,7 @@ std::string_view advice_on_fault(std::string_view key) {
   constexpr auto kUnmodelled = std::to_array<Unmodelled>({
       {"kill", R"(write "crash" for SIGKILL, or "stop" for SIGTERM)"},
       {"partition", R"(write "cut" or "isolate" for a network partition)"},
-      {"until", R"(write how long the fault lasts in "for"; only a typed fault with an exact start takes "until")"},
+      {"until", R"(write how long the fault lasts in "for"; only a fault in words with an exact start takes "until")"},
       {"disk_full", kOfDisks},
       {"disk_failure", kOfDisks},
       {"disk_error", kOfDisks},
@@ -245,12 +246,11 @@ void read_faults(const Value& list, const Names& names, sim::Plan& plan, Problem
   }
   std::vector<Fault> faults;
   for (const Value& item : list.items) {
-    const FaultContext context{names, plan, problems};
-    if (item.find(kRollingRestart) == nullptr) {
-      read_fault(without_shorthands(item), context, faults);
-    } else {
-      read_rolling_restart(item, context, faults);
-    }
+    read_entry(EntryKind::fault, item, plan, problems, [&](const Value& object, Problems& own) {
+      const FaultContext context{names, plan, own};
+      if (object.find(kRollingRestart) != nullptr) return read_rolling_restart(object, context, faults);
+      read_fault(without_shorthands(object), context, faults);
+    });
     if (faults.size() > kFaultsMax)
       return problems.error(
           "out-of-range", item,

@@ -12,7 +12,7 @@
 #include "scenarios/plan/plan_builder.h"
 #include "scenarios/plan/plan_reader.h"
 #include "scenarios/plan/rolling_restart.h"
-#include "scenarios/plan/spoken.h"
+#include "scenarios/plan/spoken_entries.h"
 #include "sim/kernel/session.h"
 
 namespace scenarios {
@@ -30,17 +30,14 @@ Value typed_value(const std::string& text) {
   return without_place(std::move(value));
 }
 
-std::int64_t count_or(const std::string& text, std::int64_t otherwise) {
-  return std::clamp<std::int64_t>(whole_number<std::int64_t>(text).value_or(otherwise), 1, kLargestCount);
+Value typed_words(const std::string& words) {
+  Value value = typed_value(words);
+  value.kind = Value::Kind::string;
+  return value;
 }
 
-std::optional<Value> typed_fault(const std::string& words) {
-  const std::string json = json_of_timed_fault(words);
-  const Source source("", json);
-  Problems ignored(source);
-  std::optional<Value> fault = parse_json(ignored);
-  if (!fault || ignored.has_errors()) return std::nullopt;
-  return without_place(*std::move(fault));
+std::int64_t count_or(const std::string& text, std::int64_t otherwise) {
+  return std::clamp<std::int64_t>(whole_number<std::int64_t>(text).value_or(otherwise), 1, kLargestCount);
 }
 
 void edit_topics(const ScenarioEdits& edits, Value& cluster, Problems& problems) {
@@ -269,15 +266,10 @@ void apply_served_edits(const ServedEdits& served, const ScenarioEdits& edits, V
 }
 
 void add_typed_faults(const ScenarioEdits& edits, Value& root, Problems& problems) {
-  for (const std::string& words : edits.faults) {
-    std::optional<Value> fault = typed_fault(words);
-    if (fault && fault->is_object()) {
-      list_in(root, "faults").items.push_back(*std::move(fault));
-    } else {
-      problems.error("bad-value", typed_value(words), "--fault '" + words + "' is not one fault",
-                     "write 'crash b1 at 10s for 20s'");
-    }
-  }
+  if (edits.faults.empty()) return;
+  Value& list = list_in(root, "faults");
+  if (!list.is_array()) return problems.error("conflict", list, R"(--fault needs "faults" to be a list)");
+  for (const std::string& words : edits.faults) list.items.push_back(typed_words(words));
 }
 
 std::int64_t default_seconds(const ScenarioEdits& edits, std::int64_t brokers) {
@@ -285,7 +277,7 @@ std::int64_t default_seconds(const ScenarioEdits& edits, std::int64_t brokers) {
   const Source source("", "");
   Problems ignored(source);
   for (const std::string& words : edits.faults) {
-    const Value fault = typed_fault(words).value_or(Value{});
+    const Value fault = object_of_words(EntryKind::fault, typed_words(words)).value.value_or(Value{});
     const auto length = [&](std::string_view key, model::Duration otherwise) {
       const Value* value = fault.find(key);
       return value == nullptr ? otherwise : read_duration(*value, key, {{0}, kUntilMax}, ignored).value_or(otherwise);

@@ -1,5 +1,5 @@
 // What people type where a file has JSON: the same words without quotes and braces. Each is turned into its JSON and
-// read by the readers of scenario files, so that both know the same and say the same about mistakes.
+// read by the readers of scenario files, so that both mean the same.
 //   a state      hw(t-0, b2)   isr(t-0)   controller        "hw" and "leo" stand for high_watermark, log_end_offset
 //   a condition  hw(t-0,b2) >= 5   isr(t-0) = b1 b2   leader(t-0) = none
 //   a fact       controller_elected broker=b2 epoch=2
@@ -23,13 +23,12 @@ Result<sim::Condition> spoken_state(std::string_view words, const sim::Plan& pla
 Result<sim::Condition> spoken_condition(std::string_view words, const sim::Plan& plan);
 Result<sim::FactPattern> spoken_fact(std::string_view words, const sim::Plan& plan);
 
-// The JSON of a fault whose words include its time: "crash b1 at 10s". It is not checked.
-std::string json_of_timed_fault(std::string_view words);
 // The JSON of a fault at that time, as it stands in a scenario's "faults". Checked, but for its time.
 Result<std::string> spoken_fault(std::string_view words, sim::Time at, const sim::Plan& plan);
 
-// An expectation is "writes_stopped <= 15s", "never record_lost producer=p1", a fact that occurs after the boot, or an
-// entry of "expect" in JSON. The first function does not check the names in it.
+// An expectation is "writes_stopped <= 15s", "never record_lost producer=p1", a fact that occurs after the boot, a
+// condition with "always" or a time, or an entry of "expect" in JSON. The first function does not check the names of
+// nodes and partitions.
 Result<std::string> json_of_expectation(std::string_view words);
 Result<sim::Expectation> spoken_expectation(std::string_view words, const sim::Plan& plan);
 

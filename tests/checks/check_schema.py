@@ -39,6 +39,8 @@ UNSEEN = {
     "a target is a small language of its own, in a string": [
         "fault-later-role", "fault-role-unclosed", "fault-role-without-argument", "fault-unknown-role",
         "fault-stop-zookeeper", "fault-wipe-zookeeper", "fault-expire-session-zookeeper", "fault-when-state-incomplete"],
+    "the words of a fault or an expectation are a small language too": [
+        "expect-words-unknown", "expect-words-without-time", "fault-words-incomplete", "fault-words-unknown"],
     "two values are compared: times with the end of the run or each other, bounds, sides, entries of a list": [
         "expect-after-the-end", "expect-between-order", "expect-range-order", "fault-after-the-end",
         "fault-before-the-boot", "fault-cut-both-sides", "fault-delay-jitter", "latency-jitter-too-large", "racks-twice",

@@ -9,7 +9,7 @@ called += ['answers', 'blame', 'laws', 'set_owners', 'guards', 'one_input', 'wha
 called += ['audit_patch', 'drill', 'from_files', 'equal_answers', 'gate_script', 'outputs', 'group_promises']
 called += ['blind_spots', 'limits', 'measures', 'moments', 'on_kafka', 'one_answer', 'races']
 called += ['ci_turns', 'drawn_remedies', 'history', 'known_cures', 'layout_options']
-called += ['questions', 'rehearse_virtual', 'remedies', 'small_cases', 'timeouts', 'translations']
+called += ['questions', 'rehearse_virtual', 'remedies', 'small_cases', 'timeouts', 'translations', 'words']
 installing = ['docs_commands', 'installed']
 # Of these areas, the cases with `@tap.long` form a test of the suite `long`.
 split_calls = ['answers', 'audit_commands', 'audit_findings', 'audit_folders', 'audit_patch', 'audit', 'blame']
