@@ -39,7 +39,7 @@ std::optional<sim::Plan> plan_with_remedy(RunArguments run, const LoadedPlan& lo
   run.expect.clear();
   run.never.clear();
   // A remedy keeps the window, and with it the moments and the end.
-  if (!run.edits.faults.empty()) run.edits.period = sim::longest_period(loaded.plan);
+  if (loaded.plan.origins.has_typed_faults) run.edits.period = sim::longest_period(loaded.plan);
   return reloaded_plan(loaded.path, run, new_settings);
 }
 

@@ -86,9 +86,9 @@ bool share_window_and_end(std::span<RunArguments> variants) {
   const bool has_own_ends = !variants.front().edits.until.empty();
   model::Duration period;
   for (const RunArguments& variant : variants) {
-    if (variant.edits.faults.empty()) continue;
     std::optional<sim::Plan> plan = load_plan(variant.files.front(), variant, true).value;
     if (!plan) return false;
+    if (!plan->origins.has_typed_faults) continue;
     scenarios::apply_settings(*plan, variant.settings);
     period = std::max(period, longest_period(*plan));
   }

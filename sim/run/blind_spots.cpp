@@ -159,20 +159,24 @@ void add_empty_brokers(const Plan& plan, const Outcome& outcome, std::vector<Bli
   const auto is_empty_side = [&](const std::vector<model::NodeId>& side) {
     return !side.empty() && std::ranges::all_of(side, [&](model::NodeId node) { return empty.contains(node); });
   };
+  // A plan does not say which faults of its file are words, so without a --fault all of them count.
+  const bool has_option = model::has_any(
+      plan.faults, [](const Fault& row) { return row.line == 0 && !row.is_old_topic && row.at >= Time{0}; });
   std::set<std::string> names;
   for (const RecordedFault& fault : outcome.faults) {
     const AppliedFault& applied = fault.applied;
     const Fault& row = plan.faults[applied.row];
-    if (applied.undo || row.line != 0 || row.is_old_topic || row.kind == FaultKind::heal) continue;
+    if (applied.undo || (row.line == 0) != has_option || row.is_old_topic || row.kind == FaultKind::heal) continue;
     const std::array sides{applied.who, applied.from, applied.to};
     const auto side = std::ranges::find_if(sides, is_empty_side);
     if (side == sides.end()) return;
     for (const model::NodeId node : *side) names.insert(plan.config.name_of(node));
   }
   if (names.empty()) return;
-  spots.push_back({fmt::format("--fault hit only {}, which {} no replica and no other role",
-                               first_few({names.begin(), names.end()}, "brokers"), names.size() == 1 ? "has" : "have"),
-                   "name a broker that has a replica, or raise --partitions", UINT64_MAX});
+  spots.push_back(
+      {fmt::format("{} hit only {}, which {} no replica and no other role", has_option ? "--fault" : "the faults",
+                   first_few({names.begin(), names.end()}, "brokers"), names.size() == 1 ? "has" : "have"),
+       "name a broker that has a replica, or raise --partitions", UINT64_MAX});
 }
 
 }  // namespace

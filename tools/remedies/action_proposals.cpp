@@ -8,6 +8,7 @@
 #include "scenarios/json/decode.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/plan/rolling_restart.h"
+#include "scenarios/plan/spoken_entries.h"
 #include "tools/remedies/proposals.h"
 
 namespace remedies {
@@ -37,15 +38,16 @@ Option end_later_by(const Symptom& symptom, model::Duration time) {
   return {"--until", whole_seconds({(symptom.plan.until + time).us})};
 }
 
-// Gives a member to each fault of one kind. A typed fault has no line, and no quotes.
+// Gives a member to each fault of one kind. A fault in words has no quotes.
 Proposal with_fault_member(const Symptom& symptom, Remedy id, std::string_view kind, const std::string& key,
                            const std::string& value) {
   Proposal proposal = proposal_of(id);
   for (const auto& [place, fault] : written_faults(symptom, kind)) {
     proposal.edits.push_back({{"faults", place, key}, scenarios::json_string(value)});
-    proposal.instructions = {fault->at.line == 0
-                                 ? fmt::format("write '{} {}' in each --fault '{} ...'", key, value, kind)
-                                 : fmt::format(R"(write "{}": "{}" in each "{}")", key, value, kind)};
+    proposal.instructions = {
+        scenarios::is_from_words(*fault)
+            ? fmt::format("write '{} {}' in each {}'{} ...'", key, value, fault->at.line == 0 ? "--fault " : "", kind)
+            : fmt::format(R"(write "{}": "{}" in each "{}")", key, value, kind)};
   }
   return proposal;
 }
