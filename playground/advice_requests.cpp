@@ -32,8 +32,10 @@ ProblemList keep_range(const scenarios::Value& request, Session& session) {
   return {};
 }
 
-scenarios::LoadOptions options_with(const remedies::Proposal& proposal) {
+// A remedy keeps the window of a fault in words.
+scenarios::LoadOptions options_with(const remedies::Proposal& proposal, const sim::Plan& plan) {
   scenarios::LoadOptions options;
+  if (plan.origins.has_typed_faults) options.edits.period = longest_period(plan);
   add_to_load_options(proposal, options);
   return options;
 }
@@ -45,10 +47,11 @@ std::optional<sim::Plan> changed_plan(const std::string& text, const scenarios::
   return std::ranges::all_of(problems, [](const ProblemList& some) { return some.empty(); }) ? plan : std::nullopt;
 }
 
-void write_remedy(reports::JsonWriter& json, const std::string& text, const remedies::Advice& advice,
+void write_remedy(reports::JsonWriter& json, const KeptRange& kept, const remedies::Advice& advice,
                   const remedies::Trial& trial) {
   const remedies::OfferWords words = words_of_offer(advice, trial);
-  const scenarios::LoadOptions options = options_with(trial.proposal);
+  const std::string& text = kept.text;
+  const scenarios::LoadOptions options = options_with(trial.proposal, kept.plan);
   scenarios::Value changed = edited_scenario(text, options);
   write_options(changed_plan(text, options).value(), options, changed);
   json.begin_object();
@@ -86,7 +89,7 @@ ProblemList answer_advice(const scenarios::Value& request, Session& session, rep
       range != nullptr ? range->worst : sim::run(plan, {.keep_figures = true, .decides_liveness = true});
   const std::vector<sim::EpisodeKind> harms = remedies::harms_to_cure(plan, outcome, "");
   const remedies::Loader load = [&](remedies::Proposal& proposal) {
-    return changed_plan(kept.text, options_with(proposal));
+    return changed_plan(kept.text, options_with(proposal, kept.plan));
   };
   const scenarios::Value scenario = scenarios::edited_scenario(kept.text, {});
   const remedies::Advice advice = remedies::find_remedies({plan, outcome, scenario, load}, {harms, range});
@@ -96,7 +99,7 @@ ProblemList answer_advice(const scenarios::Value& request, Session& session, rep
   json.key("remedies");
   json.begin_array();
   for (const remedies::Trial& trial : advice.trials) {
-    if (trial.is_recommended) write_remedy(json, kept.text, advice, trial);
+    if (trial.is_recommended) write_remedy(json, kept, advice, trial);
   }
   json.end_array();
   return {};

@@ -113,10 +113,11 @@ void remove_refused(const ModeEdits& edits, const Value* parent, const std::stri
 }  // namespace
 
 void write_mode_switch(reports::JsonWriter& json, const sim::Plan& plan, const Value& root,
-                       const scenarios::Source& source) {
+                       const scenarios::Source& source, const std::vector<scenarios::JsonEdit>& first) {
   const ModeEdits edits{json, source, !plan.config.is_kraft()};
   json.key("other_mode");
   json.begin_array();
+  if (const std::string list = json_of(first); !first.empty()) json.raw(list.substr(1, list.size() - 2));
   Value tree = root;
   for (const std::string_view key : {"expect", "exposes", "lesson", "pins"}) remove_key(edits, tree, "", key);
   if (tree.find("faults") != nullptr)

@@ -106,11 +106,21 @@ ProblemList answer_run(const scenarios::Value& request, Session& session, report
 
   const scenarios::Source source(plan.file, text_member(request, "text"));
   scenarios::Problems problems(source);
-  const std::optional<scenarios::Value> root = scenarios::parse_json(problems);
+  std::optional<scenarios::Value> root = scenarios::parse_json(problems);
   ENSURE(root.has_value());
+  std::vector<scenarios::JsonEdit> expansions;
+  if (plan.origins.has_typed_faults) {
+    const scenarios::Value written = std::exchange(*root, scenarios::edited_scenario(source.text(), {}));
+    expansions = edits_between(written, *root);
+    std::erase_if(expansions, [](const auto& edit) {
+      return edit.path.front() != scenarios::PathStep("faults") && edit.path.front() != scenarios::PathStep("until");
+    });
+  }
+  json.key("without_words");
+  json.raw(json_of(expansions));
   write_planned_faults(json, plan, *root);
   write_resolved_settings(json, plan, *root);
-  write_mode_switch(json, plan, *root, source);
+  write_mode_switch(json, plan, *root, source, expansions);
   const auto start = std::ranges::find(plan.starts, plan.config.producer_id(0), &sim::Start::node);
   if (!plan.config.producers.empty() && start != plan.starts.end()) json.member("first_write", start->at.us);
   const auto is_ordinary = [](const model::TopicConfig& one) { return one.name != model::kOffsetsTopic; };

@@ -147,6 +147,17 @@ TEST_CASE("each planned fault knows its place in the text") {
     {"index": 1, "kind": "pause", "text": "pause b3"}])j"));
 }
 
+TEST_CASE("the page can edit a fault in words, and switch its mode") {
+  Json scenario = small("zookeeper");
+  scenario.set("faults", Json::parse(R"(["cut b1 from zookeeper at 2s for 1s"])"));
+  const Json answer = run_of(scenario);
+  for (const auto& [edits, target] : {std::pair{"without_words", "zookeeper"}, {"other_mode", "controllers"}}) {
+    Json edited = scenario;
+    for (const Json& edit : answer[edits].items()) tests::edit_at(edited, edit["path"].items(), edit.find("value"));
+    CHECK(edited["faults"].items().front()["cut"].items().back().items().front() == target);
+  }
+}
+
 TEST_CASE("a mistake comes back with its place, its problem and a hint") {
   const Json problem = only_problem(ask_engine(run_request("{\n  \"cluster\": {\"brokers\": 3, \"mod\": \"kraft\"}}")));
   CHECK(problem["line"] == 2);

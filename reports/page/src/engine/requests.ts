@@ -54,6 +54,8 @@ export interface RunAnswer {
   run: RunData;
   faults: PlannedFault[];
   settings: ResolvedSetting[];
+  /** These edits replace each fault in words by its object. An edit within a fault needs them first. */
+  without_words?: Edit[];
   /** These edits, applied in order, move the scenario to the other mode. */
   other_mode: Edit[];
   /** When the first producer starts. */

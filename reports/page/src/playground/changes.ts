@@ -36,9 +36,10 @@ export function addingFault(shown: Shown, members: FaultMembers, restarts = fals
 
 export function movingFault(shown: Shown, index: number, timing: Timing): Change {
   const { until } = shown.answer.run;
+  const text = withEdits(shown.text, shown.answer.without_words ?? []);
   return {
-    text: withTiming(shown.text, index, timing, until),
-    shorter: timing.at <= until ? () => withTiming(shown.text, index, timing, Infinity) : undefined,
+    text: withTiming(text, index, timing, until),
+    shorter: timing.at <= until ? () => withTiming(text, index, timing, Infinity) : undefined,
     t: timing.at - 1,
     notice: noticeOf(shown, `Fault moved to ${clockText(timing.at)}`, FAULT_IS_NEXT),
     fresh: index,
