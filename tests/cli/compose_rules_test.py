@@ -9,7 +9,7 @@ import sys
 
 import tap
 from place import Place
-from tap import same
+from tap import has, same
 
 COMPOSE = sys.argv[2:]
 KEY = "KAFKA_MIN_INSYNC_REPLICAS"
@@ -94,6 +94,40 @@ def test_projects():
             is_right = is_right and ours == cluster_of(place, "theirs", place.write("resolved.yaml", printed))
         wrong += [] if is_right else [files]
     same(wrong, [])
+
+
+def write_hosts(place, folder, zookeeper, ids, more=""):
+    """Gives each host the same Compose file, and its own variables."""
+    environment = f"KAFKA_BROKER_ID: '${{ID}}', KAFKA_ZOOKEEPER_CONNECT: '{zookeeper}'"
+    for host, number in enumerate(ids, 1):
+        place.write(
+            f"{folder}/h{host}/{MAIN}", service(f"{IMAGE}, env_file: own.env, environment: {{{environment}}}") + more
+        )
+        place.write(f"{folder}/h{host}/.env", f"ID={number}\n")
+        place.write(f"{folder}/h{host}/own.env", f"KAFKA_BROKER_RACK=r{host}\n")
+    return [f"{folder}/h{host}/{MAIN}" for host in range(1, len(ids) + 1)]
+
+
+def test_one_project_for_each_host():
+    """Hosts that share their ZooKeeper are one cluster, and each has its own variables and override"""
+    place = Place(sys.argv[1])
+    named = write_hosts(place, "hosts", "h1:2181,h2:2181,h3:2181", [1, 2, 3])
+    override = place.write(f"hosts/h3/{OVERRIDE}", service("environment: {KAFKA_BROKER_RACK: far}"))
+    cluster = cluster_of(place, "found", "hosts")
+    same(
+        {rack: members for rack, members in cluster["racks"].items() if rack != "note"},
+        {"r1": [1], "r2": [2], "far": [3]},
+    )
+    same(cluster_of(place, "named", override, *named), cluster)
+
+
+def test_copies_of_a_project():
+    """Projects with the same node, or each with its own ZooKeeper, are several clusters"""
+    place = Place(sys.argv[1])
+    write_hosts(place, "same-id", "h1:2181", [1, 1])
+    write_hosts(place, "own-zookeeper", "zk:2181", [1, 2], "  zk: {image: zookeeper}\n")
+    for folder in ("same-id", "own-zookeeper"):
+        has(place.run("run", "--from", folder).err, "2 clusters")
 
 
 if __name__ == "__main__":

@@ -26,6 +26,7 @@ struct ClusterClaim {
   std::vector<ClusterFile> files;
   ClusterIdentity identity{};
   std::string strimzi_name{};
+  bool is_of_one_host = false;  // a Compose stack whose brokers need a server outside of it
 };
 struct ClaimedCluster {
   std::vector<const ClusterClaim*> claims;
@@ -160,6 +161,40 @@ std::string problem_of_stack(const std::vector<ClusterFile>& stack) {
   return "";
 }
 
+bool needs_other_host(const ClusterClaim& stack) {
+  std::set<std::string> own{"localhost", "127.0.0.1", "0.0.0.0", "host.docker.internal"};
+  for (const ClusterFile& file : stack.files) {
+    for (const Value& document : read_yaml(Source("", file.text)).value.value_or(std::vector<Value>())) {
+      const Value* services = document.find("services");
+      for (const Member& service : (services == nullptr ? document : *services).members)
+        own.insert({service.key, std::string(text_at(service.value, "hostname")),
+                    std::string(text_at(service.value, "container_name"))});
+    }
+  }
+  return model::has_any(stack.identity.coordinators, [&](const std::string& address) {
+    return !own.contains(address.substr(0, address.find(':')));
+  });
+}
+
+// Some clusters have one Compose file for each host. Such files name the same servers, and define different nodes. The
+// reader knows the variables of each only if they share their name or their folder.
+void add_stack(ClusterClaim stack, std::vector<ClusterClaim>& claims) {
+  stack.is_of_one_host = needs_other_host(stack);
+  const auto is_same_cluster = [&](const ClusterClaim& known) {
+    const std::string &one = stack.files.front().name, &other = known.files.front().name;
+    return known.is_of_one_host && known.identity.coordinators == stack.identity.coordinators &&
+           (file_name_of(one) == file_name_of(other) || path_beside(one, "") == path_beside(other, "")) &&
+           !model::has_any(stack.identity.defined,
+                           [&](const auto& node) { return known.identity.defined.contains(node); });
+  };
+  const auto known = stack.is_of_one_host ? std::ranges::find_if(claims, is_same_cluster) : claims.end();
+  if (known == claims.end()) return claims.push_back(std::move(stack));
+  known->identity.defined.merge(stack.identity.defined);
+  for (ClusterFile& file : stack.files) {
+    if (std::ranges::count(known->files, file.name, &ClusterFile::name) == 0) known->files.push_back(std::move(file));
+  }
+}
+
 void claim_stacks(std::vector<std::vector<ClusterFile>> stacks, std::vector<ClusterClaim>& claims,
                   FolderClusters& found) {
   const auto has = [&](ClusterIdentity::Nodes nodes) {
@@ -173,8 +208,11 @@ void claim_stacks(std::vector<std::vector<ClusterFile>> stacks, std::vector<Clus
     if (read.value && read.value->hides_settings && has_properties) {
       found.unread[name] = "gives its brokers files of settings, which Fencepost cannot combine with their variables";
     } else if (read.value) {
-      ClusterClaim& claim = claims.emplace_back(ClusterClaim{std::move(stack), {ClusterIdentity::Nodes::all}});
+      ClusterClaim claim{std::move(stack), {ClusterIdentity::Nodes::all}};
       for (const DeployedProcess& process : read.value->processes) claim_node(process.properties, claim.identity);
+      add_stack(std::move(claim), claims);
+    } else if (const Problem& error = read.errors.front(); error.code == "own-command") {
+      found.unread[name] = "cannot be used: " + error.message + "; " + error.hint;
     } else if (read.errors.front().code == "no-broker") {
       found.unread[name] = problem_of_stack(stack);
       if (found.unread[name].empty()) found.unread.erase(name);

@@ -18,9 +18,10 @@ struct FolderClusters {
   std::set<std::string> variable_files;            // the normal paths of the files that the Compose reader opens itself
 };
 
-// Each Compose stack with a broker is a cluster, and so is each Kafka resource. Other files belong to different
-// clusters if they define the same node, export the same topic, or name different quorums or ZooKeeper ensembles. With
-// several clusters, the names of the files decide where the rest goes, so a person must check the result.
+// Each Compose stack with a broker is a cluster or one host of a cluster, and each Kafka resource is a cluster. Other
+// files belong to different clusters if they define the same node, export the same topic, or name different quorums or
+// ZooKeeper ensembles. With several clusters, the names of the files decide where the rest goes, so a person must check
+// the result.
 FolderClusters separate_clusters(std::vector<ClusterFile> files);
 
 // Returns the text of each env_file and .env that these files refer to, by its normal path. nullopt: it cannot be read.

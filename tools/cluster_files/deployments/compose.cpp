@@ -53,6 +53,7 @@ class ComposeReader {
     choose_services();
     check_includes();
     if (kafka_.empty()) {
+      check_own_commands();
       draft_.fail(place_of_value(documents_.front().file, *documents_.front().root), "no-broker",
                   "no service of this Compose file is recognised as a Kafka broker",
                   "give the file that sets the brokers' KAFKA_ variables, or each broker's server.properties");
@@ -108,6 +109,18 @@ class ComposeReader {
     });
     draft_.warn(kafka.service->at, "ignored-variable", "Kafka " + kafka.version + " ignores the keys of KRaft mode",
                 "");
+  }
+
+  void check_own_commands() {
+    for (const ComposeService& service : services_) {
+      const std::optional<std::string> version = version_behind_own_command(service);
+      if (!version) continue;
+      draft_.fail(
+          service.at, "own-command",
+          "the service " + shown_name(service.name) + " starts the image of Kafka" +
+              (version->empty() ? "" : " " + *version) + " with its own command, which is not read",
+          "give each broker's server.properties" + (version->empty() ? "" : ", and --kafka-version " + *version));
+    }
   }
 
   void check_includes() {

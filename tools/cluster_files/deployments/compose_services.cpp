@@ -6,6 +6,7 @@
 
 #include "model/base/small_vec.h"
 #include "scenarios/json/text_parts.h"
+#include "tools/cluster_files/compose_stacks.h"
 #include "tools/cluster_files/readers/text_lines.h"
 #include "tools/cluster_files/yaml/yaml_documents.h"
 
@@ -39,7 +40,7 @@ class ServiceReader {
       : documents_(documents), draft_(draft) {}
 
   std::vector<ComposeService> read() {
-    read_project_variables();
+    find_projects();
     std::vector<Definition> definitions;
     for (const YamlDocument& document : documents_) {
       if (const Value* volumes = value_at(*document.root, "volumes")) {
@@ -61,27 +62,7 @@ class ServiceReader {
                   "leave out the services that do not belong to the Kafka cluster");
       return {};
     }
-    // A shell's *.yaml names an override before the file that it overrides.
-    std::map<std::string_view, const Member*> firsts;
-    for (const Definition& each : definitions) {
-      if (!is_override(each)) firsts.emplace(each.member->key, each.member);
-    }
-    std::stable_partition(definitions.begin(), definitions.end(), [&](const Definition& each) {
-      return firsts.contains(each.member->key) && firsts.at(each.member->key) == each.member;
-    });
-    std::vector<ComposeService> services;
-    for (const Definition& definition : definitions) {
-      const Member& member = *definition.member;
-      auto service = std::find_if(services.begin(), services.end(),
-                                  [&](const ComposeService& each) { return each.name == member.key; });
-      if (service == services.end() || is_of_other_host(definition, *service)) {
-        service = services.emplace(services.end());
-        service->name = member.key;
-        service->at = {definition.document.file, member.key_at.offset, member.key_end};
-        service->hosts = {member.key};
-      }
-      apply(definition, 0, *service);
-    }
+    std::vector<ComposeService> services = merge(std::move(definitions));
     for (ComposeService& each : services) each.environment.insert(each.of_env_files.begin(), each.of_env_files.end());
     // A service that is extended from another file is only a template.
     std::erase_if(services, [&](const ComposeService& each) { return bases_.contains({each.at.file, each.name}); });
@@ -93,6 +74,52 @@ class ServiceReader {
     YamlDocument document;
     const Member* member = nullptr;
   };
+
+  // Compose takes `.env` and the paths of `env_file` from the folder of a project's first file.
+  struct Project {
+    std::size_t file = 0;
+    std::string text;  // of `.env`
+    ComposeVariables variables;
+    std::size_t bytes = 0;
+  };
+
+  std::vector<ComposeService> merge(std::vector<Definition> definitions) {
+    // A shell's *.yaml names an override before the file that it overrides.
+    const auto key_of = [&](const Definition& each) {
+      return std::pair(project_of(each.document.file).file, std::string_view(each.member->key));
+    };
+    std::map<std::pair<std::size_t, std::string_view>, const Member*> firsts;
+    for (const Definition& each : definitions) {
+      if (!is_override(each)) firsts.emplace(key_of(each), each.member);
+    }
+    std::stable_partition(definitions.begin(), definitions.end(), [&](const Definition& each) {
+      return firsts.contains(key_of(each)) && firsts.at(key_of(each)) == each.member;
+    });
+    std::vector<ComposeService> services;
+    for (const Definition& definition : definitions) {
+      const Member& member = *definition.member;
+      project_ = &project_of(definition.document.file);
+      auto service = std::ranges::find_if(services, [&](const ComposeService& each) {
+        return each.name == member.key && &project_of(each.at.file) == project_;
+      });
+      if (service == services.end()) service = std::ranges::find(services, member.key, &ComposeService::name);
+      if (service == services.end() || is_of_other_host(definition, *service)) {
+        service = services.emplace(services.end());
+        service->name = member.key;
+        service->at = {definition.document.file, member.key_at.offset, member.key_end};
+        service->hosts = {member.key};
+      } else if (project_of(service->at.file).text != project_->text &&
+                 !is_same_file_name(service->at.file, definition.document.file)) {
+        refuse({definition.document.file}, "several .env files");
+      }
+      apply(definition, 0, *service);
+    }
+    return services;
+  }
+
+  bool is_same_file_name(std::size_t a, std::size_t b) const {
+    return last_path_part(draft_.source(a).name()) == last_path_part(draft_.source(b).name());
+  }
 
   bool is_override(const Definition& definition) const {
     return !has_own_image(definition.member->value) ||
@@ -109,24 +136,41 @@ class ServiceReader {
       return contains_any(variable.first, {"NODE_ID", "BROKER_ID"}) && other != known.environment.end() &&
              other->second.value.text != variable.second.value.text;
     };
-    const auto name_of_file = [&](std::size_t file) { return last_path_part(draft_.source(file).name()); };
     return bases_.contains({known.at.file, known.name}) || bases_.contains({definition.document.file, known.name}) ||
            model::has_any(own.environment, is_other_id) ||
-           (!own.environment.empty() && name_of_file(known.at.file) == name_of_file(definition.document.file));
+           (!own.environment.empty() && is_same_file_name(known.at.file, definition.document.file));
   }
 
   void refuse(const YamlPlace& at, const std::string& what) {
     draft_.fail(at, "hidden-settings", "Fencepost cannot apply " + what, "give the output of docker compose config");
   }
 
-  // Compose takes `.env` from the folder of the first file.
-  void read_project_variables() {
+  std::string folder_of(std::size_t file) const { return path_beside(std::string(draft_.source(file).name()), ""); }
+
+  const Project& project_of(std::size_t file) const { return *project_by_file_.at(file); }
+
+  // Another folder is the project of another host if it defines a service in a file of the first file's name, or
+  // beside a `.env` of its own. All other files extend the first project.
+  void find_projects() {
     const std::size_t first = documents_.front().file;
-    const std::string text = draft_.read_beside(first, ".env").value_or("");
-    variables_ = read_variables(text, {});
-    for (const auto& [name, value] : variables_) variables_bytes_ += name.size() + value.text.size();
+    const auto runs_image = [](const Member& member) { return has_own_image(member.value); };
     for (const YamlDocument& document : documents_) {
-      if (draft_.read_beside(document.file, ".env").value_or(text) != text)
+      if (projects_.contains(folder_of(document.file))) continue;
+      const std::optional<std::string> text = draft_.read_beside(document.file, ".env");
+      const bool is_of_host = (text || is_same_file_name(first, document.file)) &&
+                              model::has_any(services_in(*document.root).members, runs_image);
+      if (document.file != first && !is_of_host) continue;
+      Project& project = projects_[folder_of(document.file)] = {document.file, text.value_or(""), {}};
+      if (document.file != first && !draft_.count_copy({document.file}, project.text.size())) continue;
+      project.variables = read_variables(project.text, {});
+      for (const auto& [name, value] : project.variables) project.bytes += name.size() + value.text.size();
+      if (document.file != first) draft_.count_copy({document.file}, project.bytes);
+    }
+    for (const YamlDocument& document : documents_) {
+      const auto own = projects_.find(folder_of(document.file));
+      const Project& project = own != projects_.end() ? own->second : projects_.at(folder_of(first));
+      project_by_file_[document.file] = &project;
+      if (draft_.read_beside(document.file, ".env").value_or(project.text) != project.text)
         refuse({document.file}, "several .env files");
     }
   }
@@ -152,7 +196,7 @@ class ServiceReader {
       if (value != nullptr && (replaces(file, *value) || model::has_any(value->members, is_tagged)))
         refuse(place_of_value(file, *value), "!override or !reset to " + std::string(key));
     }
-    if (body.find("profiles") != nullptr && variables_.contains("COMPOSE_PROFILES"))
+    if (body.find("profiles") != nullptr && project_->variables.contains("COMPOSE_PROFILES"))
       refuse(place_of_value(file, body), "COMPOSE_PROFILES");
   }
 
@@ -160,14 +204,14 @@ class ServiceReader {
     for (const Value& item : items_at(body, "env_file")) {
       const std::string path =
           text_of(file, item.is_string() ? std::string_view(item.text) : text_at(item, "path"), item).text;
-      const std::optional<std::string> text = draft_.read_beside(depth == 0 ? documents_.front().file : file, path);
+      const std::optional<std::string> text = draft_.read_beside(depth == 0 ? project_->file : file, path);
       if (!text && text_at(item, "required") == "false") continue;
       const YamlPlace at = place_of_value(file, item);
-      if (!text || item.find("format") != nullptr || !draft_.count_copy(at, text->size() + variables_bytes_)) {
+      if (!text || item.find("format") != nullptr || !draft_.count_copy(at, text->size() + project_->bytes)) {
         service.has_env_file = true;
         return;
       }
-      for (auto& [name, value] : read_variables(*text, variables_)) {
+      for (auto& [name, value] : read_variables(*text, project_->variables)) {
         if (draft_.count_copy(at, value.text.size())) service.of_env_files[name] = {std::move(value), at, at};
       }
     }
@@ -175,7 +219,7 @@ class ServiceReader {
 
   ComposeText text_of(std::size_t file, std::string_view text, const Value& at) {
     if (draft_.has_failed()) return {};
-    ComposeText result = interpolate(text, variables_);
+    ComposeText result = interpolate(text, project_->variables);
     return draft_.count_copy(place_of_value(file, at), std::max(text.size(), result.text.size())) ? result
                                                                                                   : ComposeText{};
   }
@@ -239,8 +283,8 @@ class ServiceReader {
   // A variable without a value takes its value from the shell that runs Compose.
   void read_environment(std::size_t file, const Value& environment, ComposeService& service) {
     const auto from_shell = [&](const std::string& name) {
-      return variables_.contains(name) ? text_of(file, "${" + name + "}", environment)
-                                       : ComposeText{"${" + name + "}", {name}, {}};
+      return project_->variables.contains(name) ? text_of(file, "${" + name + "}", environment)
+                                                : ComposeText{"${" + name + "}", {name}, {}};
     };
     if (replaces(file, environment)) service.environment.clear();
     if (has_tag(file, environment, "!reset")) return;
@@ -298,8 +342,9 @@ class ServiceReader {
 
   std::span<const YamlDocument> documents_;
   DeploymentDraft& draft_;
-  ComposeVariables variables_;
-  std::size_t variables_bytes_ = 0;
+  std::map<std::string, Project> projects_;  // by folder
+  std::map<std::size_t, const Project*> project_by_file_;
+  const Project* project_ = nullptr;  // of the definition that is being applied
   std::set<std::pair<std::size_t, std::string>> bases_;
   std::set<std::string_view> tmpfs_volumes_;
   std::set<std::string_view> filled_volumes_;  // with files from outside of Compose

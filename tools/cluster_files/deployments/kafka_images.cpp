@@ -142,6 +142,14 @@ bool is_within(std::string_view path, std::string_view folder) {
   return path.starts_with(folder) && (path.size() == folder.size() || path[folder.size()] == '/');
 }
 
+bool runs_tool_or_shell(std::string_view words) {
+  const bool is_shell = words == "true" || (words.ends_with("sh") && !contains_any(words, {" ", ".sh"}));
+  return is_shell ||
+         contains_any(words, {"kafka-topics", "kafka-console-", "kafka-configs", "kafka-acls", "kafka-storage",
+                              "-perf-test", "cub kafka-ready", "connect-", "mirror-maker", "zookeeper-server-start",
+                              "sleep infinity", "tail -f", "create-topic", "create_topic"});
+}
+
 class KafkaServiceReader {
  public:
   explicit KafkaServiceReader(const ComposeService& service)
@@ -296,12 +304,7 @@ class KafkaServiceReader {
              (is_named_broker && !kafka_.hidden_settings.empty());
     }
     // A container may inherit a broker's variables through an anchor, and still run something else.
-    const bool runs_tool =
-        contains_any(words, {"kafka-topics", "kafka-console-", "kafka-configs", "kafka-acls", "kafka-storage",
-                             "-perf-test", "cub kafka-ready", "connect-", "mirror-maker", "zookeeper-server-start",
-                             "sleep infinity", "tail -f", "create-topic", "create_topic"});
-    const bool is_shell = words == "true" || (words.ends_with("sh") && !contains_any(words, {" ", ".sh"}));
-    return !runs_tool && !is_shell && has_broker_settings();
+    return !runs_tool_or_shell(words) && has_broker_settings();
   }
 
   void find_hidden_settings(bool runs_kafka_directly) {
@@ -389,6 +392,14 @@ class KafkaServiceReader {
 
 std::optional<KafkaService> kafka_service_of(const ComposeService& service) {
   return KafkaServiceReader(service).read();
+}
+
+std::optional<std::string> version_behind_own_command(const ComposeService& service) {
+  const ImageName name = split_image(service.image.text);
+  const ImageFamily family = image_of(name.repository).family;
+  const std::string version = kafka_version_in_tag(family, name), words = service.entrypoint + " " + service.command;
+  if ((family == ImageFamily::other && version.empty()) || runs_tool_or_shell(trimmed(words))) return std::nullopt;
+  return trimmed(words).empty() ? std::nullopt : std::optional(version);
 }
 
 }  // namespace scenarios

@@ -28,4 +28,8 @@ struct KafkaService {
 // The result is nullopt for every other service, including one that uses Kafka's image to run a script.
 std::optional<KafkaService> kafka_service_of(const ComposeService& service);
 
+// Returns Kafka's version, or "" if the tag has none, for a service that starts an image of Kafka with a command which
+// is no known tool. Such a command may start a broker.
+std::optional<std::string> version_behind_own_command(const ComposeService& service);
+
 }  // namespace scenarios
