@@ -8,6 +8,7 @@
 #include <fnmatch.h>
 #include "cli/standard_input.h"
 #include "model/base/lower_case.h"
+#include "model/base/small_vec.h"
 #include "scenarios/json/text_parts.h"
 #include "tools/audit/report/audit_report.h"
 #include "tools/cluster_files/readers/file_roles.h"
@@ -87,10 +88,15 @@ struct TreeSearch {
 }  // namespace
 
 bool is_hidden_or_backup(const std::string& path) {
-  constexpr auto kBackups = std::to_array<std::string_view>(
-      {"~", ".bak", ".backup", ".old", ".orig", ".rej", ".dpkg-dist", ".dpkg-old", ".rpmnew", ".rpmsave"});
+  constexpr auto kBackups = std::to_array<std::string_view>({"backup", "bak", "bck", "bk", "bkp", "bkup", "copy",
+                                                             "dist", "old", "orig", "original", "prev", "rej", "rpmnew",
+                                                             "rpmorig", "rpmsave", "sav", "save", "saved"});
   const std::string name = model::lower_case(fs::path(path).filename().string());
-  return name.starts_with('.') || std::ranges::any_of(kBackups, [&](auto end) { return name.ends_with(end); });
+  // The mark follows the file's own extension, and a number or a date may follow the mark.
+  const std::string_view marked = std::string_view(name).substr(0, name.find_last_not_of("0123456789.-_") + 1);
+  const bool has_mark = marked.find('.') != std::string_view::npos &&
+                        model::is_among(kBackups, marked.substr(marked.find_last_of(".-_ ") + 1));
+  return name.starts_with('.') || name.ends_with('~') || has_mark;
 }
 
 bool matches_any(const std::vector<std::string>& patterns, const std::string& path) {

@@ -47,6 +47,37 @@ def check_blocks(given, name):
     same(saved(given, "--ignore", name)["origins"].get("not_understood"), None)
 
 
+def test_own_start_script():
+    """A Compose file that starts Kafka's image with its own script is named, with its version"""
+    given = nodes()
+    PLACE.write(f"{given}/compose.yml", COMPOSE + "    command: [sh, /srv/start.sh]\n")
+    check_blocks(given, "compose.yml")
+    has(" ".join(saved(given)["origins"]["not_understood"]), "--kafka-version 3.9.0")
+    PLACE.write(f"{given}/compose.yml", COMPOSE + "    command: [kafka-console-consumer.sh]\n")
+    same(saved(given)["origins"].get("not_understood"), None)
+
+
+def test_names_of_backups():
+    """A backup is no second cluster, however its name marks it"""
+    for mark in (".bk", ".bak.1", "_bak", ".save", ".backup-2024-01-31"):
+        given = nodes()
+        PLACE.write(f"{given}/server.properties{mark}", "broker.id=1\nzookeeper.connect=localhost:2182\n")
+        has(" ".join(saved(given)["origins"]["not_understood"]), f"server.properties{mark}", "a backup")
+
+
+def test_sections_of_other_programs():
+    """Only a file whose sections list hosts is called an inventory"""
+    for text, is_inventory in [
+        ("[INPUT]\n    Name tail\n    Path /var/log/app.log\n", False),
+        ("[mysqld]\nskip-name-resolve\n", False),
+        ("[brokers]\nnode[1:3]\n", True),
+        ("[servers]\nalpha rack=a\n", True),
+    ]:
+        given = nodes()
+        PLACE.write(f"{given}/other.conf", text)
+        same((text, "Ansible inventory" in " ".join(saved(given)["origins"]["not_understood"])), (text, is_inventory))
+
+
 def test_applications():
     """Source code is not examined, and the result says so"""
     given = nodes()

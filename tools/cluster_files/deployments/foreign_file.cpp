@@ -51,6 +51,16 @@ bool is_terraform_line(std::string_view line) {
   return is_lower_case && (rest.starts_with("= <<") || rest == "= {");
 }
 
+// A group of an inventory lists hosts with their variables. A section of another INI file lists assignments, switches
+// such as "skip-name-resolve", or keys with values such as "Name tail".
+bool is_host_line(std::string_view line) {
+  const std::vector<std::string_view> words = split_at_any(line, " \t");
+  if (words.empty() || !is_made_of(words[0], "._-:[]")) return false;
+  if (words.size() > 1) return has_text(words[1], "=") && !words[1].starts_with('=');
+  return words[0].find_first_of("0123456789.") != std::string_view::npos ||
+         contains_any(words[0], {"localhost", "kafka", "broker"});
+}
+
 bool is_tool_output_line(std::string_view line) {
   return line.starts_with("Topic:") || line.starts_with("Feature:") || line.starts_with("ClusterId:") ||
          line.starts_with("Metadata for ") || line.starts_with("Querying brokers") ||
@@ -76,11 +86,9 @@ void survey_line(std::string_view line, std::string_view previous, bool is_inden
     survey.has_tool_output = survey.has_tool_output || is_tool_output_line(line);
   }
   survey.has_tool_output = survey.has_tool_output || (line.starts_with("Topic:") && has_text(line, "Partition"));
-  // A group of an inventory lists hosts, while a section of another INI file lists assignments.
   if (previous.starts_with('[') && previous.ends_with(']') && is_made_of(trimmed(previous, "[]"), "_-:")) {
-    const std::string_view first = line.substr(0, line.find(' '));
-    const bool is_host = is_made_of(first, "._-:[]") && !trimmed(line.substr(first.size())).starts_with('=');
-    survey.has_inventory_group = survey.has_inventory_group || is_host || previous.ends_with(":vars]");
+    survey.has_inventory_group = survey.has_inventory_group || is_host_line(line) || previous.ends_with(":vars]") ||
+                                 previous.ends_with(":children]");
   }
   survey.has_helm_action = survey.has_helm_action ||
                            (has_text(line, "{{") &&
