@@ -94,9 +94,9 @@ std::string story_and_variation(const ListedScenario& scenario, std::size_t colu
     out += '\n';
     append_wrapped(out, one_line(scenario.plan->story), 0, columns);
   }
-  out += fmt::format("\nrun it: {}\n", run);
+  out += fmt::format("\nrun it: {}\n", one_line(run));
   if (const LibraryEntry* entry = place_in_library(scenario).entry) {
-    out += fmt::format("vary it: {} {}\n  ", run, entry->options);
+    out += fmt::format("vary it: {} {}\n  ", one_line(run), entry->options);
     append_wrapped(out, fmt::format("{} This run fails, because the file expects the original results.", entry->effect),
                    2, columns);
   }
@@ -142,7 +142,7 @@ std::string text_of_list(const std::vector<ListedScenario>& scenarios, std::size
   if (run.empty()) return out;
   if (scenarios.size() == 1 && scenarios[0].plan != nullptr)
     return out + story_and_variation(scenarios[0], columns, run);
-  out += fmt::format("\nrun one: {}\n", run);
+  out += fmt::format("\nrun one: {}\n", one_line(run));
   if (chapter != nullptr) out += "its story and a variation: fencepost list NAME\n";
   return out;
 }

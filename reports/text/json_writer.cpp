@@ -29,6 +29,8 @@ void append_json_string(std::string& out, std::string_view text) {
   for_each_character(text.substr(plain), [&](std::string_view character) {
     if (character.size() == 1) {
       append_escaped(out, character.front());
+    } else if (character.front() == '\xC2' && static_cast<unsigned char>(character.back()) < 0xA0U) {
+      out += fmt::format("\\u{:04x}", static_cast<unsigned char>(character.back()));  // a terminal obeys these too
     } else {
       out += character;
     }
