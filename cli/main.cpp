@@ -14,7 +14,12 @@
 
 namespace {
 
-extern "C" void leave_interrupted(int) { _exit(cli::kInterrupted); }
+extern "C" void leave_on_signal(int number) {
+  cli::remove_unfinished_file();
+  if (number == SIGINT) _exit(cli::kInterrupted);
+  std::signal(number, SIG_DFL);
+  std::raise(number);
+}
 
 int lack_of_memory() {
   cli::print_error(
@@ -27,7 +32,9 @@ int lack_of_memory() {
 }  // namespace
 
 int main(int argc, char** argv) {
-  if (!cli::is_ignored_signal(SIGINT)) std::signal(SIGINT, leave_interrupted);
+  for (const int number : {SIGINT, SIGTERM, SIGHUP}) {
+    if (!cli::is_ignored_signal(number)) std::signal(number, leave_on_signal);
+  }
   // Scripts ask for the version often; the parser takes longer to set up than to answer.
   if (argc == 2 && std::string_view(argv[1]) == "--version") {
     return cli::print(std::string(cli::version_line()) + "\n") ? cli::kGood : cli::kUsage;

@@ -5,7 +5,9 @@
 
 #include <algorithm>
 #include <array>
+#include <atomic>
 #include <cerrno>
+#include <climits>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
@@ -49,7 +51,23 @@ bool is_replaceable(const std::string& path) {
          access(file.parent_path().c_str(), W_OK) == 0;
 }
 
-constexpr std::size_t kColumnsMin = 40, kColumnsMax = 100;
+// The file that a signal must remove. It is a global, because a signal handler can reach nothing else. Of files that
+// are written at the same time, only the first is known.
+struct UnfinishedFile {
+  std::atomic<const OutputFile*> owner = nullptr;
+  std::atomic<bool> has_path = false;
+  std::array<char, PATH_MAX> path{};
+};
+UnfinishedFile unfinished;
+
+void note_unfinished(const OutputFile* owner, const std::string& path) {
+  const OutputFile* nobody = nullptr;
+  if (path.size() >= unfinished.path.size() || !unfinished.owner.compare_exchange_strong(nobody, owner)) return;
+  unfinished.path.at(path.copy(unfinished.path.data(), path.size())) = '\0';
+  unfinished.has_path = true;
+}
+
+constexpr std::size_t kColumnsMin = 40, kColumnsMax = 100, kHeldBytesMax = std::size_t{1} << 20;
 
 }  // namespace
 
@@ -98,6 +116,7 @@ OutputFile::OutputFile(const std::string& path, bool always_replaces) {
   const fs::file_status old = fs::status(path, error);
   target_ = fs::exists(old) ? fs::canonical(path, error).string() : path;  // a link stays a link
   beside_ = target_ + ".new" + std::to_string(getpid());                   // shards of a search share a folder
+  note_unfinished(this, beside_);
   stream_ = std::fopen(beside_.c_str(), "wb");
   if (stream_ != nullptr && fs::exists(old)) fs::permissions(beside_, old.permissions(), error);
 }
@@ -105,6 +124,13 @@ OutputFile::OutputFile(const std::string& path, bool always_replaces) {
 OutputFile::~OutputFile() {
   close(false);
   if (!beside_.empty()) std::remove(beside_.c_str());
+  if (unfinished.owner != this) return;
+  unfinished.has_path = false;
+  unfinished.owner = nullptr;
+}
+
+void remove_unfinished_file() {
+  if (unfinished.has_path) unlink(unfinished.path.data());
 }
 
 bool OutputFile::close(bool is_complete) {
@@ -117,6 +143,31 @@ bool OutputFile::close(bool is_complete) {
   std::ofstream target(target_, std::ios::binary);
   target << std::fstream(beside_, std::ios::in | std::ios::binary).rdbuf() << std::flush;
   return target.good();
+}
+
+void HeldText::append(std::string_view text) {
+  tail_ += text;
+  if (tail_.size() < kHeldBytesMax) return;
+  if (!file_) file_ = {std::tmpfile(), [](std::FILE* file) { return std::fclose(file); }};
+  if (!file_ ||
+      pwrite(fileno(file_.get()), tail_.data(), tail_.size(), static_cast<off_t>(stored_)) != std::ssize(tail_))
+    return;
+  stored_ += tail_.size();
+  tail_.clear();
+}
+
+void HeldText::clear() { *this = {}; }
+
+bool HeldText::print() {
+  bool is_printed = true;
+  for (std::size_t at = 0; at < stored_ && is_printed; at += kHeldBytesMax) {
+    std::string part(std::min(kHeldBytesMax, stored_ - at), '\0');
+    is_printed = pread(fileno(file_.get()), part.data(), part.size(), static_cast<off_t>(at)) == std::ssize(part) &&
+                 cli::print(part);
+  }
+  is_printed = is_printed && cli::print(tail_);
+  clear();
+  return is_printed;
 }
 
 bool replace_file(const std::string& path, std::string_view text) {
