@@ -113,4 +113,24 @@ bool may_write(std::string_view command, const std::string& path, const RunArgum
   return false;
 }
 
+bool are_distinct_outputs(std::string_view command, const std::vector<std::string>& paths) {
+  namespace fs = std::filesystem;
+  std::error_code error;
+  std::vector<fs::path> files;
+  for (const std::string& path : paths) {
+    if (path.empty() || path == "-" || fs::is_other(path, error)) continue;
+    fs::path file = fs::absolute(path, error);
+    if (fs::is_symlink(file, error)) file = file.parent_path() / fs::read_symlink(file, error);  // it may dangle
+    file = fs::weakly_canonical(file, error);
+    if (std::ranges::any_of(files,
+                            [&](const fs::path& one) { return one == file || fs::equivalent(one, file, error); })) {
+      print_error("fencepost " + std::string(command) + ": two outputs would go to " + path +
+                  "; give each its own file\n");
+      return false;
+    }
+    files.push_back(file);
+  }
+  return true;
+}
+
 }  // namespace cli

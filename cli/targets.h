@@ -28,4 +28,7 @@ std::string obstacle_to(const std::string& path);
 bool may_write(std::string_view command, const std::string& path, const RunArguments& run,
                std::vector<std::string> inputs = {});
 
+// False, which is said on standard error: two of these paths name one file, so that one output would replace the other.
+bool are_distinct_outputs(std::string_view command, const std::vector<std::string>& paths);
+
 }  // namespace cli

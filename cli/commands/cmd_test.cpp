@@ -143,6 +143,7 @@ int test_command(const TestArguments& arguments) {
   for (const std::string& target : {arguments.out, arguments.summary, arguments.junit}) {
     if (!may_write("test", target, arguments.run, found.files)) return kUsage;
   }
+  if (!are_distinct_outputs("test", {arguments.out, arguments.summary, arguments.junit})) return kUsage;
   Meter meter;
   const TestFiles test = [&](const auto& run, const auto& files, std::uint64_t events_most) {
     return test_files(run, files, events_most, meter);
