@@ -92,18 +92,25 @@ void run_several(
       return outcome;
     };
   }
-  std::string pending;  // lines about runs that a later end may still replace
+  HeldText pending;  // lines about runs that a later end may still replace
   experiment.on_run = [&](const sim::Variant& /*variant*/, const sim::RunResult& result, const sim::Outcome& outcome) {
     runs.meter.add(outcome);
-    pending += line_of(result.moment, outcome);
-    if (!pending.empty() && !may_end_later(runs.arguments, question)) runs.print_text(std::exchange(pending, ""));
+    const std::string line = line_of(result.moment, outcome);
+    if (may_end_later(runs.arguments, question)) {
+      pending.append(line);
+    } else if (!line.empty()) {
+      runs.print_text(line);
+    }
+    // This format prints no medians, so only the first result stays, which shows that the experiment has begun.
+    if (runs.arguments.format == Format::jsonl && question.summary.runs.size() > 1) question.summary.runs.resize(1);
     return runs.is_written;
   };
   ask(runs.arguments, {&question, 1}, experiment, [&] {
     pending.clear();
     on_restart();
   });
-  runs.print_text(pending);
+  runs.progress.clear();
+  runs.is_written = runs.is_written && pending.print();
 }
 
 // Explains each broken invariant. That takes a second run, which is the same but keeps every fact. A known gap of a

@@ -1,11 +1,13 @@
 #!/usr/bin/env python3
 """An output destroys neither an input nor an earlier output: `outputs_test.py PROGRAM`; speaks TAP."""
 
+import json
 import os
 import resource
 import signal
 import subprocess
 import sys
+import time
 
 import tap
 from place import Place
@@ -41,6 +43,58 @@ def test_failed_write():
     command = [PLACE.program, *EXPORT, PLACE.write("full/old.csv", "old")]
     done = subprocess.run(command, cwd=PLACE.name, preexec_fn=limit_file_size, capture_output=True, check=False)
     same((done.returncode, os.listdir(PLACE.path("full")), PLACE.read("full/old.csv")), (64, ["old.csv"], "old"))
+
+
+def test_interrupted_trace():
+    """A signal during a trace keeps the old file, and leaves no other"""
+    for number, code in ((signal.SIGINT, 130), (signal.SIGTERM, -signal.SIGTERM)):
+        command = [PLACE.program, "run", "--until", "2h", "--trace", PLACE.write("traced/old.jsonl", "old")]
+        with subprocess.Popen(command, cwd=PLACE.name, stdout=subprocess.DEVNULL) as process:
+            while len(os.listdir(PLACE.path("traced"))) < 2 and process.poll() is None:
+                time.sleep(0.01)
+            process.send_signal(number)
+            same(process.wait(), code)
+        same((os.listdir(PLACE.path("traced")), PLACE.read("traced/old.jsonl")), (["old.jsonl"], "old"))
+
+
+def test_two_reports_in_one_file():
+    """`test` refuses to write two reports to one file, whatever it is called"""
+    os.symlink("report", PLACE.path("alias"))
+    for options in (
+        ["--junit", "report", "--summary", "report"],
+        ["--format", "json", "--out", "./report", "--junit", "report"],
+        ["--junit", "alias", "--summary", "report"],
+    ):
+        result = PLACE.run("test", "leader-crash", *options)
+        same((options, result.returncode, PLACE.exists("report")), (options, 64, False))
+    same(PLACE.run("test", "leader-crash", "--junit", os.devnull, "--summary", os.devnull).returncode, 0)
+
+
+def peak_kilobytes(*arguments):
+    with open(PLACE.path("lines.jsonl"), "wb") as lines:
+        process = subprocess.Popen([PLACE.program, *arguments], cwd=PLACE.name, stdout=lines)
+        return os.wait4(process.pid, 0)[2].ru_maxrss
+
+
+def test_memory_of_lines():
+    """The memory of --format jsonl does not grow with the seeds, even while the lines wait for a later end"""
+    tiny = {"cluster": {"brokers": 1, "topics": {"t": 1}}}
+    for scenario, seeds in (
+        ({**tiny, "until": "1s"}, 6000),
+        ({**tiny, "expect": [{"harm": "no_leader", "at_most": "9s"}]}, 2000),
+    ):
+        name = PLACE.write("tiny.json", json.dumps(scenario))
+        few, many = (peak_kilobytes("run", name, "--seeds", f"1:{n}", "--format", "jsonl") for n in (300, seeds))
+        same([json.loads(line)["seed"] for line in PLACE.read("lines.jsonl").splitlines()], list(range(1, seeds + 1)))
+        assert many - few < 3000 or "ASAN_OPTIONS" in os.environ, (few, many)
+
+
+def test_terminal_codes_in_list():
+    """`list` prints no terminal code of a title or a file's name, in either format"""
+    codes = "\x1b[31m\x9b1m"
+    name = PLACE.write(f"listed/{codes}.json", json.dumps({"title": codes, "cluster": {}}))
+    for options in ([name], ["listed"], [name, "--format", "json"]):
+        same((options, set(PLACE.run("list", *options).out) & set("\x1b\x9b")), (options, set()))
 
 
 def test_link_and_permissions():

@@ -89,7 +89,9 @@ void add_run(Summary& summary, RunResult result, Outcome outcome) {
     summary.worst_moment = result.moment;
   }
   if (result.moment.race != Race::none) return summary.runs.push_back(std::move(result));
-  summary.runs.insert(summary.runs.begin() + std::ssize(summary.typical()), std::move(result));
+  const std::size_t kept =
+      std::min(summary.moments, summary.runs.size());  // a caller may drop results that it has printed
+  summary.runs.insert(summary.runs.begin() + static_cast<std::ptrdiff_t>(kept), std::move(result));
   ++summary.moments;
 }
 
