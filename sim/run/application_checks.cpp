@@ -149,6 +149,8 @@ Check check_commits(const Session& session, const ApplicationFigures& figures) {
                                          counted(count.stale_commits, "commit")));
   const std::int64_t lag = count.lag.value_or(figures.behind_commit);
   std::string harm = (count.lag ? "the commits end " : "commits stand still ") + counted(lag, "record") + " behind";
+  if (figures.commit_went_back && !count.lag)
+    harm = "the last commit went back without a reset, and is " + counted(lag, "record") + " behind";
   if (figures.vain_generations > 1)
     harm += fmt::format("; {} generations fetched the same records, so check max.poll.interval.ms",
                         figures.vain_generations);

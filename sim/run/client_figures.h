@@ -118,6 +118,7 @@ struct ApplicationFigures {
 
   bool has_group = false;             // that has read
   bool jumped_to_end = false;         // a group went on at the end of a log, past records that it had not fetched
+  bool commit_went_back = false;      // a last commit did so without a reset; `behind_commit` has the records
   std::int64_t left_uncommitted = 0;  // fetched, but not committed before such a jump
   Doubt skips_doubt = Doubt::none;
   CheckState commits_advance = CheckState::undecided;

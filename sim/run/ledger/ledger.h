@@ -133,6 +133,7 @@ class Ledger {
     std::vector<std::pair<Time, model::Offset>> commits;  // ascending in both; a lower commit replaces the higher ones
     std::pair<Time, model::Offset> asked{};               // its last fetch
     model::Offset next = model::kUnknownOffset;           // the end of what it has fetched
+    model::Offset peak = 0;                               // its highest commit; a reset or a cut lowers it
     std::int64_t left_uncommitted = 0;
     bool jumped_to_end = false;
     // A tool may read the log under the same client.id after the group has gone.
@@ -150,6 +151,7 @@ class Ledger {
     model::Duration longest_delay;            // from a delivery to the next advance
     std::int64_t step = 0, largest_step = 0;  // records that one advance has passed
     bool is_joining = false;
+    bool has_left = false;  // no member has been seen since a leave, so a commit is an operator's reset
   };
   struct Fetching {  // of one partition by a real application
     RecordSet fetched;

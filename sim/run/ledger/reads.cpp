@@ -66,7 +66,10 @@ void Ledger::note_cuts(Time at) {
     for (const model::Batch& batch : batches) partitions_[index(partition)].removed.add(records_of(batch, end));
     if (const auto real = fetchings_.find(partition); real != fetchings_.end()) {
       real->second.position = std::min(real->second.position, end);
-      for (auto& group : real->second.groups) group.second.first = std::min(group.second.first, end);
+      for (auto& group : real->second.groups) {
+        group.second.first = std::min(group.second.first, end);
+        group.second.peak = std::min(group.second.peak, end);
+      }
     }
     for (Reader& one : readers_) {
       Reading* reading = reading_of(one, partition);

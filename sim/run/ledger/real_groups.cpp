@@ -18,6 +18,7 @@ void Ledger::note_group_use(Time at, const model::GroupUsed& used) {
   GroupCommits& group = real_groups_[used.group];
   if (used.act == commit && !group.deliveries.empty()) ++group.attempts;
   if (used.act == join || used.act == sync) group.is_joining = used.act == join;
+  if (used.act != commit && used.act != fetch_offsets) group.has_left = used.act == leave;
   for (const model::PartitionId partition : group.partitions) {
     Fetching& fetching = fetchings_[partition];
     GroupProgress& progress = fetching.groups[used.group];
@@ -35,6 +36,7 @@ void Ledger::note_group_commit(Time at, const model::GroupCommitted& stored) {
   const bool is_new = progress.first < 0;
   if (is_new) progress.first = offset;
   const std::int64_t step = offset - progress.committed();
+  progress.peak = real_groups_[stored.group].has_left ? offset : std::max(progress.peak, offset);
   auto& commits = progress.commits;
   while (!commits.empty() && commits.back().second > offset) commits.pop_back();
   if (commits.empty() || commits.back().second < offset) commits.emplace_back(at, offset);
@@ -58,6 +60,7 @@ void Ledger::note_group_fetch(Time at, GroupProgress& progress, model::Partition
     progress.jumped_to_end |= past(partition).committed.end() - offset < (offset - progress.next) / 4;
   }
   progress.next = std::max(progress.next, offset);
+  progress.peak = std::min(progress.peak, offset);
   if (offset != progress.asked.second) progress.asked = {at, offset};
 }
 
@@ -134,8 +137,9 @@ void Ledger::doubt_skips(const Fetching& fetching) {
 }
 
 // Commits stand still if generation after generation fetches the same records, or if the group has had far more time
-// and records than any earlier commit needed. Time under a fault does not count. A drill can wait for the last commit,
-// so it judges by FinalCount::lag instead.
+// and records than any earlier commit needed. Time under a fault does not count. A last commit below an earlier one
+// is no advance either, unless the group was reset to there. A drill can wait for the last commit, so it judges by
+// FinalCount::lag instead.
 CheckState Ledger::check_commits(model::GroupId group) {
   constexpr model::Duration kSlack = model::seconds(10);  // twice Kafka's auto.commit.interval.ms
   constexpr std::int64_t kSeveral = 3;
@@ -147,15 +151,21 @@ CheckState Ledger::check_commits(model::GroupId group) {
     struck = std::max(struck, fault.from);
     calm = std::max(calm, fault.until);
   }
-  std::int64_t behind = 0, vain = 0;
+  std::int64_t behind = 0, vain = 0, taken_back = 0;
   for (const model::PartitionId partition : own.partitions) {
     const GroupProgress& progress = fetchings_[partition].groups[group];
     if (progress.commits.empty() && own.advanced) continue;  // another reader may share the client.id
+    taken_back += std::max<std::int64_t>(progress.commits.empty() ? 0 : progress.peak - progress.committed(), 0);
     behind += std::max<std::int64_t>(progress.next - progress.committed(), 0);
     vain = std::max<std::int64_t>(
         vain, std::ranges::count_if(progress.generations, [&](const auto& generation) {
           return generation.second && *generation.second - std::max(generation.first, std::min(calm, end)) >= kLate * 2;
         }));
+  }
+  if (taken_back > 0) {
+    application_.behind_commit += taken_back;
+    application_.commit_went_back = true;
+    return CheckState::broken;
   }
   // A program may commit the offset of its last record instead of the next one.
   const bool is_behind = behind > std::max<std::int64_t>(own.largest_step, std::ssize(own.partitions));

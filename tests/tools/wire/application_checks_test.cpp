@@ -155,6 +155,29 @@ TEST_CASE("a group that begins again at the end skips records although its commi
   CHECK(served.outcome.impact.application.jumped_to_end);
 }
 
+TEST_CASE("a last commit that goes back is no advance, unless the group was reset") {
+  enum class Sequel : std::uint8_t { none, seek, reset_by_operator, new_commit };
+  for (const Sequel sequel : {Sequel::none, Sequel::seek, Sequel::reset_by_operator, Sequel::new_commit}) {
+    ServedCluster served;
+    served.cluster.session().is_strict = true;
+    write_numbers(served, 6);
+    served.commits("g");
+    served.read(1, 0);
+    served.commit("g", 6);
+    served.read(1, 6);
+    if (sequel == Sequel::seek) served.read(1, 1);
+    if (sequel == Sequel::reset_by_operator) served.try_to_ask(3, wire::LeaveGroupRequest{"g", {{"m"}}}, 3);
+    served.commit("g", 2);
+    if (sequel == Sequel::new_commit) served.commit("g", 6);
+    served.finish();
+    CAPTURE(static_cast<int>(sequel));
+    CHECK(check_of(served, "commits").state == (sequel == Sequel::none ? CheckState::broken : CheckState::held));
+    CHECK(check_of(served, "commits").amount == (sequel == Sequel::none ? 4 : 0));
+    CHECK(prevents_pass(check_of(served, "commits")) == (sequel == Sequel::none));
+    CHECK(check_of(served, "commits").reason.starts_with("the last commit went back") == (sequel == Sequel::none));
+  }
+}
+
 TEST_CASE("commits stand still if generations fetch the same records, or if they end with a fault") {
   for (const bool rejoins : {false, true}) {
     for (const bool recovers : {false, true}) {
