@@ -32,7 +32,7 @@ struct Value {
   bool boolean = false;
   std::int64_t integer = 0;
   double number = 0;            // also for integers
-  std::string text;             // of a string, unescaped; of an integer or number, as written
+  std::string text;             // of a string, unescaped; of a number, as written; of an object, the words it came from
   std::vector<Value> items;     // of an array
   std::vector<Member> members;  // of an object, in the order of the text
 
