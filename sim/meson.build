@@ -56,6 +56,7 @@ impact_sources = number_words_source + files(
   'run/record_guards.cpp',
   'run/session_verdict.cpp',
   'why/causes_of_episodes.cpp',
+  'why/tested_waits.cpp',
 )
 # These read the nodes' state. They share a unity group, so that an edit of that state recompiles few others.
 with_nodes = files(

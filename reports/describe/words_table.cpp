@@ -49,6 +49,7 @@ constexpr auto kReasonMeanings = std::to_array<std::string_view>({
     "a link has a high latency",
     "Kafka has too few brokers to create __consumer_offsets",
     "the records exceed a size limit",
+    "the leader sent the consumer to a replica outside the ISR again",
     "Kafka has a known flaw",
 });
 static_assert(kReasonMeanings.size() == static_cast<std::size_t>(sim::ReasonKind::open_gap) + 1);

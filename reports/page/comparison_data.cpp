@@ -13,6 +13,7 @@
 #include "reports/run/settings.h"
 #include "reports/text/words.h"
 #include "sim/why/causes_of_episodes.h"
+#include "sim/why/tested_waits.h"
 
 namespace reports {
 namespace {
@@ -153,7 +154,8 @@ ComparisonData comparison_data(const BothPlans& sides, bool may_rerun) {
   const Conclusion conclusion = conclusion_of(runs[0], runs[1]);
   const std::array behind{bytes_behind(runs[0]), bytes_behind(runs[1])};
   BothOutcomes outcomes{std::move(runs[0].first), std::move(runs[1].first)};
-  for (std::size_t side = 0; may_rerun && side < 2; ++side) sim::prove_causes(sides[side].plan, outcomes[side]);
+  for (std::size_t side = 0; side < 2; ++side)
+    (may_rerun ? sim::prove_causes : sim::test_waits)(sides[side].plan, outcomes[side]);
   std::vector<ComparedRow> rows = compared_rows(sides, outcomes);
   if (behind[0] + behind[1] > 0) {
     rows.push_back(measured_row("data left to copy at the end", true, behind[0], behind[1]));

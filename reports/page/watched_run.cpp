@@ -10,6 +10,7 @@
 #include "reports/page/page_data.h"
 #include "sim/run/recorder.h"
 #include "sim/why/causes_of_episodes.h"
+#include "sim/why/tested_waits.h"
 
 namespace reports {
 namespace {
@@ -58,7 +59,7 @@ std::function<std::string()> begin_causes(const sim::Plan& plan, const WatchedRu
 WatchedRun watched_run(const sim::Plan& plan, const DataOptions& options) {
   WatchedRun watched;
   watched.run = sim::run_with_causes(plan);
-  if (options.with_reruns) sim::prove_causes(plan, watched.run.outcome);
+  (options.with_reruns ? sim::prove_causes : sim::test_waits)(plan, watched.run.outcome);
   watched.focus = PageFocus(plan, watched.run);
   const std::function<std::string()> causes = options.with_causes ? begin_causes(plan, watched) : nullptr;
   watched.lines = narrate(plan, watched.run.outcome);

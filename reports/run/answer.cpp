@@ -41,6 +41,7 @@ std::string range_sentence(const sim::Plan& plan, const sim::Summary& summary, s
       worst.episodes, [&](const sim::Episode& one) { return one.kind == kind && one.length() == longest; });
   const bool has_wait = !sim::counts_records(kind) && episode != worst.episodes.end();
   const bool is_total = has_wait && worst.harms[harm].value - longest.us >= sim::kLate.us;
+  if (has_wait && !is_total && episode->role_loss != sim::RoleLoss::missing) clause = role_clause(*episode) + " for {}";
   if (has_wait && !is_total && kind >= sim::EpisodeKind::no_leader && !episode->partitions.empty())
     clause.insert(clause.find(" for {}"), " in " + harmed_partitions(plan.config, *episode));
   const auto lasting =

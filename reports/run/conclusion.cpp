@@ -18,7 +18,7 @@ namespace {
 void add_race_difference(const ComparedMode& a, const ComparedMode& b, std::size_t harm, Conclusion& conclusion) {
   if (harm != sim::harm_index("records_lost") && harm != sim::harm_index("records_duplicated")) return;
   const auto is_exposed = [&](const model::ProducerConfig& producer) {
-    return harm == sim::harm_index("records_lost") ? producer.acks != model::Acks::all : !producer.enable_idempotence;
+    return sim::is_exposed(producer, static_cast<sim::EpisodeKind>(harm));
   };
   // The race of an exposed producer may merely have missed its write.
   const auto only_race_harms = [&](const ComparedMode& side, const ComparedMode& other) {

@@ -8,7 +8,11 @@ void write_episode(JsonWriter& json, const model::ClusterConfig& config, const s
   write_harm_of(json, config, episode);
   json.list("faults", episode.faults);
   json.member("faults_proven", episode.is_proven);
-  json.list("errors", episode.errors);
+  std::vector<std::string> errors;
+  for (const sim::EpisodeError& error : episode.errors) {
+    if (errors.empty() || errors.back() != error.name) errors.push_back(error.name);
+  }
+  json.list("errors", errors);
   json.key("reasons");
   json.begin_array();
   for (const sim::EpisodeReason& reason : episode.reasons) {
@@ -27,7 +31,7 @@ void write_episode(JsonWriter& json, const model::ClusterConfig& config, const s
   json.end_array();
   json.key("phases");
   json.begin_array();
-  for (const sim::Phase& phase : episode.phases) {
+  for (const sim::Phase& phase : stated_phases(episode.phases)) {
     json.begin_object();
     json.member("kind", sim::name_of(phase.kind));
     json.member("from_us", phase.from.us);

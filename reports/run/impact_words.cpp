@@ -106,11 +106,16 @@ std::string harm_clause(const model::ClusterConfig& config, const Episode& episo
       return fmt::format("{} {} and took up to {}", traffic(config, episode, " were slow"), period,
                          rounded(episode.longest_wait));
     case EpisodeKind::no_leader:
-      return fmt::format("{} had no reachable leader {}", harmed_partitions(config, episode), period);
+      return fmt::format("{} had {} {}", harmed_partitions(config, episode),
+                         episode.role_loss == sim::RoleLoss::paused        ? "a paused leader"
+                         : episode.role_loss == sim::RoleLoss::in_metadata ? "no leader in the metadata"
+                                                                           : "no reachable leader",
+                         period);
     case EpisodeKind::below_min_isr:
       return fmt::format("{} {} below min.insync.replicas {}", harmed_partitions(config, episode),
                          episode.partitions.size() == 1 ? "was" : "were", period);
     case EpisodeKind::no_controller:
+      if (episode.role_loss != sim::RoleLoss::missing) return capitalized(role_clause(episode)) + " " + period;
       return "The cluster had no controller " + period;
   }
   return "";
@@ -195,6 +200,15 @@ std::string harmed_partitions(const model::ClusterConfig& config, const Episode&
   return joined(parts, " and ");
 }
 
+std::string role_clause(const Episode& episode) {
+  const bool is_leader = episode.kind == EpisodeKind::no_leader;
+  if (episode.role_loss == sim::RoleLoss::paused)
+    return is_leader ? "a leader was paused" : "the controller was paused";
+  if (episode.role_loss == sim::RoleLoss::unreached) return "no broker could reach the controller";
+  if (episode.role_loss == sim::RoleLoss::in_metadata) return "the metadata named no leader";
+  return is_leader ? "a leader was unavailable" : "no controller was available";
+}
+
 std::string account_name(const model::ClusterConfig& config, model::NodeId client) {
   const bool is_member = config.is_consumer(client) && config.consumer(client).subscribes;
   return is_member ? "group " + one_line(config.consumer(client).group_id) : config.name_of(client);
@@ -223,8 +237,9 @@ std::string cause_clause(const sim::Plan& plan, const sim::Outcome& outcome, con
     if (one.fault == 0 && std::ranges::none_of(episode.impairments, has_fault))
       add("the absence of " + plan.config.name_of(one.node));
   }
+  const Episode stated{.from = {}, .until = {}, .phases = stated_phases(episode.phases)};
   for (const sim::PhaseKind limit : {sim::PhaseKind::network_limit, sim::PhaseKind::disk_limit}) {
-    if (episode.time_in(limit) * 2 < episode.length() || episode.phases.empty()) continue;
+    if (stated.time_in(limit) * 2 < episode.length() || episode.phases.empty()) continue;
     causes.insert(causes.begin(), limit == sim::PhaseKind::network_limit ? "a saturated network" : "a saturated disk");
   }
   return (causes.empty() ? "" : ", because of " + first_few(causes, "faults")) +
@@ -248,6 +263,7 @@ std::string episode_sentence(const sim::Plan& plan, const sim::Outcome& outcome,
   std::string text = harm_clause(plan.config, named, true) +
                      (causes.empty() && episode.reasons.empty() ? without_fault : causes) + ".";
   if (episode.kind == EpisodeKind::metadata_lost) text += forgotten_sentences(plan, episode);
+  if (episode.role_loss == sim::RoleLoss::in_metadata) text += " The former leaders still acted as leaders.";
   if (const auto end = later_end_of_reads(outcome.impact, episode))
     text += fmt::format(" Reads needed {} more.", rounded(*end - episode.until));
   // The limit comes last among the reasons, and its sentence refers to the records.
@@ -282,12 +298,13 @@ std::vector<Episode> worst_harms(const sim::Impact& impact) {
 }
 
 std::string harm_in_brief(const model::ClusterConfig& config, const Episode& episode) {
-  constexpr auto kWords = std::to_array<std::string_view>(
-      {"committed metadata lost", " lost", " skipped", " given up", " duplicated", " read again", " out of order",
-       " stopped", " stopped", "the consumers' lag grew", " were slow", " were slow", "a leader was missing",
-       "an ISR was below its minimum", "there was no controller"});
+  constexpr auto kWords = std::to_array<std::string_view>({"committed metadata lost", " lost", " skipped", " given up",
+                                                           " duplicated", " read again", " out of order", " stopped",
+                                                           " stopped", "the consumers' lag grew", " were slow",
+                                                           " were slow", "", "an ISR was below its minimum", ""});
   static_assert(kWords.size() == sim::kEpisodeKinds);
   std::string text(kWords.at(static_cast<std::size_t>(episode.kind)));
+  if (text.empty()) text = role_clause(episode);
   if (episode.kind == EpisodeKind::metadata_lost) return text;
   if (episode.kind == EpisodeKind::records_failed && config.real_producers > 0)
     return "at least " + counted(episode.records, "record") + text;

@@ -38,6 +38,8 @@ std::string recovery_line(const sim::Plan& plan, const sim::Outcome& outcome);
 
 // "t-0 and t-1", "8 of the 80 partitions with traffic"
 std::string harmed_partitions(const model::ClusterConfig& config, const sim::Episode& episode);
+// "a leader was paused", for an episode of no_leader or no_controller.
+std::string role_clause(const sim::Episode& episode);
 // "p1", or "group billing" for a subscriber, because records are counted for its whole group.
 std::string account_name(const model::ClusterConfig& config, model::NodeId client);
 

@@ -41,10 +41,13 @@ std::string server_wait_sentence(const model::ClusterConfig& config, const sim::
   return text + " It then exited" + (wait.setting.empty() ? "." : fmt::format(" ({}={}).", wait.setting, wait.value));
 }
 
-// A library has its own spelling for what it raises, except that the Java client has a code for a lost connection.
-bool is_brokers_answer(const std::string& error) {
-  return error != "NETWORK_EXCEPTION" && !error.starts_with('_') &&
-         std::ranges::none_of(error, [](char c) { return c >= 'a'; });
+// `errors` is a list of names.
+std::string error_clause(sim::EpisodeError::Origin origin, const std::string& errors, bool are_several) {
+  using enum sim::EpisodeError::Origin;
+  if (origin == timeout) return "gave up waiting for an answer (logged as " + errors + ")";
+  if (origin == disconnect) return "lost a connection (logged as " + errors + ")";
+  if (origin == answer) return (are_several ? "were answered with " : "was answered with ") + errors;
+  return origin == warning ? "logged \"" + errors + '"' : "raised " + errors;
 }
 
 }  // namespace
@@ -55,25 +58,23 @@ std::string errors_sentence(const model::ClusterConfig& config, const std::vecto
   std::vector<std::string> sentences;
   for (const bool of_producers : {true, false}) {
     std::set<std::string> clients;
-    std::vector<std::string> answered, raised;
+    std::map<sim::EpisodeError::Origin, std::vector<std::string>> by_origin;
     for (const sim::Episode& episode : episodes) {
       if (episode.errors.empty() || config.is_producer(episode.clients.front()) != of_producers) continue;
       for (const model::NodeId client : episode.clients) {
         if (config.is_producer(client) == of_producers) clients.insert(account_name(config, client));
       }
-      for (const std::string& error : episode.errors) {
-        const std::string name = error.find(' ') == std::string::npos ? error : '"' + error + '"';
-        std::vector<std::string>& errors = is_brokers_answer(error) ? answered : raised;
-        if (!model::is_among(errors, name)) errors.push_back(name);
+      for (const auto& [name, origin] : episode.errors) {
+        if (!model::is_among(by_origin[origin], name)) by_origin[origin].push_back(name);
       }
     }
     std::vector<std::string> clauses;
-    if (!answered.empty())
-      clauses.push_back((clients.size() > 1 ? "were answered with " : "was answered with ") + listed(answered));
-    if (!raised.empty()) clauses.push_back("raised " + listed(raised));
+    clauses.reserve(by_origin.size());
+    for (const auto& [origin, names] : by_origin)
+      clauses.push_back(error_clause(origin, listed(names), clients.size() > 1));
+    if (clauses.size() > 1) clauses.back().insert(0, "and ");
     if (!clauses.empty())
-      sentences.push_back(first_few({clients.begin(), clients.end()}, "clients") + " " + joined(clauses, ", and ") +
-                          ".");
+      sentences.push_back(first_few({clients.begin(), clients.end()}, "clients") + " " + joined(clauses, ", ") + ".");
   }
   return joined(sentences, " ");
 }

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <set>
 #include <tuple>
 
@@ -47,6 +48,9 @@ constexpr auto kPhaseWords = std::to_array<PhaseWords>({
     {sim::PhaseKind::link_repair, "A link stays cut", "a cut link of {} to heal"},
     {sim::PhaseKind::fault_end, "A process stays away", "{} to be available again"},
     {sim::PhaseKind::rebalance, "The group rebalances", "the group to rebalance"},
+    {sim::PhaseKind::returning_follower, "A returning follower holds back the high watermark",
+     "{} outside the ISR, which holds back the high watermark because it was caught up recently",
+     "{} outside the ISR, which hold back the high watermark because they were caught up recently"},
     {sim::PhaseKind::stale_broker, "A broker has old metadata", "{} to learn the new leader epoch"},
     {sim::PhaseKind::retransmission, "TCP waits to retransmit", "TCP to retransmit on a connection of {}"},
     {sim::PhaseKind::fetch_backoff, "A follower backs off", "{} to repeat a refused fetch"},
@@ -73,6 +77,19 @@ std::string awaited(const sim::Phase& phase, const std::set<std::string>& nodes)
   return "waiting for " + fmt::format(fmt::runtime(text), first_few({nodes.begin(), nodes.end()}, "nodes"));
 }
 
+// Each leader decides about its own partitions. Returns "" if there is only one leader.
+std::string evictions_text(const model::ClusterConfig& config, const std::vector<sim::Phase>& phases) {
+  std::map<model::NodeId, std::set<std::string>> followers;
+  for (const sim::Phase& phase : phases) followers[phase.leader].insert(config.name_of(phase.node));
+  if (followers.size() == 1) return "";
+  if (followers.size() > 2) return fmt::format("waiting for {} leaders to shrink their ISRs", followers.size());
+  std::vector<std::string> parts;
+  parts.reserve(followers.size());
+  for (const auto& [leader, names] : followers)
+    parts.push_back(config.name_of(leader) + " to remove " + first_few({names.begin(), names.end()}, "followers"));
+  return "waiting for " + joined(parts, ", and ") + ", from an ISR";
+}
+
 }  // namespace
 
 std::vector<Wait> waits_of(const sim::Plan& plan, const std::vector<sim::Phase>& phases) {
@@ -80,7 +97,7 @@ std::vector<Wait> waits_of(const sim::Plan& plan, const std::vector<sim::Phase>&
     return std::tuple(phase.kind, phase.setting, phase.value, phase.node == model::kNoNode);
   };
   std::vector<Wait> waits;
-  for (const sim::Phase& phase : phases) {
+  for (const sim::Phase& phase : stated_phases(phases)) {
     auto known = std::ranges::find_if(waits, [&](const Wait& wait) { return key(wait.phases.front()) == key(phase); });
     if (known == waits.end()) known = waits.emplace(known);
     known->phases.push_back(phase);
@@ -91,7 +108,8 @@ std::vector<Wait> waits_of(const sim::Plan& plan, const std::vector<sim::Phase>&
     std::set<std::string> nodes;
     for (const sim::Phase& phase : wait.phases) nodes.insert(plan.config.name_of(phase.node));
     const sim::Phase& first = wait.phases.front();
-    wait.text = wait.plain_text = awaited(first, nodes);
+    const std::string evictions = evictions_text(plan.config, wait.phases);
+    wait.text = wait.plain_text = evictions.empty() ? awaited(first, nodes) : evictions;
     if (!first.setting.empty()) wait.text += fmt::format(" ({}={})", first.setting, first.value);
   }
   return waits;
@@ -99,8 +117,14 @@ std::vector<Wait> waits_of(const sim::Plan& plan, const std::vector<sim::Phase>&
 
 std::vector<std::string> phase_lines(const sim::Plan& plan, const sim::Episode& episode) {
   std::vector<std::string> lines;
-  if (episode.length() - episode.time_in(sim::PhaseKind::other) < kHalfATenth) return lines;
   std::vector<Wait> waits = waits_of(plan, episode.phases);
+  if (waits.size() == 1 && waits.front().phases.front().kind == sim::PhaseKind::other) return lines;
+  // A moment of one wait often precedes another wait, which is the real beginning.
+  std::ranges::stable_sort(waits, {}, [](const Wait& wait) {
+    const auto is_real = [&](const sim::Phase& one) { return (one.until - one.from) * 10 >= wait.length; };
+    const auto first = std::ranges::find_if(wait.phases, is_real);
+    return first == wait.phases.end() ? wait.phases.front().from : first->from;
+  });
   const auto is_over = [&](const Wait& wait) { return episode.ended || wait.phases.back().until < episode.until; };
   std::stable_partition(waits.begin(), waits.end(), is_over);
   for (const Wait& wait : waits) {
@@ -165,6 +189,8 @@ std::string reason_sentence(const model::ClusterConfig& config, const sim::Episo
                          setting);
     case sim::ReasonKind::oversized_records:
       return fmt::format("The records of {} are larger than {}.", node, setting);
+    case sim::ReasonKind::referred_again:
+      return fmt::format("When its lease ended, the leader referred it to {} again, which KAFKA-14372 prevents.", node);
     case sim::ReasonKind::open_gap:
       return fmt::format("Kafka has a known flaw here ({}). {}", model::name_of(reason.gap),
                          model::row_of(reason.gap).what);

@@ -211,7 +211,7 @@ void ClusterBoard::add_awaited(sim::Time now, ClusterView& view) const {
                                                  no_leader, below_min_isr, no_controller});
   if (episode == nullptr || episode->phases.empty() || episode->from == now) return;
   const sim::Phase& phase = *std::prev(std::ranges::upper_bound(episode->phases, now, {}, &sim::Phase::from));
-  if (phase.kind == sim::PhaseKind::other) return;
+  if (phase.kind == sim::PhaseKind::other || phase.is_guess) return;
   const char* subject = episode->clients.empty()                             ? "The cluster is"
                         : plan_.config.is_producer(episode->clients.front()) ? "The writes are"
                                                                              : "The reads are";

@@ -135,4 +135,29 @@ Plan at_moment(Plan plan, std::uint64_t nth, model::Duration period) {
   return plan;
 }
 
+Plan with_later_end(Plan plan, model::Duration more) {
+  for (const Start& start : plan.starts) {
+    if (!plan.config.is_producer(start.node)) continue;
+    model::ProducerConfig& producer = plan.config.producers[plan.config.producer_index(start.node)];
+    const std::int64_t bursts = (producer.count - std::ssize(producer.extra_records)) / producer.burst;
+    const std::int64_t added = (more.us / producer.interval.us + 1) * producer.burst;
+    if (start.at + producer.interval * bursts >= plan.until && producer.count + added < INT32_MAX)
+      producer.count += static_cast<std::int32_t>(added);
+  }
+  plan.until = plan.until + more;
+  return plan;
+}
+
+Plan with_window(Plan plan, model::Duration length) {
+  const auto is_timed = [](const Fault& fault) { return !fault.when && !fault.when_state && fault.at >= Time{0}; };
+  Time first{INT64_MAX};
+  for (const Fault& fault : plan.faults) first = is_timed(fault) ? std::min(first, fault.at) : first;
+  if (has_windows(plan) || first > plan.until) return plan;
+  for (Fault& fault : plan.faults) {
+    if (is_timed(fault)) fault.window = FaultWindow{first, first + length, fault.at - first};
+  }
+  set_seed(plan, plan.seed);
+  return with_later_end(std::move(plan), length);
+}
+
 }  // namespace sim

@@ -34,4 +34,12 @@ model::Duration longest_period(const Plan& plan);
 // them. A period of 0 moves nothing.
 Plan at_moment(Plan plan, std::uint64_t nth, model::Duration period);
 
+// Returns a plan whose run is the same until the present end, and then goes on. So do the producers that write until
+// the end.
+Plan with_later_end(Plan plan, model::Duration more);
+
+// Returns a plan in which the first fault with an exact time has a window of this length instead, and the later faults
+// keep their distance to it. The run gets longer by as much. A plan that has a window stays as it is.
+Plan with_window(Plan plan, model::Duration length);
+
 }  // namespace sim

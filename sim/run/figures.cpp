@@ -37,6 +37,19 @@ void keep_peaks(const Sample& later, Sample& sample) {
   }
 }
 
+// If the leader knows that its whole ISR is past the high watermark, the high watermark waits for a follower outside
+// the ISR that was caught up within replica.lag.time.max.ms (Partition.maybeIncrementLeaderHW).
+NodeId holder_of_high_watermark(const model::Partition& partition, const model::Log& log) {
+  if (partition.role != model::Role::leader || log.end() <= partition.high_watermark) return model::kNoNode;
+  const model::Remote* holder = nullptr;
+  for (const model::Remote& remote : partition.remotes) {
+    if (remote.log_end > partition.high_watermark) continue;
+    if (model::in_maximal_isr(partition, remote.replica)) return model::kNoNode;
+    if (holder == nullptr || remote.last_caught_up.us > holder->last_caught_up.us) holder = &remote;
+  }
+  return holder == nullptr || partition.frozen ? model::kNoNode : holder->replica;
+}
+
 }  // namespace
 
 Figures::Figures(const Plan& plan, const model::History& history, const std::vector<model::Node>& nodes,
@@ -78,6 +91,18 @@ void Figures::measure_copies(model::PartitionId id, Sample& sample, bool with_by
       sample.bytes_to_move = std::min(sample.bytes_to_move, INT64_MAX - lacks) + lacks;
     }
   }
+}
+
+void Figures::look_for_holder(Time at, model::PartitionId id) {
+  const model::PartitionHistory& past = outages_.past(id);
+  const NodeId leader = past.stored.leader;
+  const bool may_hold = past.stored.isr.size() < past.assignment.replicas.size() && impairments_.acts(leader);
+  if (!may_hold) return evidence_->on_holder(at, id, model::kNoNode);
+  const auto& broker = std::get<model::Broker>(nodes_[static_cast<std::size_t>(leader)]);
+  const bool is_hosted = model::index(id) < broker.memory.partitions.size();
+  evidence_->on_holder(at, id,
+                       is_hosted ? holder_of_high_watermark(broker.memory.partitions[model::index(id)], broker.log(id))
+                                 : model::kNoNode);
 }
 
 void Figures::measure(Time at, Sample& sample) const {
@@ -137,6 +162,7 @@ void Figures::on_append(Time at, NodeId broker, const model::RecordsAppended& ap
   const model::PartitionHistory& partition = outages_.past(append.partition);
   if (evidence_) evidence_->on_append(at, broker, append, partition.stored.isr);
   if (evidence_) evidence_->redundancy.on_append(at, broker, append, partition.stored);
+  if (evidence_) look_for_holder(at, append.partition);
   if (evidence_ && append.as_leader) measure_copies(append.partition, highest_, false);
   if (append.as_leader || !partition.assignment.adding.contains(broker)) return;
   const model::Log& log = log_of(broker, append.partition);
@@ -149,6 +175,8 @@ void Figures::on_fact(Time at, NodeId node, const model::Fact& fact) {
   if (scraper_) scraper_->on_fact(at, node, fact);
   if (const auto* append = std::get_if<model::RecordsAppended>(&fact)) return on_append(at, node, *append);
   ledger_.on_fact(at, node, fact);
+  const auto* moved = std::get_if<model::HighWatermarkMoved>(&fact);
+  if (moved != nullptr && evidence_ && evidence_->has_holder(moved->partition)) look_for_holder(at, moved->partition);
   if (model::contains(kOfEachRecord, fact.index())) return;
   has_lost_metadata_ = has_lost_metadata_ || shows_lost_metadata(fact);
   if (model::contains(kOfTheCluster, fact.index())) outages_.on_fact(at, node, fact);

@@ -44,6 +44,7 @@ class Figures {
   const model::Log& log_of(model::NodeId broker, model::PartitionId partition) const;
   std::vector<DeadClient> dead_clients() const;  // needs the evidence
   void on_append(Time at, model::NodeId broker, const model::RecordsAppended& append);
+  void look_for_holder(Time at, model::PartitionId id);  // needs the evidence
   void measure_copies(model::PartitionId id, Sample& sample, bool with_bytes) const;
 
   const Plan& plan_;

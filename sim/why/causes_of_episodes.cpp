@@ -7,17 +7,12 @@
 #include "sim/run/experiment/paired.h"
 #include "sim/run/impact/episodes.h"
 #include "sim/why/needs.h"
+#include "sim/why/tested_waits.h"
 
 namespace sim {
 namespace {
 
 using Rows = std::vector<std::size_t>;  // of Plan::faults
-
-// A wait that is just as long may count as slow in one run, and as stopped in another.
-EpisodeKind family_of(EpisodeKind kind) {
-  if (kind == EpisodeKind::writes_slow) return EpisodeKind::writes_stopped;
-  return kind == EpisodeKind::reads_slow || kind == EpisodeKind::lag_growing ? EpisodeKind::reads_stopped : kind;
-}
 
 // In another run, the same harm may come this much earlier or later.
 model::Duration slack_of(const Episode& episode) { return std::max(kLate, episode.length() / 5); }
@@ -52,22 +47,10 @@ bool keeps_size(const Episode& episode, const std::vector<Episode>& others) {
          is_most(std::ssize(hit), std::ssize(wanted));
 }
 
-// Returns for how long the clients or partitions of the episode have its harm in these episodes.
-model::Duration time_in_harm(const Episode& episode, const std::vector<Episode>& others) {
-  const auto meet = [](const auto& a, const auto& b) {
-    return a.empty() || std::ranges::find_first_of(a, b) != a.end();
-  };
-  Ranges times;
-  for (const Episode& other : others) {
-    if (family_of(other.kind) == family_of(episode.kind) && meet(episode.clients, other.clients) &&
-        meet(episode.partitions, other.partitions) && other.from < episode.until && episode.from < other.until)
-      times.add(std::max(other.from, episode.from).us, std::min(other.until, episode.until).us);
-  }
-  return {times.count()};
-}
-
 std::string halved_setting(const Phase& phase) {
-  return phase.setting.ends_with(".ms") ? std::string(phase.setting) + "=" + std::to_string(phase.value / 2) : "";
+  return phase.setting.ends_with(".ms") && !phase.is_guess
+             ? std::string(phase.setting) + "=" + std::to_string(phase.value / 2)
+             : "";
 }
 
 // Any change shifts the later events a little, so a gain must be large enough to come from the timeout.
@@ -231,6 +214,7 @@ class CauseProver {
 }  // namespace
 
 void prove_causes(const Plan& plan, Outcome& outcome) {
+  test_waits(plan, outcome);
   std::vector<Episode*> unproven;
   for (Episode& episode : outcome.impact.episodes) {
     if (!episode.is_proven) unproven.push_back(&episode);

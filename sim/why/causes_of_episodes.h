@@ -14,7 +14,7 @@ namespace sim {
 // first, and a fault stays removed if the rest is still sufficient. The worst episodes come first, and all episodes
 // share the reruns. Beyond kRerunEvents (needs.h), an episode keeps its candidates and Episode::is_proven stays false.
 //
-// `outcome` is that of `plan`, and has its episodes.
+// The function includes test_waits(). `outcome` is that of `plan`, and has its episodes.
 void prove_causes(const Plan& plan, Outcome& outcome);
 
 // Applies "key=value" to a plan. Returns false if Kafka would refuse the setting.

@@ -46,9 +46,7 @@ std::set<std::string> keys_in_play(const Symptom& symptom) {
     for (const sim::Phase& phase : episode.phases) {
       keys.emplace(phase.setting);
       // A fault may end before the timeout that would have worked around it.
-      const bool awaits_repair = phase.kind == PhaseKind::link_repair || phase.kind == PhaseKind::fault_end ||
-                                 phase.kind == PhaseKind::hung_disk;
-      if (!awaits_repair || phase.until - phase.from < sim::kLate) continue;
+      if (!awaits_repair(phase.kind) || phase.until - phase.from < sim::kLate) continue;
       for (const std::string& key : detectors_of(config, phase.node)) keys.insert(key);
       has_open_request |= config.is_broker(phase.node);
     }

@@ -140,10 +140,8 @@ std::vector<WantedRace> wanted_races(const Plan& plan) {
   return wanted;
 }
 
-// Whether the producer's settings allow the race to harm the write.
-bool is_exposed(const model::ProducerConfig& producer, Race race) {
-  return race == Race::uncopied ? producer.acks != model::Acks::all
-                                : !producer.enable_idempotence && producer.acks != model::Acks::none;
+EpisodeKind harm_of(Race race) {
+  return race == Race::uncopied ? EpisodeKind::records_lost : EpisodeKind::records_duplicated;
 }
 
 void consider(const Plan& plan, const WatchedWrite& write, WantedRace& wanted) {
@@ -155,7 +153,7 @@ void consider(const Plan& plan, const WatchedWrite& write, WantedRace& wanted) {
   const auto rank = [&](const WatchedWrite& one) {
     const model::ProducerConfig& producer = config.producer(one.producer);
     const bool is_copy = wanted.race == Race::uncopied;
-    return std::tuple(one.struck, is_exposed(producer, wanted.race),
+    return std::tuple(one.struck, is_exposed(producer, harm_of(wanted.race)),
                       is_copy ? one.is_queued : producer.acks == model::Acks::all,
                       is_copy ? one.copy_time() : model::Duration{});
   };
@@ -171,7 +169,7 @@ bool misses_race(const Plan& plan, const WantedRace& wanted, const std::vector<W
   if (wanted.race != Race::uncopied || !wanted.write) return false;
   const WatchedWrite& best = *wanted.write;
   if (best.is_queued || best.struck != Struck::leader || best.successor == model::kNoNode ||
-      !is_exposed(plan.config.producer(best.producer), wanted.race))
+      !is_exposed(plan.config.producer(best.producer), harm_of(wanted.race)))
     return false;
   const bool is_stalled = std::ranges::any_of(writes, [&](const WatchedWrite& other) {
     return other.partition == best.partition && other.copied &&
@@ -224,6 +222,13 @@ void add_races(Plan plan, Window window, std::uint64_t seed, std::vector<AimedRa
 std::string_view name_of(Race race) {
   if (race == Race::none) return "";
   return race == Race::uncopied ? "appended but not copied" : "committed but not answered";
+}
+
+bool is_exposed(const model::ProducerConfig& producer, EpisodeKind harm) {
+  if (harm == EpisodeKind::records_lost) return producer.acks != model::Acks::all;
+  const bool repeats = !producer.enable_idempotence && producer.retries > 0 && producer.acks != model::Acks::none;
+  if (harm == EpisodeKind::records_reordered) return repeats && producer.max_in_flight > 1;
+  return repeats && harm == EpisodeKind::records_duplicated;
 }
 
 Moment moment_of(const Plan& plan) {

@@ -17,6 +17,9 @@ enum class Race : std::uint8_t {
 };
 std::string_view name_of(Race race);
 
+// Whether the producer's settings let a race lose, duplicate or reorder its records. False for any other harm.
+bool is_exposed(const model::ProducerConfig& producer, EpisodeKind harm);
+
 // What distinguishes one run of an experiment from the other runs of its variant.
 struct Moment {
   std::uint64_t seed = 0;

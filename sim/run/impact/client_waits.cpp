@@ -18,6 +18,10 @@ Phase pending_request_timeout(const model::ClusterConfig& config, model::NodeId 
   return {PhaseKind::request_timeout, {}, kNoEnd, client, limit.setting, limit.value};
 }
 
+Phase metadata_age_phase(model::NodeId client, model::Limit age, Time until) {
+  return {PhaseKind::metadata_age, {}, until, client, age.setting, age.value, false, true};
+}
+
 }  // namespace
 
 const Route& Diagnosis::route_of(model::NodeId client, model::PartitionId partition) const {
@@ -150,7 +154,7 @@ std::optional<Phase> Diagnosis::until_metadata(const Moment& now) const {
   if (is_content && expiry <= answer &&
       (expiry <= now.harmed.until || (!now.harmed.ended && now.harmed.until > now.at + kWarmUp))) {
     blame(towards_controller(known_leader(now), now.at, now.at), now.causes);
-    return Phase{PhaseKind::metadata_age, {}, expiry, client, own.metadata_age.setting, own.metadata_age.value};
+    return metadata_age_phase(client, own.metadata_age, expiry);
   }
   return std::nullopt;
 }
@@ -174,9 +178,19 @@ std::optional<Phase> Diagnosis::behind_stale_replica(const Moment& now) const {
   Time lease_end = kNoEnd;
   value_at(route_of(client, now.harmed.partition).replicas, now.at, lease_end);
   const ImpairmentSpan* cut = std::ranges::max(only(blocks, upstream), {}, &ImpairmentSpan::until);
-  if (cut->until < lease_end) return until_repair(cut->what, replica);
-  const model::Limit age = evidence_.of(client).metadata_age;
-  return Phase{PhaseKind::metadata_age, {}, kNoEnd, client, age.setting, age.value};
+  if (cut->until < lease_end || is_referred_again(client, now.harmed.partition, replica, now.at, cut->until))
+    return until_repair(cut->what, replica);
+  return metadata_age_phase(client, evidence_.of(client).metadata_age, kNoEnd);
+}
+
+// Before KAFKA-14372, a leader refers consumers to replicas outside the ISR too.
+bool Diagnosis::is_referred_again(model::NodeId consumer, model::PartitionId partition, model::NodeId replica,
+                                  Time from, Time until) const {
+  const std::map<Time, model::NodeId>& replicas = route_of(consumer, partition).replicas;
+  for (auto next = replicas.upper_bound(from); next != replicas.end() && next->first < until; ++next) {
+    if (next->second == replica && !statuses_from(partition, next->first).front().isr.contains(replica)) return true;
+  }
+  return false;
 }
 
 Phase Diagnosis::at_client(const Moment& now) const {

@@ -34,11 +34,17 @@ void blame(const ImpairmentIndex::Spans& spans, Causes& causes) {
   for (const ImpairmentSpan* span : blocking.empty() ? spans : blocking) causes.insert(span->what);
 }
 
-void append_phase(std::vector<Phase>& phases, const Phase& next) {
-  if (phases.empty() || phases.back().kind != next.kind || phases.back().node != next.node ||
-      phases.back().setting != next.setting)
-    return phases.push_back(next);
-  phases.back().until = next.until;
+// A controller may have to be replaced before a session can expire. The other timeouts may start after that.
+model::Duration longest_workaround(const model::ClusterConfig& config) {
+  model::Duration session = config.is_kraft() ? config.quorum.broker_session_timeout : model::Duration{}, later;
+  for (const model::BrokerSettings& broker : config.brokers) {
+    if (!config.is_kraft()) session = std::max(session, broker.zookeeper_session_timeout);
+    later = std::max(later, broker.replica_lag_time_max * 3 / 2);
+  }
+  for (const model::ProducerConfig& producer : config.producers) later = std::max(later, producer.request_timeout);
+  for (const model::ConsumerConfig& consumer : config.consumers)
+    later = std::max({later, consumer.request_timeout, consumer.subscribes ? consumer.session_timeout : later});
+  return session * 2 + later;
 }
 
 Diagnosis::Diagnosis(const Plan& plan, const Evidence& evidence, const std::vector<ImpairmentSpan>& spans,
@@ -125,8 +131,10 @@ Phase Diagnosis::session_phase(model::NodeId broker, Time until) const {
 }
 
 Phase Diagnosis::eviction_phase(model::NodeId leader, model::NodeId follower, Time until) const {
-  return timed_phase(PhaseKind::isr_eviction, until, follower, "replica.lag.time.max.ms",
-                     config_.broker(leader).replica_lag_time_max);
+  Phase phase = timed_phase(PhaseKind::isr_eviction, until, follower, "replica.lag.time.max.ms",
+                            config_.broker(leader).replica_lag_time_max);
+  phase.leader = leader;
+  return phase;
 }
 
 // In ZooKeeper mode an election needs a broker that runs and reaches ZooKeeper. The wait is for the first such broker.
@@ -378,6 +386,11 @@ Diagnosed Diagnosis::of(const Harmed& harmed) const {
     phase.until = std::min(phase.until, next);
     ENSURE(phase.until > at);
     append_phase(found.phases, phase);
+  }
+  // The cluster may still work around a recent fault after the end of the run.
+  for (Phase& phase : found.phases) {
+    if (awaits_repair(phase.kind) && !harmed.ended && harmed.until - phase.from < longest_workaround(config_))
+      phase.is_guess = true;
   }
   return found;
 }

@@ -32,6 +32,7 @@ class Diagnosis {
   // What had taken the metadata log from voters before that time.
   Causes of_lost_metadata(Time at) const;
   std::vector<EpisodeReason> reasons_of(const Episode& episode) const;
+  RoleLoss role_loss_of(const Episode& episode) const;
 
  private:
   using Spans = ImpairmentIndex::Spans;
@@ -68,6 +69,8 @@ class Diagnosis {
   std::optional<Phase> until_reconnect(const Moment& now, model::NodeId link) const;
   std::optional<Phase> until_metadata(const Moment& now) const;
   std::optional<Phase> behind_stale_replica(const Moment& now) const;
+  bool is_referred_again(model::NodeId consumer, model::PartitionId partition, model::NodeId replica, Time from,
+                         Time until) const;
   const Route& route_of(model::NodeId client, model::PartitionId partition) const;
   model::NodeId known_leader(const Moment& now) const;
   model::NodeId read_replica(const Moment& now) const;  // kNoNode: the client turns to the leader
@@ -81,6 +84,8 @@ class Diagnosis {
   Spans absences_of(model::NodeId member, Time from, Time until) const;
 
   // In reasons.cpp.
+  RoleLoss loss_of_leader(model::PartitionId partition, Time at) const;
+  RoleLoss loss_of_controller(Time at) const;
   bool gap_at(model::GapId id, const Harmed& harmed) const;
   EpisodeReason of_failures(const Episode& episode, Time& middle) const;
   void add_placement(const Episode& episode, model::PartitionId partition, Time at,
@@ -100,6 +105,7 @@ class Diagnosis {
   std::optional<Phase> retransmission_between(const Moment& now, model::NodeId a, model::NodeId b) const;
   std::optional<Phase> until_copied(const Moment& now) const;
   std::optional<Phase> until_next_fetch(const Moment& now) const;
+  std::optional<Phase> behind_returning_follower(const Moment& now) const;
   std::optional<Phase> while_saturated(const Moment& now) const;
   // Returns the far end of the longest link from the leader to the client or the ISR, or kNoNode if all are short.
   model::NodeId farthest(model::NodeId client, const PartitionStatus& status) const;
@@ -132,7 +138,7 @@ Phase until_repair(const Impairment& impairment, model::NodeId node);
 // Adds the impairments that block, or else all. A slow link does not explain a wait while something blocks the way.
 void blame(const ImpairmentIndex::Spans& spans, Causes& causes);
 
-// Appends a phase, or extends the last one if it is the same wait.
-void append_phase(std::vector<Phase>& phases, const Phase& next);
+// Returns a time within which the cluster and its clients work around an absent node or a cut link, if they ever do.
+model::Duration longest_workaround(const model::ClusterConfig& config);
 
 }  // namespace sim

@@ -17,18 +17,23 @@ std::string_view name_of(EpisodeKind kind) {
 }
 
 std::string_view name_of(PhaseKind kind) {
-  constexpr auto kNames =
-      std::to_array<std::string_view>({"session_expiry",    "controller_election", "leader_election",
-                                       "isr_eviction",      "eligible_replica",    "isr_growth",
-                                       "request_timeout",   "connection_timeout",  "quorum_majority",
-                                       "group_coordinator", "member_session",      "poll_interval",
-                                       "log_recovery",      "hung_disk",           "bootstrap",
-                                       "metadata_age",      "client_error",        "topic_creation",
-                                       "link_repair",       "fault_end",           "rebalance",
-                                       "stale_broker",      "retransmission",      "fetch_backoff",
-                                       "reconnect_backoff", "slow_path",           "network_limit",
-                                       "disk_limit",        "follower_fetch",      "client_metadata",
-                                       "catch_up",          "fetch_wait",          "other"});
+  constexpr auto kNames = std::to_array<std::string_view>({"session_expiry",   "controller_election",
+                                                           "leader_election",  "isr_eviction",
+                                                           "eligible_replica", "isr_growth",
+                                                           "request_timeout",  "connection_timeout",
+                                                           "quorum_majority",  "group_coordinator",
+                                                           "member_session",   "poll_interval",
+                                                           "log_recovery",     "hung_disk",
+                                                           "bootstrap",        "metadata_age",
+                                                           "client_error",     "topic_creation",
+                                                           "link_repair",      "fault_end",
+                                                           "rebalance",        "returning_follower",
+                                                           "stale_broker",     "retransmission",
+                                                           "fetch_backoff",    "reconnect_backoff",
+                                                           "slow_path",        "network_limit",
+                                                           "disk_limit",       "follower_fetch",
+                                                           "client_metadata",  "catch_up",
+                                                           "fetch_wait",       "other"});
   static_assert(kNames.size() == static_cast<std::size_t>(PhaseKind::other) + 1);
   return kNames[static_cast<std::size_t>(kind)];
 }
@@ -37,7 +42,7 @@ std::string_view name_of(ReasonKind kind) {
   constexpr auto kNames = std::to_array<std::string_view>(
       {"no_broker", "one_replica", "too_few_replicas", "no_spare_replica", "replica_copying", "only_dead_brokers",
        "unreachable_replica", "stale_replica", "send_blocked", "limit_expired", "preferred_election", "long_link",
-       "no_offsets_topic", "oversized_records", "open_gap"});
+       "no_offsets_topic", "oversized_records", "referred_again", "open_gap"});
   static_assert(kNames.size() == static_cast<std::size_t>(ReasonKind::open_gap) + 1);
   return kNames[static_cast<std::size_t>(kind)];
 }
@@ -48,6 +53,21 @@ model::Duration Episode::time_in(PhaseKind wait) const {
     if (phase.kind == wait) sum = sum + (phase.until - phase.from);
   }
   return sum;
+}
+
+void append_phase(std::vector<Phase>& phases, const Phase& next) {
+  const auto wait_of = [](const Phase& one) {
+    return std::tie(one.kind, one.node, one.setting, one.is_guess, one.leader);
+  };
+  if (phases.empty() || wait_of(phases.back()) != wait_of(next)) return phases.push_back(next);
+  phases.back().until = next.until;
+}
+
+std::vector<Phase> stated_phases(const std::vector<Phase>& phases) {
+  std::vector<Phase> stated;
+  for (const Phase& phase : phases)
+    append_phase(stated, phase.is_guess ? Phase{PhaseKind::other, phase.from, phase.until} : phase);
+  return stated;
 }
 
 model::Duration longest_episode(const std::vector<Episode>& episodes, std::size_t harm) {

@@ -69,6 +69,9 @@ struct Phase {
   std::string_view setting{};           // the Kafka setting that governs the wait; may be empty
   std::int64_t value = 0;               // of the setting, in the setting's own unit
   bool is_decisive = false;             // a rerun with half of that timeout has shortened the episode
+  // One run cannot prove this wait, and no other run has (sim/why/tested_waits.h). Reports call it "other".
+  bool is_guess = false;
+  model::NodeId leader = model::kNoNode;  // that has to remove `node` from its ISR
   bool operator==(const Phase&) const = default;
 };
 
@@ -85,6 +88,28 @@ struct EpisodeReason {
 };
 
 using Causes = std::set<Impairment>;
+
+// An error as a client's log or its application shows it. Kafka's clients use one name for several origins.
+struct EpisodeError {
+  enum class Origin : std::uint8_t {
+    timeout,     // the client got no answer in time, and went on
+    disconnect,  // a connection broke, and the client went on
+    answer,      // a broker answered with the error
+    warning,     // the client only logged it
+    raised,      // the application got the error
+  };
+  std::string name;
+  Origin origin{};
+  auto operator<=>(const EpisodeError&) const = default;
+};
+
+// What was wrong with the leaders or the controller throughout an episode of no_leader or no_controller.
+enum class RoleLoss : std::uint8_t {
+  missing,      // or the episode had several of these
+  paused,       // the process kept its role
+  unreached,    // the controller was active, but cut off from every broker
+  in_metadata,  // the metadata named no leader, but the former one still acted
+};
 
 struct Episode {
   EpisodeKind kind{};
@@ -106,12 +131,18 @@ struct Episode {
   // Reruns have confirmed `faults` (sim/why/causes_of_episodes.h), or no other fault had happened yet. Otherwise
   // `faults` has only candidates.
   bool is_proven = false;
-  std::vector<std::string> errors{};  // that the clients got or raised, the commonest first
+  std::vector<EpisodeError> errors{};  // the commonest first
+  RoleLoss role_loss = RoleLoss::missing;
 
   model::Duration length() const { return until - from; }
   model::Duration time_in(PhaseKind wait) const;
   bool operator==(const Episode&) const = default;
 };
+
+// Appends a phase, or extends the last one if it is the same wait.
+void append_phase(std::vector<Phase>& phases, const Phase& next);
+// Returns the phases that a report may state: each guess becomes PhaseKind::other.
+std::vector<Phase> stated_phases(const std::vector<Phase>& phases);
 
 // Harmed records come first, by kind and number. The waits of clients follow, by the time for which a stop lasted or a
 // slow record waited, and then the states of the cluster.

@@ -148,6 +148,7 @@ class EpisodeFinder {
   // Adds what needs the whole episode.
   void complete(Episode& episode) const {
     episode.reasons = diagnosis_.reasons_of(episode);
+    episode.role_loss = diagnosis_.role_loss_of(episode);
     episode.errors = errors_of(plan_.config, evidence_, episode);
     const auto comes_earlier = [&](const RecordedFault& one) {
       return !one.applied.undo && Time{0} <= one.applied.at && one.applied.at <= episode.until &&

@@ -186,7 +186,8 @@ void Evidence::on_report(Time at, model::NodeId client, const model::ClientRepor
   } else if (std::holds_alternative<model::PollIntervalExceeded>(report)) {
     own.poll_expiries.push_back(at);
   } else if (const auto* logged = std::get_if<model::ErrorLogged>(&report)) {
-    std::vector<Time>& times = own.errors[logged->error];
+    const bool is_own = !timeouts.empty() && timeouts.back().at == at && timeouts.back().client == client;
+    std::vector<Time>& times = own.errors[{logged->error, is_own}];
     if (times.empty() || times.back() + kNoticed <= at) times.push_back(at);
   } else if (const auto* waits = std::get_if<model::ServerWaits>(&report)) {
     if (own.needs.empty() || own.needs.rbegin()->second.need != waits->need) own.needs[at] = *waits;
@@ -228,8 +229,19 @@ void Evidence::on_append(Time at, model::NodeId broker, const model::RecordsAppe
   }
 }
 
+void Evidence::on_holder(Time at, model::PartitionId partition, model::NodeId follower) {
+  if (const auto known = holders_.find(partition); known != holders_.end()) {
+    const auto [holder, since] = known->second;
+    if (holder == follower) return;
+    if (at - since >= kNoticed) replicas[{holder, partition}].holds[at] = since;
+    holders_.erase(known);
+  }
+  if (follower != model::kNoNode) holders_[partition] = {follower, at};
+}
+
 void Evidence::on_end(Time at) {
   redundancy.on_end(at);
+  while (!holders_.empty()) on_holder(at, holders_.begin()->first, model::kNoNode);
   for (std::size_t i = 0; i < lagging_.size(); ++i) {
     while (!lagging_[i].empty()) on_append(at, lagging_[i].front().follower, {model::partition_id(i)}, {});
   }

@@ -77,6 +77,7 @@ struct ReplicaEvents {
   std::vector<Role> roles;
   std::vector<Time> early_fetches;  // the leader refused them, because it did not know their epoch yet
   std::vector<Time> late_fetches;   // the leader refused them, because their epoch was over
+  Periods holds;                    // it was outside the ISR, and its leader's high watermark waited for it
   Periods stalls;                   // it lacked records of its leader, and appended none
 };
 
@@ -99,7 +100,8 @@ struct NodeEvents {
   std::vector<Time> metadata_expiries, fatal_errors;
   model::Limit metadata_age;
   std::vector<std::pair<Time, model::GaveUp>> failures;
-  std::map<model::ErrorCode, std::vector<Time>> errors;  // at most one of a kind within kNoticed
+  // At most one of a kind within kNoticed. The flag says that the client's own timeout caused the error.
+  std::map<std::pair<model::ErrorCode, bool>, std::vector<Time>> errors;
   // Of a consumer with a group.id.
   model::PartitionId offsets{};
   Periods coordinator_waits;  // it fetched nothing
@@ -128,6 +130,9 @@ class Evidence {
   void on_report(Time at, model::NodeId client, const model::ClientReport& report);
   // `isr`: the replicas that should copy what a leader appends.
   void on_append(Time at, model::NodeId broker, const model::RecordsAppended& append, const model::Replicas& isr);
+  // From now on, only this follower outside the ISR holds back the partition's high watermark. kNoNode: none does.
+  void on_holder(Time at, model::PartitionId partition, model::NodeId follower);
+  bool has_holder(model::PartitionId partition) const { return holders_.contains(partition); }
   void on_end(Time at);
   void on_status(model::PartitionId partition, PartitionStatus status);
   void on_load(model::NodeId node, Time at, model::Duration step, const BusyTimes& busy);
@@ -163,6 +168,7 @@ class Evidence {
     Time since;
   };
   std::vector<std::vector<Lagging>> lagging_;  // by PartitionId
+  std::map<model::PartitionId, Lagging> holders_;
   std::map<std::tuple<EpisodeKind, model::NodeId, model::PartitionId>, std::size_t> latest_;
 };
 

@@ -25,14 +25,15 @@ enum class PhaseKind : std::uint8_t {
   metadata_age,  // the client has an old leader or read replica, and no error makes it ask again
   client_error,  // the client has ended with a fatal error
   topic_creation,
-  link_repair,        // the cluster did not work around a cut
-  fault_end,          // the cluster did not work around an absent process
-  rebalance,          // the members of a group joined, and got their partitions
-  stale_broker,       // a broker had not learned the current leader epoch
-  retransmission,     // TCP's timer outlasted the fault
-  fetch_backoff,      // a follower paused after a refused fetch
-  reconnect_backoff,  // the client pauses between attempts to connect
-  slow_path,          // a slow disk, or a slow or lossy link
+  link_repair,         // the cluster did not work around a cut
+  fault_end,           // the cluster did not work around an absent process
+  rebalance,           // the members of a group joined, and got their partitions
+  returning_follower,  // the high watermark waits for a follower outside the ISR that was caught up recently
+  stale_broker,        // a broker had not learned the current leader epoch
+  retransmission,      // TCP's timer outlasted the fault
+  fetch_backoff,       // a follower paused after a refused fetch
+  reconnect_backoff,   // the client pauses between attempts to connect
+  slow_path,           // a slow disk, or a slow or lossy link
   network_limit,
   disk_limit,
   follower_fetch,   // a member of the ISR has not copied the records
@@ -41,6 +42,10 @@ enum class PhaseKind : std::uint8_t {
   fetch_wait,       // the leader holds a consumer's fetch until it has fetch.min.bytes
   other,
 };
+// Whether only the end of the fault ends such a wait.
+constexpr bool awaits_repair(PhaseKind kind) {
+  return kind == PhaseKind::link_repair || kind == PhaseKind::fault_end || kind == PhaseKind::hung_disk;
+}
 
 // The comments name the members of EpisodeReason that each kind sets.
 enum class ReasonKind : std::uint8_t {
@@ -58,6 +63,7 @@ enum class ReasonKind : std::uint8_t {
   long_link,            // a packet takes `value` ms between the leader of `partition` and `node`
   no_offsets_topic,     // `setting` exceeds the `count` brokers
   oversized_records,    // every record of `node` exceeds `setting`
+  referred_again,       // the leader of `partition` referred the consumer to `node`, although it was outside the ISR
   open_gap,             // `gap`
 };
 

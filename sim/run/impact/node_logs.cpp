@@ -79,12 +79,17 @@ std::vector<ServerWait> server_waits_of(const Plan& plan, const Evidence& eviden
   return waits;
 }
 
-std::vector<std::string> errors_of(const model::ClusterConfig& config, const Evidence& evidence,
-                                   const Episode& episode) {
+std::vector<EpisodeError> errors_of(const model::ClusterConfig& config, const Evidence& evidence,
+                                    const Episode& episode) {
+  using enum EpisodeError::Origin;
+  std::set<EpisodeError> seen;
   std::map<std::string, std::int64_t> counts;
-  const auto add = [&](const std::string& name, const std::vector<Time>& times) {
-    const auto count = std::ranges::upper_bound(times, episode.until) - std::ranges::lower_bound(times, episode.from);
-    if (count > 0) counts[name] += count;
+  const auto add = [&](const EpisodeError& error, std::int64_t count) {
+    counts[error.name] += count;
+    if (count > 0) seen.insert(error);
+  };
+  const auto count_within = [&](const std::vector<Time>& times) {
+    return std::ranges::upper_bound(times, episode.until) - std::ranges::lower_bound(times, episode.from);
   };
   for (const model::NodeId client : episode.clients) {
     if (config.is_real(client)) continue;
@@ -92,21 +97,26 @@ std::vector<std::string> errors_of(const model::ClusterConfig& config, const Evi
     const model::Library library =
         config.is_producer(client) ? config.producer(client).library : config.consumer(client).library;
     const bool is_java = library == model::Library::java;
-    for (const auto& [error, times] : own.errors)
-      add(error == model::ErrorCode::network_exception && !is_java ? "_TRANSPORT" : logged_name(error), times);
-    add(is_java ? "consumer poll timeout has expired" : "_MAX_POLL_EXCEEDED", own.poll_expiries);
+    for (const auto& [key, times] : own.errors) {
+      const auto [error, is_own] = key;
+      const bool is_of_link = error == model::ErrorCode::network_exception;
+      const EpisodeError::Origin origin = is_of_link ? disconnect : answer;
+      add({is_of_link && !is_java ? "_TRANSPORT" : logged_name(error), is_own ? timeout : origin}, count_within(times));
+    }
+    const std::int64_t expiries = count_within(own.poll_expiries);
+    add(is_java ? EpisodeError{"consumer poll timeout has expired", warning}
+                : EpisodeError{"_MAX_POLL_EXCEEDED", raised},
+        expiries);
     // The commit of the records in hand comes after the member has left (ConsumerCoordinator.sendOffsetCommitRequest).
     if (is_java && config.is_consumer(client) && config.consumer(client).commits_each_poll())
-      add("CommitFailedException", own.poll_expiries);
+      add({"CommitFailedException", raised}, expiries);
     auto next = std::ranges::lower_bound(own.failures, episode.from, {}, [](const auto& one) { return one.first; });
     for (; next != own.failures.end() && next->first <= episode.until; ++next)
-      ++counts[name_of_failure(next->second, library)];
+      add({name_of_failure(next->second, library), raised}, 1);
   }
-  std::vector<std::string> names;
-  names.reserve(counts.size());
-  for (const auto& entry : counts) names.push_back(entry.first);
-  std::ranges::stable_sort(names, {}, [&](const std::string& name) { return -counts.at(name); });
-  return names;
+  std::vector<EpisodeError> errors(seen.begin(), seen.end());
+  std::ranges::stable_sort(errors, {}, [&](const EpisodeError& error) { return -counts.at(error.name); });
+  return errors;
 }
 
 }  // namespace sim

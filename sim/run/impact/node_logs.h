@@ -14,8 +14,8 @@ std::vector<ServerWait> server_waits_of(const Plan& plan, const Evidence& eviden
                                         const std::vector<ImpairmentSpan>& spans);
 
 // Returns Episode::errors. The log of a real application is unknown.
-std::vector<std::string> errors_of(const model::ClusterConfig& config, const Evidence& evidence,
-                                   const Episode& episode);
+std::vector<EpisodeError> errors_of(const model::ClusterConfig& config, const Evidence& evidence,
+                                    const Episode& episode);
 
 // "NOT_ENOUGH_REPLICAS"
 std::string logged_name(model::ErrorCode error);

@@ -117,6 +117,21 @@ std::optional<Phase> Diagnosis::until_next_fetch(const Moment& now) const {
   return std::nullopt;
 }
 
+std::optional<Phase> Diagnosis::behind_returning_follower(const Moment& now) const {
+  for (const model::NodeId follower : model::without(now.status.replicas, now.status.isr)) {
+    const auto events = evidence_.replicas.find({follower, now.harmed.partition});
+    if (!needs_isr(now.harmed) || events == evidence_.replicas.end()) continue;
+    if (!is_within(events->second.holds, now.at, now.next)) continue;
+    // The follower has left the ISR within the lag time, or else it would not count.
+    const model::Duration lag = config_.broker(now.status.leader).replica_lag_time_max;
+    Spans found;
+    of_broker(follower, now.status.leader, now.at - lag, now.at, found);
+    for (const ImpairmentSpan* span : found) now.causes.insert(span->what);
+    return Phase{PhaseKind::returning_follower, {}, kNoEnd, follower, "replica.lag.time.max.ms", lag.us / 1'000};
+  }
+  return std::nullopt;
+}
+
 std::optional<Phase> Diagnosis::while_saturated(const Moment& now) const {
   std::vector<model::NodeId> machines{server_of(now), now.harmed.node};
   if (needs_isr(now.harmed)) machines.insert(machines.end(), now.status.isr.begin(), now.status.isr.end());
@@ -124,7 +139,8 @@ std::optional<Phase> Diagnosis::while_saturated(const Moment& now) const {
     const std::vector<Saturation>& all = evidence_.of(machine).saturations;
     const auto found = std::ranges::upper_bound(all, now.at, {}, &Saturation::until);
     if (found == all.end()) continue;
-    if (found->from <= now.at) return Phase{found->kind, {}, found->until, machine};
+    if (found->from <= now.at)
+      return Phase{.kind = found->kind, .until = found->until, .node = machine, .is_guess = true};
     now.next = std::min(now.next, found->from);
   }
   return std::nullopt;
@@ -152,6 +168,7 @@ Phase Diagnosis::on_open_path(const Moment& now) const {
   if (!phase) phase = until_informed(now);
   if (!phase) phase = until_retransmission(now);
   if (!phase) phase = until_next_fetch(now);
+  if (!phase) phase = behind_returning_follower(now);
   if (!phase && slow.empty()) phase = while_saturated(now);
   if (phase) return *phase;
   // Kafka's clients back off for about a second at most.

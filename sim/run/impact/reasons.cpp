@@ -17,7 +17,59 @@ bool is_open_during(const model::OpenGap& gap, Time from, Time until) {
   return gap.since.us <= until.us && (!gap.until || gap.until->us >= from.us);
 }
 
+bool has_kind(const ImpairmentIndex::Spans& spans, Impairment::Kind kind) {
+  return std::ranges::any_of(spans, [&](const ImpairmentSpan* span) { return span->what.kind == kind; });
+}
+
 }  // namespace
+
+RoleLoss Diagnosis::loss_of_leader(model::PartitionId partition, Time at) const {
+  const PartitionStatus& status = statuses_from(partition, at).front();
+  Spans own;
+  index_.of_node(status.leader, at, at, own);
+  if (status.leader != model::kNoNode)
+    return has_kind(own, Impairment::Kind::paused) ? RoleLoss::paused : RoleLoss::missing;
+  const auto still_leads = [&](model::NodeId replica) {
+    const auto events = evidence_.replicas.find({replica, partition});
+    if (events == evidence_.replicas.end()) return false;
+    const auto next = std::ranges::upper_bound(events->second.roles, at, {}, &ReplicaEvents::Role::at);
+    if (next == events->second.roles.begin() || !std::prev(next)->leads) return false;
+    Spans since;
+    index_.of_node(replica, std::prev(next)->at, at, since);
+    return only(blocks, since).empty();
+  };
+  return model::has_any(status.replicas, still_leads) ? RoleLoss::in_metadata : RoleLoss::missing;
+}
+
+RoleLoss Diagnosis::loss_of_controller(Time at) const {
+  Time unused;
+  const model::NodeId* controller = value_at(evidence_.controllers, at, unused);
+  if (controller == nullptr) return RoleLoss::missing;
+  Spans own;
+  of_broker(*controller, model::kNoNode, at, at, own);
+  if (has_kind(own, Impairment::Kind::paused)) return RoleLoss::paused;
+  std::size_t unreached = 0;
+  for (std::size_t i = 1; i <= config_.brokers.size(); ++i) {
+    Spans link;
+    index_.of_link(*controller, model::node_id(i), at, at, link);
+    if (has_kind(link, Impairment::Kind::cut)) ++unreached;
+  }
+  const bool is_cut_off =
+      unreached > 0 && unreached + (config_.is_broker(*controller) ? 1U : 0U) == config_.brokers.size();
+  return is_cut_off && only(blocks, own).empty() ? RoleLoss::unreached : RoleLoss::missing;
+}
+
+// An election takes a moment after the former holder has lost its role, so the ends of the episode do not count.
+RoleLoss Diagnosis::role_loss_of(const Episode& episode) const {
+  std::set<RoleLoss> losses;
+  for (const std::int64_t tenths : {1, 5, 9}) {
+    const Time at = episode.from + episode.length() * tenths / 10;
+    if (episode.kind == EpisodeKind::no_controller) losses.insert(loss_of_controller(at));
+    if (episode.kind != EpisodeKind::no_leader) continue;
+    for (const model::PartitionId partition : episode.partitions) losses.insert(loss_of_leader(partition, at));
+  }
+  return losses.size() == 1 ? *losses.begin() : RoleLoss::missing;
+}
 
 bool Diagnosis::gap_at(model::GapId id, const Harmed& harmed) const {
   return std::ranges::any_of(gaps_, [&](const model::OpenGap& gap) {
@@ -101,6 +153,8 @@ void Diagnosis::add_read_replica(const Episode& episode, model::PartitionId part
   if (!only(blocks, found).empty()) {
     add_reason(reasons, {ReasonKind::unreachable_replica, *replica, partition});
   } else if (!statuses.empty() && !statuses.front().isr.contains(*replica) && only(blocks, own).empty()) {
+    if (is_referred_again(client, partition, *replica, episode.from, episode.until))
+      add_reason(reasons, {ReasonKind::referred_again, *replica, partition});
     add_reason(reasons, {ReasonKind::stale_replica, *replica, partition, age.setting, age.value});
   }
 }

@@ -258,7 +258,8 @@ class Ledger {
   // Whether a fault that is in force at `end` came after the last record that succeeded, which was due at `proven`.
   bool follows_fault(Time proven, Time end) const;
   bool is_leaderless(model::PartitionId partition, Time at) const;
-  void add_open_writes(Time end, model::NodeId producer, const Stream& stream, OpenRecords& open);
+  // Returns StreamEnd::is_held_up.
+  bool add_open_writes(Time end, model::NodeId producer, const Stream& stream, OpenRecords& open);
   StreamEnd end_of_stream(Time end, model::NodeId producer, model::PartitionId partition);
   void measure_writes(Time end, model::NodeId producer);
   void add_open_reads(Time end, Reader& group, model::PartitionId partition, model::NodeId producer,

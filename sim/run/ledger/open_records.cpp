@@ -70,12 +70,13 @@ bool Ledger::is_leaderless(model::PartitionId partition, Time at) const {
   return later != statuses.begin() && !std::prev(later)->is_led;
 }
 
-void Ledger::add_open_writes(Time end, model::NodeId producer, const Stream& stream, OpenRecords& open) {
+bool Ledger::add_open_writes(Time end, model::NodeId producer, const Stream& stream, OpenRecords& open) {
   Writer& sender = writer(producer);
   Waits& waits = sender.figures.waits;
   const model::PartitionId partition = stream.totals.partition;
   const std::int32_t committed = past(partition).committed_values[config_.producer_index(producer)];
   Time proven{INT64_MIN};
+  const std::int64_t late_before = std::ssize(open.late);
   bool is_failing = false, is_waiting = false;
   for (const Entry& entry : stream.entries) {
     const Latencies aged{entry.sealed - entry.due, entry.count};
@@ -101,8 +102,9 @@ void Ledger::add_open_writes(Time end, model::NodeId producer, const Stream& str
       is_failing = false;
     }
   }
-  if (is_failing || is_leaderless(partition, end) || (is_waiting && follows_fault(proven, end)))
-    waits.cut_short = Doubt::ongoing;
+  const bool is_stopped = is_failing || is_leaderless(partition, end) || (is_waiting && follows_fault(proven, end));
+  if (is_stopped) waits.cut_short = Doubt::ongoing;
+  return is_stopped || std::ssize(open.late) > late_before || (is_waiting && proven.us == INT64_MIN);
 }
 
 StreamEnd Ledger::end_of_stream(Time end, model::NodeId producer, model::PartitionId partition) {
@@ -118,14 +120,10 @@ StreamEnd Ledger::end_of_stream(Time end, model::NodeId producer, model::Partiti
     if (is_open && entry.fate == Fate::acknowledged && plan_.until - entry.sealed > kStillOnTheWay)
       state.of_losses = Doubt::uncommitted;
     if (entry.fate == Fate::lost && sender.terms.acks == model::Acks::none) state.silently_lost += entry.count;
-    if (entry.fate == Fate::abandoned && entry.sealed >= end)
-      state.is_held_up |= end - entry.due >= kLate || last == nullptr || follows_fault(last->due, end);
     if (is_open || entry.fate == Fate::abandoned) continue;
     if (last != nullptr) longest_gap = std::max(longest_gap, entry.due - last->due);
     last = &entry;
   }
-  const bool is_failing = last != nullptr && last->fate == Fate::failed;
-  state.is_held_up |= is_failing || is_leaderless(partition, end) || !sender.unsent.empty();
   // The loss goes on if the latest records were lost, and the producer has not yet paused for longer than usual.
   const bool is_losing = last != nullptr && last->fate == Fate::lost && !config_.is_real(producer) &&
                          end - stream.entries.back().due <= longest_gap + kStillOnTheWay;
@@ -137,11 +135,14 @@ void Ledger::measure_writes(Time end, model::NodeId producer) {
   Writer& sender = writer(producer);
   Waits& waits = sender.figures.waits;
   OpenRecords open;
-  for (const Stream& stream : sender.streams) {
-    if (!stream.entries.empty()) add_open_writes(end, producer, stream, open);
+  for (std::int32_t number = 0; number < std::ssize(sender.streams); ++number) {
+    const Stream& stream = sender.streams[static_cast<std::size_t>(number)];
+    const model::PartitionId partition = config_.partition_of(sender.terms.topic, number);
+    const bool is_held_up =
+        stream.entries.empty() ? is_leaderless(partition, end) : add_open_writes(end, producer, stream, open);
+    sender.figures.streams.push_back(end_of_stream(end, producer, partition));
+    sender.figures.streams.back().is_held_up = is_held_up || !sender.unsent.empty();
   }
-  for (std::int32_t number = 0; number < std::ssize(sender.streams); ++number)
-    sender.figures.streams.push_back(end_of_stream(end, producer, config_.partition_of(sender.terms.topic, number)));
   for (const Entry& entry : sender.unsent) open.add_waiting({end - entry.due, entry.count}, end - entry.due >= kLate);
   if (stalls_at(waits, end)) waits.cut_short = Doubt::ongoing;
   waits.waiting = records_in(open.late) + records_in(open.in_flight);

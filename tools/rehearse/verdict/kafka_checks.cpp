@@ -156,20 +156,17 @@ std::vector<std::string> unseen_races(const sim::Plan& plan, const sim::Summary&
   if (std::ranges::all_of(plan.faults, &sim::Fault::is_old_topic)) return {};
   const sim::Harms worst = worst_harms_of(summary);
   std::vector<std::string> sentences;
-  const auto add = [&](std::size_t harm, std::string_view risk, auto permits) {
-    const auto producer = std::ranges::find_if(plan.config.producers, permits);
-    if (producer == plan.config.producers.end() || worst[harm].value > 0) return;
+  const auto add = [&](sim::EpisodeKind harm, std::string_view risk) {
+    const auto producer = std::ranges::find_if(
+        plan.config.producers, [&](const model::ProducerConfig& one) { return sim::is_exposed(one, harm); });
+    if (producer == plan.config.producers.end() || worst[static_cast<std::size_t>(harm)].value > 0) return;
     sentences.push_back(
         fmt::format("{} {} in a short race, which no play has met; without --on-kafka, a fault with a "
                     "window aims at that race",
                     producer->name, risk));
   };
-  add(sim::harm_index("records_lost"), "does not use acks=all, so a failover can lose a record",
-      [](const model::ProducerConfig& one) { return one.acks != model::Acks::all; });
-  add(sim::harm_index("records_duplicated"), "is not idempotent, so a retry can duplicate or reorder a record",
-      [](const model::ProducerConfig& one) {
-        return !one.enable_idempotence && one.retries > 0 && one.acks != model::Acks::none;
-      });
+  add(sim::EpisodeKind::records_lost, "does not use acks=all, so a failover can lose a record");
+  add(sim::EpisodeKind::records_duplicated, "is not idempotent, so a retry can duplicate or reorder a record");
   return sentences;
 }
 
