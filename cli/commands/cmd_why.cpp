@@ -28,6 +28,7 @@
 #include "scenarios/plan/harm_expectations.h"
 #include "scenarios/plan/settings.h"
 #include "sim/run/record_guards.h"
+#include "sim/run/story_facts.h"
 #include "sim/why/causes_of_episodes.h"
 #include "sim/why/explain.h"
 #include "sim/why/wrong_step.h"
@@ -268,7 +269,7 @@ void choose_run(WhyArguments& arguments, Question& question) {
 int explain_run(const WhyArguments& arguments, const LoadedPlan& loaded) {
   const sim::Plan& plan = loaded.plan;
   if (arguments.format == "text" && (arguments.event.empty() || names_episode(arguments.event))) {
-    sim::Outcome outcome = sim::run(plan, {.keep_facts = true, .decides_liveness = true});
+    sim::Outcome outcome = sim::run_for_story(plan);
     const std::string text = episode_answer(arguments, loaded, outcome);
     if (!text.empty()) return print_with_advice(text, arguments, loaded, outcome);
     if (!arguments.event.empty()) return refuse_question("this run has no episode of the kind " + arguments.event);

@@ -19,6 +19,7 @@
 #include "reports/story/folding.h"
 #include "reports/story/narrate.h"
 #include "reports/story/story.h"
+#include "reports/story/timeline.h"
 #include "reports/text/escape.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
@@ -138,42 +139,6 @@ std::string header(const sim::Plan& plan, const sim::Outcome& outcome, const Tex
   return text;
 }
 
-// The reasons stand in a column of their own, as long as the sentences before them are of a usual length.
-constexpr std::size_t kWhyColumnMax = 56;
-
-// What happened and why, behind `indent` columns; the reason goes to a line of its own where both do not fit on one.
-std::string told(const Line& line, std::size_t what, std::size_t indent, const TextOptions& options) {
-  const auto broken = [&](const std::string& words) {
-    std::string text;
-    append_wrapped(text, words, indent, options.columns);
-    text.pop_back();
-    return text;
-  };
-  if (line.why.empty()) return paint(broken(line.what), line.ink, options.colour);
-  const std::string why = paint(broken(line.why), Ink::dim, options.colour);
-  const std::size_t wanted = 3 + width_of(line.why), room = options.columns - std::min(options.columns, indent);
-  const std::size_t width = std::max(what, width_of(line.what));
-  if (width + wanted <= room) return paint(padded(line.what, what), line.ink, options.colour) + "   " + why;
-  const bool fits = width_of(line.what) + wanted <= room;
-  return paint(broken(line.what), line.ink, options.colour) + (fits ? "   " : "\n" + std::string(indent, ' ')) + why;
-}
-
-std::string body(const std::vector<Line>& lines, const TextOptions& options) {
-  std::size_t who = 5, time = 8, what = 0;
-  for (const Line& line : lines) {
-    who = std::max(who, width_of(line.who));
-    time = std::max(time, seconds_text(line.at.us).size());
-    if (!line.why.empty() && width_of(line.what) <= kWhyColumnMax) what = std::max(what, width_of(line.what));
-  }
-  std::string text;
-  for (const Line& line : lines) {
-    text += fmt::format("{:>{}}  {}  {}\n", seconds_text(line.at.us), time,
-                        paint(padded(line.who, who), line.ink == Ink::plain ? Ink::bold : line.ink, options.colour),
-                        told(line, what, time + 2 + who + 2, options));
-  }
-  return text;
-}
-
 // The effects of the scenario's faults, without the acts of the boot.
 std::vector<std::string> effects(const sim::Plan& plan, const sim::Outcome& outcome) {
   std::vector<std::string> texts;
@@ -259,9 +224,7 @@ std::string commands_of_range(const sim::Plan& plan, const sim::Outcome& worst, 
 
 std::string text_of_timeline(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options,
                              sim::Time until) {
-  std::vector<Line> timeline =
-      narrate(plan, outcome,
-              options.is_verbose || plan.config.has_application() ? Telling::in_short : Telling::without_routine);
+  std::vector<Line> timeline = timeline_of(plan, outcome, options.is_verbose);
   // The live part of a timeline lacks the harmed records, so later ones would read as if they were all.
   const auto tells_harm = [&](const Line& line) {
     if (line.facts.empty()) return false;
@@ -271,7 +234,8 @@ std::string text_of_timeline(const sim::Plan& plan, const sim::Outcome& outcome,
   };
   if (options.shown_until) std::erase_if(timeline, tells_harm);
   std::erase_if(timeline, [&](const Line& line) { return line.at <= options.shown_until || until < line.at; });
-  return body(options.is_verbose ? timeline : folded_timeline(timeline), options);
+  return joined(rows_of(options.is_verbose ? timeline : folded_timeline(timeline), options.colour, options.columns),
+                "");
 }
 
 std::string text_of_run(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options) {

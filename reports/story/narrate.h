@@ -39,6 +39,7 @@ struct Line {
   std::vector<std::size_t> facts = {};  // of Outcome::facts: what it tells; of a fault none
   PlainLine plain = {};
   Claims claims = {};
+  std::vector<model::NodeId> waiting = {};  // the clients, if the line is a step or the end of their wait
 };
 
 // In short, many lines that differ only in details become one without them: of a hundred partitions that their

@@ -52,7 +52,8 @@ Line line_of_wait(const model::ClusterConfig& config, const sim::Episode& wait, 
           .what = fmt::format("{}{} {} {}{}", traffic, is_group ? " of " + first : "", verb, after,
                               others.empty() ? "" : " (" + first_few(others, "clients") + " too)"),
           .why = "",
-          .plain = plain_line(wording, cast, config)};
+          .plain = plain_line(wording, cast, config),
+          .waiting = wait.clients};
 }
 
 }  // namespace

@@ -6,17 +6,17 @@
 #include <map>
 #include <set>
 
-#include "model/text.h"
 #include "reports/run/impact_json.h"
 #include "reports/run/impact_words.h"
 #include "reports/run/limits.h"
 #include "reports/run/log_words.h"
 #include "reports/run/mechanism_words.h"
-#include "reports/story/fault_words.h"
 #include "reports/story/lost_disks.h"
+#include "reports/story/timeline.h"
 #include "reports/story/waits.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
+#include "reports/why/episode_lines.h"
 #include "sim/run/impact/mechanisms.h"
 
 namespace reports {
@@ -25,11 +25,7 @@ namespace {
 class EpisodeHistory {
  public:
   EpisodeHistory(const sim::Plan& plan, const sim::Outcome& outcome, const sim::Episode& episode)
-      : plan_(plan), config_(plan.config), outcome_(outcome), episode_(episode) {
-    for (const std::int32_t fault : episode.faults) {
-      const sim::AppliedFault& applied = outcome.faults[static_cast<std::size_t>(fault)].applied;
-      steps.emplace(applied.at, fmt::format("The scenario says: {}.", fault_text(plan, applied)));
-    }
+      : plan_(plan), config_(plan.config), outcome_(outcome), episode_(episode), until_(episode.until) {
     using enum sim::EpisodeKind;
     if (episode.kind == records_lost) follow_typical<model::RecordLost>();
     if (episode.kind == records_failed) follow_typical<model::RecordsFailed>();
@@ -38,12 +34,18 @@ class EpisodeHistory {
     if (episode.kind == metadata_lost) follow_metadata();
     if (!episode.phases.empty()) follow_wait();
     if (is_misreading(episode.kind)) follow_position();
-    follow_disks();
-    if (steps.empty()) heading.clear();
+    if (episode.time_in(sim::PhaseKind::hung_disk).us > 0)
+      moral = "Heartbeats need no disk, so the controller does not replace a leader whose disk hangs.";
+    if (episode.time_in(sim::PhaseKind::log_recovery).us > 0)
+      moral = "A broker serves nobody during log recovery, and starts again if it is killed meanwhile.";
+    lines = lines_of_episode(plan, outcome, episode, partition_, until_);
+    for (const auto& [at, sentence] : steps_) lines.push_back({at, "", sentence, ""});
+    std::ranges::stable_sort(lines, {}, &Line::at);
+    if (lines.empty()) heading.clear();
   }
 
   std::string heading, moral;
-  std::multimap<sim::Time, std::string> steps;
+  std::vector<Line> lines;
 
  private:
   std::string name(model::NodeId node) const { return config_.name_of(node); }
@@ -83,56 +85,13 @@ class EpisodeHistory {
       if (2 * passed < records) continue;
       partition_ = harm.partition;
       heading = fmt::format("This is the history of record {} of {}, in {}:", harm.first_value,
-                            name(producer_of(*told)), config_.name_of(partition_));
-      follow_states(told->at);
-      follow_timeouts(producer_of(*told), told->at);
+                            name(producer_of(*told)), config_.name_of(harm.partition));
+      until_ = told->at;
       return follow(*told, harm);
     }
     if (episode_.kind == sim::EpisodeKind::records_lost &&
         config_.producer(episode_.clients.front()).acks == model::Acks::none)
       moral = "With acks=0 a producer waits for no answer, so it never sends a record again.";
-  }
-
-  void follow_states(sim::Time until) {
-    const model::PartitionState* before = nullptr;
-    sim::Time from = episode_.from;
-    if (!steps.empty() && sim::counts_records(episode_.kind)) from = std::min(from, steps.begin()->first);
-    for (const sim::RecordedFact& told : outcome_.facts) {
-      const auto* changed = here<model::PartitionStateChanged>(told);
-      if (changed == nullptr || told.at > until) continue;
-      const model::PartitionState &now = changed->state, *was = std::exchange(before, &now);
-      if (was == nullptr || told.at < from) continue;
-      if (now.leader == was->leader) {
-        if (now.isr != was->isr)
-          steps.emplace(told.at, fmt::format("The ISR changes from [{}] to [{}].", model::text_of(was->isr, config_),
-                                             model::text_of(now.isr, config_)));
-      } else if (now.leader == model::kNoNode) {
-        steps.emplace(told.at, "The partition has no leader.");
-      } else {
-        steps.emplace(told.at, fmt::format("{} is elected leader{}.", name(now.leader),
-                                           was->isr.contains(now.leader) ? "" : ", although it was not in the ISR"));
-      }
-    }
-  }
-
-  void follow_timeouts(model::NodeId client, sim::Time until) {
-    std::map<std::string, std::vector<sim::Time>> alike;
-    for (const sim::ClientTimeout& timeout : outcome_.impact.timeouts) {
-      if (timeout.client != client || timeout.at < episode_.from || timeout.at > until) continue;
-      const std::string limit =
-          timeout.setting.empty() ? "its timeout" : fmt::format("{}={}", timeout.setting, timeout.value);
-      alike[timeout.is_connecting ? fmt::format("{} gives up an attempt to connect to {} after {}.", name(client),
-                                                name(timeout.broker), limit)
-                                  : fmt::format("{} has no answer from {} within {}, and closes the connection.",
-                                                name(client), name(timeout.broker), limit)]
-          .push_back(timeout.at);
-    }
-    for (const auto& [sentence, times] : alike) {
-      const std::string again = times.size() == 1 ? ""
-                                                  : fmt::format(" This happens {} times, until {} s.", times.size(),
-                                                                seconds_text(times.back().us));
-      steps.emplace(times.front(), sentence + again);
-    }
   }
 
   // Offsets are used again after a truncation, so the last append before `until` is the one that counts.
@@ -143,7 +102,7 @@ class EpisodeHistory {
       if (append != nullptr && append->as_leader && told.at <= until && covers(*append, offset)) last = &told;
     }
     if (last != nullptr)
-      steps.emplace(last->at, fmt::format("The leader {} appends {} at offset {}.", name(last->node), what, offset));
+      steps_.emplace(last->at, fmt::format("The leader {} appends {} at offset {}.", name(last->node), what, offset));
     return last;
   }
 
@@ -159,15 +118,15 @@ class EpisodeHistory {
       if (const auto* copy = here<model::RecordsAppended>(told); copy != nullptr && covers(*copy, offset)) {
         is_replaced = is_replaced || copy->as_leader;
         if (!is_replaced && holders.insert(told.node).second)
-          steps.emplace(told.at, fmt::format("{} copies offset {}.", name(told.node), offset));
+          steps_.emplace(told.at, fmt::format("{} copies offset {}.", name(told.node), offset));
       }
       const auto drops = [&](const auto* shorter) {
         return shorter != nullptr && shorter->to <= offset && holders.erase(told.node) > 0;
       };
       if (drops(here<model::Truncated>(told)))
-        steps.emplace(told.at, fmt::format("{} truncates its log and drops offset {}.", name(told.node), offset));
+        steps_.emplace(told.at, fmt::format("{} truncates its log and drops offset {}.", name(told.node), offset));
       if (drops(here<model::LogLost>(told)))
-        steps.emplace(told.at, fmt::format("The disk of {} loses offset {}.", name(told.node), offset));
+        steps_.emplace(told.at, fmt::format("The disk of {} loses offset {}.", name(told.node), offset));
     }
   }
 
@@ -180,11 +139,11 @@ class EpisodeHistory {
       const model::Offset offset = answer->base_offset + rank;
       const sim::RecordedFact* append = answer->base_offset < 0 ? nullptr : tell_append(offset, told.at, "the record");
       if (append != nullptr) follow_copies(*append, offset, found.at);
-      steps.emplace(told.at, fmt::format("{} gets the acknowledgement (acks={}).", name(told.node),
-                                         lost.acks == 1 ? "1" : "all"));
+      steps_.emplace(told.at, fmt::format("{} gets the acknowledgement (acks={}).", name(told.node),
+                                          lost.acks == 1 ? "1" : "all"));
       break;
     }
-    steps.emplace(found.at, fmt::format("The log of {} lacks the record, so the record is lost.", name(found.node)));
+    steps_.emplace(found.at, fmt::format("The log of {} lacks the record, so the record is lost.", name(found.node)));
     if (lost.reason != model::LossReason::none)
       moral = fmt::format("The reason is: {}.", loss_text_of(plan_, outcome_.faults, found));
   }
@@ -192,8 +151,8 @@ class EpisodeHistory {
   void follow(const sim::RecordedFact& found, const model::RecordsFailed& failed) {
     const bool is_refused = std::ranges::any_of(
         episode_.reasons, [](const sim::EpisodeReason& one) { return one.setting.starts_with("queue."); });
-    steps.emplace(found.at, fmt::format("{} gives up the record with {}.", name(found.node),
-                                        is_refused ? "_QUEUE_FULL" : model::name_of(failed.error)));
+    steps_.emplace(found.at, fmt::format("{} gives up the record with {}.", name(found.node),
+                                         is_refused ? "_QUEUE_FULL" : model::name_of(failed.error)));
     if (is_refused)
       moral = fmt::format("The records that fill the queue are retried, and get no error before message.timeout.ms={}.",
                           config_.producer(found.node).delivery_timeout.us / 1'000);
@@ -203,7 +162,7 @@ class EpisodeHistory {
   void follow(const sim::RecordedFact& found, const model::RecordDuplicated& twice) {
     tell_append(twice.first_offset, found.at, "the record");
     tell_append(twice.offset, found.at, "a second copy");
-    steps.emplace(found.at, "Both copies are committed.");
+    steps_.emplace(found.at, "Both copies are committed.");
     if (!config_.producer(twice.producer).enable_idempotence)
       moral =
           "The producer sent the record again, and either attempt may have arrived first. With "
@@ -212,52 +171,15 @@ class EpisodeHistory {
 
   void follow(const sim::RecordedFact& found, const model::RecordReordered& late) {
     tell_append(late.offset, found.at, "the record");
-    steps.emplace(found.at,
-                  fmt::format("The record is committed behind record {}, which was sent later.", late.after_value));
+    steps_.emplace(found.at,
+                   fmt::format("The record is committed behind record {}, which was sent later.", late.after_value));
     if (!config_.producer(late.producer).enable_idempotence)
       moral = "With enable.idempotence=false, a later batch can overtake a batch that waits for its retry.";
   }
 
   void follow_metadata() {
-    for (const sim::RecordedFact& told : outcome_.facts) {
-      const auto* lost = std::get_if<model::MetadataLogLost>(&told.fact);
-      if (lost == nullptr || lost->from == lost->to || told.at > episode_.from) continue;
-      steps.emplace(told.at, fmt::format("The disk of {} loses {} of the metadata log.", name(told.node),
-                                         counted(lost->from - lost->to, "record")));
-    }
-    steps.emplace(episode_.from, "The quorum elects a leader whose log lacks committed records.");
-  }
-
-  void follow_disks() {
-    for (const sim::RecordedFact& told : outcome_.facts) {
-      if (told.at > episode_.until || told.at < episode_.from - sim::kLate) continue;
-      const auto tell = [&](std::string_view does) {
-        if (std::ranges::count(episode_.impairments, told.node, &sim::Impairment::node) > 0)
-          steps.emplace(told.at, fmt::format("{} {}.", name(told.node), does));
-      };
-      if (std::holds_alternative<model::Halted>(told.fact)) tell("halts, because a write to its disk has failed");
-      if (std::holds_alternative<model::LogRecoveryStarted>(told.fact))
-        tell("starts log recovery from the beginning, which takes " + rounded(config_.startup.log_recovery));
-      if (std::holds_alternative<model::LogRecovered>(told.fact)) tell("has recovered its logs");
-    }
-    if (episode_.time_in(sim::PhaseKind::hung_disk).us > 0)
-      moral = "Heartbeats need no disk, so the controller does not replace a leader whose disk hangs.";
-    if (episode_.time_in(sim::PhaseKind::log_recovery).us > 0)
-      moral = "A broker serves nobody during log recovery, and starts again if it is killed meanwhile.";
-  }
-
-  void follow_group(model::NodeId client) {
-    if (!config_.is_consumer(client) || !config_.consumer(client).subscribes) return;
-    const model::GroupId group = config_.group_of(client);
-    for (const sim::RecordedFact& told : outcome_.facts) {
-      if (told.at < episode_.from || told.at > episode_.until) continue;
-      if (const auto* one = here<model::PartitionAssigned>(told); one != nullptr && one->group == group)
-        steps.emplace(told.at,
-                      fmt::format("{} gets the partition in generation {}.", name(told.node), one->generation));
-      if (const auto* one = std::get_if<model::MemberRemoved>(&told.fact); one != nullptr && one->group == group)
-        steps.emplace(told.at, fmt::format("The coordinator {} removes {} from the group ({}).", name(told.node),
-                                           name(one->consumer), model::name_of(one->reason)));
-    }
+    until_ = episode_.from;
+    steps_.emplace(episode_.from, "The quorum elects a leader whose log lacks committed records.");
   }
 
   void follow_position() {
@@ -265,7 +187,7 @@ class EpisodeHistory {
     const model::ConsumerConfig& consumer = config_.consumer(client);
     partition_ = episode_.partitions.front();
     heading = fmt::format("This is the history of the position of {} in {}:", account_name(config_, client),
-                          config_.name_of(partition_));
+                          config_.name_of(episode_.partitions.front()));
     std::pair<sim::Time, std::string> commit, read;
     model::Offset committed = model::kUnknownOffset;
     bool has_reset = false, has_lost_commit = false, was_truncated = false;
@@ -284,8 +206,8 @@ class EpisodeHistory {
           {"has no commit, so auto.offset.reset takes it",
            "has a position outside the log, so auto.offset.reset takes it",
            "finds that the log was truncated, and goes", "asks for its last commit, and goes"});
-      steps.emplace(told.at, fmt::format("{} {} to offset {}.", name(told.node),
-                                         kReasons[static_cast<std::size_t>(reset->reason)], reset->to));
+      steps_.emplace(told.at, fmt::format("{} {} to offset {}.", name(told.node),
+                                          kReasons[static_cast<std::size_t>(reset->reason)], reset->to));
       const bool is_restart =
           reset->reason == model::ResetReason::no_position || reset->reason == model::ResetReason::committed;
       has_lost_commit |= is_restart && committed != model::kUnknownOffset &&
@@ -294,50 +216,42 @@ class EpisodeHistory {
       has_reset = true;
     }
     for (const auto& step : {commit, read}) {
-      if (!step.second.empty()) steps.insert(step);
+      if (!step.second.empty()) steps_.insert(step);
     }
-    follow_group(client);
     if (has_lost_commit) {
       partition_ = consumer.offsets_partition();
       moral = fmt::format("The changes of leader and ISR are those of {}, whose new leader lacks the commit.",
-                          config_.name_of(partition_));
+                          config_.name_of(consumer.offsets_partition()));
     } else if (consumer.subscribes && !was_truncated) {
       moral = "A new owner starts at the group's last commit, and an expelled member reads until it finds out.";
-      return;
     } else if (was_truncated || !has_reset) {
       if (const std::int64_t gone = outcome_.impact.consumers[config_.consumer_index(client)].read_then_lost; gone > 0)
         moral = fmt::format("The cluster lost {} that the consumer had read.", counted(gone, "record"));
     } else {
       moral = consumer.has_group_id() ? "A new process knows only what the old one had committed."
                                       : "A consumer without a group.id forgets its position when it restarts.";
-      return;
     }
-    follow_states(episode_.until);
   }
 
   void follow_wait() {
+    if (!episode_.ended) steps_.emplace(episode_.until, "The run ends before the wait does.");
+    heading = "This is what happened to the controller:";
     if (episode_.partitions.empty()) return;
-    partition_ = (episode_.worst_hit.empty() ? episode_.partitions : episode_.worst_hit).front();
+    model::PartitionId partition = followed_partition(outcome_, episode_);
     if (episode_.time_in(sim::PhaseKind::group_coordinator) * 2 > episode_.length()) {
       const model::NodeId consumer =
           std::ranges::find(episode_.phases, sim::PhaseKind::group_coordinator, &sim::Phase::kind)->node;
-      partition_ = config_.consumer(consumer).offsets_partition();
+      partition = config_.consumer(consumer).offsets_partition();
       moral = fmt::format(
           "The leader of {} coordinates the group of {}. A consumer reads nothing while it waits for a rebalance or a "
-          "commit, or for "
-          "its offsets after a start.",
-          config_.name_of(partition_), name(consumer));
+          "commit, or for its offsets after a start.",
+          config_.name_of(partition), name(consumer));
     }
-    heading = fmt::format("This is what happened to {}:", config_.name_of(partition_));
-    follow_states(episode_.until);
+    partition_ = partition;
+    heading = fmt::format("This is what happened to {}:", config_.name_of(partition));
+    until_ = later_end_of_reads(outcome_.impact, episode_).value_or(episode_.until);
     if (episode_.clients.empty()) return;
     const model::NodeId client = episode_.clients.front();
-    follow_timeouts(client, episode_.until);
-    follow_group(episode_.clients.back());
-    if (!episode_.ended) steps.emplace(episode_.until, "The run ends, and records are still waiting.");
-    if (has_resumed(outcome_, episode_))
-      steps.emplace(later_end_of_reads(outcome_.impact, episode_).value_or(episode_.until),
-                    capitalized(traffic_of(config_, episode_)) + " have caught up.");
     if (!config_.is_producer(client) || config_.producer(client).acks != model::Acks::all) return;
     for (const sim::Phase& phase : episode_.phases) {
       if (phase.kind != sim::PhaseKind::slow_path || !config_.is_broker(phase.node)) continue;
@@ -352,20 +266,17 @@ class EpisodeHistory {
   const model::ClusterConfig& config_;
   const sim::Outcome& outcome_;
   const sim::Episode& episode_;
-  model::PartitionId partition_{};
+  std::optional<model::PartitionId> partition_;  // that the history follows...
+  sim::Time until_;                              // ...up to this time
+  std::multimap<sim::Time, std::string> steps_;  // of one record or position, which the timeline does not have
 };
 
 }  // namespace
 
-std::string brief_history(const std::string& head, const std::multimap<sim::Time, std::string>& history,
-                          const std::string& foot, std::size_t columns) {
-  constexpr std::size_t kStepIndent = 10;
-  std::vector<std::string> steps;
-  std::int64_t lines = std::ranges::count(head + foot, '\n');
-  for (const auto& [at, sentence] : history) {
-    append_wrapped(steps.emplace_back(fmt::format("{:>8}  ", seconds_text(at.us))), sentence, kStepIndent, columns);
-    lines += std::ranges::count(steps.back(), '\n');
-  }
+std::string brief_history(const std::string& head, const std::vector<Line>& history, const std::string& foot,
+                          std::size_t columns) {
+  std::vector<std::string> steps = rows_of(history, false, columns);
+  std::int64_t lines = std::ranges::count(head + foot + joined(steps, ""), '\n');
   // The beginning and the end of a history say most.
   std::int64_t omitted = 0;
   for (; !steps.empty() && lines + std::min<std::int64_t>(omitted, 1) > kHistoryLines; ++omitted) {
@@ -396,7 +307,7 @@ std::string text_of_episode(const sim::Plan& plan, const sim::Outcome& outcome, 
   if (!history.heading.empty()) append_wrapped(head += "\n", history.heading, 0, columns);
   if (!history.moral.empty()) append_wrapped(foot += "\n", history.moral, 0, columns);
   for (const std::string& line : caveat_lines(plan, outcome)) append_wrapped(foot, line, 0, columns);
-  return brief_history(head, history.steps, foot, columns);
+  return brief_history(head, history.lines, foot, columns);
 }
 
 void write_episode_history(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome,
@@ -408,10 +319,11 @@ void write_episode_history(JsonWriter& json, const sim::Plan& plan, const sim::O
   json.member("heading", history.heading);
   json.key("history");
   json.begin_array();
-  for (const auto& [at, sentence] : history.steps) {
+  for (const Line& line : history.lines) {
     json.begin_object();
-    json.member("t_us", at.us);
-    json.member("text", sentence);
+    json.member("t_us", line.at.us);
+    json.member("text",
+                (line.who.empty() ? "" : line.who + ": ") + line.what + (line.why.empty() ? "" : "; " + line.why));
     json.end_object();
   }
   json.end_array();

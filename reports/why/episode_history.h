@@ -1,10 +1,10 @@
-// Explains one episode in plain sentences: for harmed records the history of one record, and for a wait what was
-// waited for.
+// Explains one episode with lines of the timeline. For harmed records, it adds the history of one record.
 #pragma once
 
-#include <map>
 #include <string>
+#include <vector>
 
+#include "reports/story/narrate.h"
 #include "reports/text/json_writer.h"
 #include "sim/run/run.h"
 
@@ -12,9 +12,9 @@ namespace reports {
 
 inline constexpr std::int64_t kHistoryLines = 25;
 
-// Puts timed sentences between two wrapped texts, and leaves out the middle ones to stay within kHistoryLines.
-std::string brief_history(const std::string& head, const std::multimap<sim::Time, std::string>& history,
-                          const std::string& foot, std::size_t columns);
+// Puts lines of a timeline between two wrapped texts, and leaves out the middle ones to stay within kHistoryLines.
+std::string brief_history(const std::string& head, const std::vector<Line>& history, const std::string& foot,
+                          std::size_t columns);
 
 // The text begins with `head`, and has at most 25 lines at 80 columns or more. For harmed records the outcome must have
 // all facts, including those of each record.

@@ -3,11 +3,11 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
 
 #include "reports/story/fault_words.h"
 #include "reports/story/narrate.h"
 #include "reports/story/step_words.h"
+#include "reports/story/timeline.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
 #include "reports/why/episode_history.h"
@@ -16,8 +16,7 @@
 namespace reports {
 namespace {
 
-std::multimap<sim::Time, std::string> plain_steps(const sim::Plan& plan, const sim::CausalRun& run,
-                                                  const sim::Explanation& explanation) {
+std::vector<Line> causal_lines(const sim::Plan& plan, const sim::CausalRun& run, const sim::Explanation& explanation) {
   const std::vector<sim::Cause>& steps = explanation.story.steps;
   const auto is_cause = [&](std::size_t fact) {
     const model::Fact& told = run.outcome.facts[fact].fact;
@@ -26,15 +25,13 @@ std::multimap<sim::Time, std::string> plain_steps(const sim::Plan& plan, const s
            std::ranges::count(steps, run.told_by[fact]) > 0 &&
            (about == nullptr || explanation.partition.value_or(*about) == *about);
   };
-  std::multimap<sim::Time, std::string> history;
-  for (const sim::Cause step : steps) {
-    if (step.is_fault())
-      history.emplace(run.at(step),
-                      fmt::format("The scenario says: {}.", fault_text(plan, run.fault(step.fault()).applied)));
-  }
-  for (const Line& line : narrate(plan, run.outcome, Telling::in_full)) {
-    if (std::ranges::any_of(line.facts, is_cause)) history.emplace(line.at, line.plain.sentence);
-  }
+  std::vector<Line> history = narrate(plan, run.outcome, Telling::in_full);
+  std::erase_if(history, [&](const Line& line) {
+    const auto is_its_fault = [&](sim::Cause step) {
+      return step.is_fault() && is_line_of(line, plan, run.fault(step.fault()).applied);
+    };
+    return std::ranges::none_of(line.facts, is_cause) && std::ranges::none_of(steps, is_its_fault);
+  });
   return history;
 }
 
@@ -58,8 +55,8 @@ std::string text_of_violation(const sim::Plan& plan, const sim::CausalRun& run, 
   std::string head, foot = "\n";
   append_wrapped(head, fmt::format("The run breaks the invariant {}{}, which says: {}", row.name, place, row.statement),
                  0, columns);
-  auto history = plain_steps(plan, run, explanation);
-  history.emplace(result.at, fmt::format("The invariant breaks: {}.", result.breach.what));
+  std::vector<Line> history = causal_lines(plan, run, explanation);
+  history.push_back({result.at, "", fmt::format("The invariant breaks: {}.", result.breach.what), ""});
 
   std::vector<std::string> remarks = standstill_sentences(plan, run, explanation.finding);
   if (wrong != nullptr && wrong->step.is_event()) {

@@ -108,7 +108,7 @@ def test_two_members():
 def test_answers():
     """`run` and `why` name the coordinator and the lost commit"""
     has(PLACE.run("run", "coordinator-dies").out, "the crash of b3", "waiting for the group coordinator of r")
-    has(PLACE.run("why", "consumer-skips-backlog").out, "r1 skipped", "although it was not in the ISR", "has no commit")
+    has(PLACE.run("why", "consumer-skips-backlog").out, "r1 skipped", "UNCLEAN: b2 was not in isr", "has no commit")
 
 
 if __name__ == "__main__":

@@ -69,7 +69,7 @@ def test_recovery():
 def test_answers():
     """`run` and `why` name the disk"""
     has(PLACE.run("run", "disk-hangs").out, "waiting for the hung disk of b1")
-    has(PLACE.run("why", "disk-full").out, "b1 halts")
+    has(PLACE.run("why", "disk-full").out, "b1     halts")
     has(PLACE.run("why", "liveness-probe").out, "waiting for the log recovery of b2", "from the beginning")
 
 

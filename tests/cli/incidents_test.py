@@ -99,9 +99,9 @@ def test_results():
 @tap.long
 def test_why():
     """why tells the history of a harmed record, or what was waited for"""
-    has(said("why @duplicates"), "within producer.request.timeout.ms=1000")
+    has(said("why @duplicates"), "gives up waiting for an answer from b1", "producer.request.timeout.ms=1000")
     has(said("why @duplicates"), "appends the record", "second copy", "enable.idempotence")
-    has(said("why @stale-broker-first"), "were lost", "gets the acknowledgement", "was not in the ISR")
+    has(said("why @stale-broker-first"), "were lost", "gets the acknowledgement", "UNCLEAN")
     has(said("why @slow-disk"), "were slow", "the slow disk of b2", "replica.lag.time.max.ms")
     has(said("why @duplicates record_duplicated"), "appends the record", "timeout.ms=1000", "second copy")
     has(said("why @stale-broker-first record_lost"), "lacks 279 acknowledged records in all")
