@@ -172,7 +172,8 @@ bool add_typed_expectations(const RunArguments& arguments, sim::Plan& plan) {
          });
 }
 
-// Names the effects of options that a user may not expect.
+}  // namespace
+
 void note_side_effects(const std::string& path, const RunArguments& arguments, sim::Plan& plan) {
   std::vector<std::string>& notes = plan.notes.sentences;
   if (!arguments.edits.rate.empty() && scenarios::writes_end_before_faults(plan))
@@ -197,8 +198,6 @@ void note_side_effects(const std::string& path, const RunArguments& arguments, s
     return;
   }
 }
-
-}  // namespace
 
 void print_problems(const std::vector<scenarios::Problem>& problems) {
   for (const scenarios::Problem& problem : problems) print_error(scenarios::text_of(problem) + "\n");

@@ -34,6 +34,8 @@ LoadedPlans load_plans(const RunArguments& arguments, Notes notes = Notes::print
 // Like find_scenarios(), but keeps the empty name of a scenario without a file.
 Found scenarios_to_run(const RunArguments& arguments);
 void print_notes(const sim::Plan& plan);
+// Adds notes about the effects of options that a user may not expect.
+void note_side_effects(const std::string& path, const RunArguments& arguments, sim::Plan& plan);
 std::string one_moment_note(const sim::Plan& plan);  // of a command that does not try the other moments of a window
 // How a scenario is read for them.
 scenarios::LoadOptions load_options(const RunArguments& arguments);

@@ -131,7 +131,9 @@ std::string command_for(std::string_view command, const RunArguments& arguments,
                         question.loaded.path, moment.seed);
 }
 
-std::string race_line(const RunArguments& arguments, const Question& question, const sim::Moment& race) {
+std::string race_line(const RunArguments& arguments, const Question& question, const sim::Summary& summary) {
+  const sim::Moment& race = summary.worst_moment;
+  if (race.race == sim::Race::none) return "";
   return fmt::format("race ({}): {}\n", name_of(race.race),
                      reports::one_line(command_for("run", arguments, question, race)));
 }
@@ -146,11 +148,8 @@ reports::TextOptions prepare_answer(const RunArguments& arguments, Question& que
   options.is_verbose = arguments.verbose;
   options.is_quiet = arguments.quiet;
   if (summary.runs.size() > 1) options.range = &summary;
-  for (const sim::RunResult& race : summary.races()) {
-    // The line "again" repeats the worst run of a failure.
-    if (race.moment != summary.worst_moment || race.verdict == sim::Verdict::passed)
-      options.race_commands += race_line(arguments, question, race.moment);
-  }
+  // The line "again" repeats the worst run of a failure.
+  if (summary.worst.verdict == sim::Verdict::passed) options.race_command = race_line(arguments, question, summary);
   return options;
 }
 

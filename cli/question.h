@@ -45,8 +45,8 @@ RunArguments at_moment(RunArguments arguments, const sim::Moment& moment, const 
 std::vector<std::string> options_for(const sim::Moment& moment, const std::string& later_end);
 std::string command_for(std::string_view command, const RunArguments& arguments, const Question& question,
                         const sim::Moment& moment);
-// "race (appended but not copied): fencepost run ...", with a line break.
-std::string race_line(const RunArguments& arguments, const Question& question, const sim::Moment& race);
+// "race (appended but not copied): fencepost run ...", with a line break, or "" unless the worst run is a race.
+std::string race_line(const RunArguments& arguments, const Question& question, const sim::Summary& summary);
 
 // Proves the causes in the worst run, and returns the options that print the question's answer.
 reports::TextOptions prepare_answer(const RunArguments& arguments, Question& question);

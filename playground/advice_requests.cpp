@@ -4,6 +4,7 @@
 
 #include "playground/run_requests.h"
 #include "reports/run/answer.h"
+#include "reports/run/assumptions.h"
 #include "reports/run/setting_defaults.h"
 #include "scenarios/loader.h"
 #include "scenarios/plan/settings.h"

@@ -73,6 +73,7 @@ reports_sources = with_nodes + with_rules + files(
   'page/page.cpp',
   'page/page_causes.cpp',
   'page/page_focus.cpp',
+  'run/assumptions.cpp',
   'run/client_summary.cpp',
   'run/closing.cpp',
   'run/compare.cpp',

@@ -130,8 +130,7 @@ reports::Comparison run_comparison(const RunArguments& run, const std::string& p
   for (std::size_t i = 0; i < sides.plans.size(); ++i) {
     reports::ComparedMode& side = comparison.modes[i];
     sim::prove_causes(*side.plan, side.first);
-    for (const sim::RunResult& race : side.shown.races())
-      side.race_commands += race_line(sides.variants[i], {sides.plans[i]}, race.moment);
+    side.race_command = race_line(sides.variants[i], {sides.plans[i]}, side.shown);
   }
   return comparison;
 }

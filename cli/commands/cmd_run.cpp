@@ -15,6 +15,7 @@
 #include "model/rules/defect.h"
 #include "reports/export/trace_jsonl.h"
 #include "reports/run/answer.h"
+#include "reports/run/assumptions.h"
 #include "reports/run/harm_table.h"
 #include "reports/run/invariants.h"
 #include "reports/run/json_run.h"
@@ -172,15 +173,17 @@ void print_single(Runs& runs, Question& question) {
 
 void print_seeds(Runs& runs, const Question& question) {
   const sim::Summary& summary = question.summary;
-  print_notes(question.loaded.plan);
+  const sim::Plan& asked = question.loaded.plan;
   std::string text;
+  reports::append_wrapped(text, reports::assumptions_sentence(asked), 0, columns());
+  for (const std::string& note : reports::answer_notes(asked, worst_harms_of(summary)))
+    reports::append_wrapped(text, "note: " + reports::one_line(note), 0, columns());
   for (const std::string& line : summary.caveats) reports::append_wrapped(text, line, 0, columns());
   text += reports::with_broken_lines(reports::text_of_tally(summary), columns()) +
           reports::text_of_spread(summary, columns());
   const sim::RunResult& loss = reports::worst_loss_of(summary);
   if (loss.lost() > 0) text += "why: " + command_for("why", runs.arguments, question, loss.moment) + "\n";
-  if (summary.worst.verdict == sim::Verdict::passed)
-    return runs.print_text(text + reports::text_without_limit(question.loaded.plan, columns()));
+  if (summary.worst.verdict == sim::Verdict::passed) return runs.print_text(text);
   runs.print_text(text + fmt::format("\nThe worst seed, {}:\n\n", summary.worst.seed));
   Question worst{question.loaded, {}, question.later_end};
   sim::Plan& plan = worst.loaded.plan;

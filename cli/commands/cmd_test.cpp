@@ -64,7 +64,7 @@ void add_answer(const RunArguments& run, Question& question, const reports::Entr
     options.columns -= 2;
     options.range = &summary;
     scenario.answer = reports::text_of_answer(plan, summary.worst, options);
-    if (!run.quiet) scenario.race_commands = options.race_commands;
+    if (!run.quiet) scenario.race_command = options.race_command;
   }
   scenario.repeat = command_for("run", run, question, summary.worst_moment);
   const sim::RunResult& loss = reports::worst_loss_of(summary);
@@ -114,6 +114,7 @@ std::optional<std::vector<reports::TestedScenario>> test_files(const RunArgument
     scenarios.push_back({path.empty() ? file.name : path, file.name, file.problems});
     if (!file.plan) continue;
     if (!change_plan(run, *file.plan)) return std::nullopt;
+    note_side_effects(path, run, *file.plan);
     if (run.seed) sim::set_seed(*file.plan, *run.seed);
     const std::string text = text_of_file(path);
     warn_of_answer_key(path, text);

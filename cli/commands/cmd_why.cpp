@@ -13,6 +13,7 @@
 #include "cli/output.h"
 #include "cli/question.h"
 #include "reports/run/answer.h"
+#include "reports/run/assumptions.h"
 #include "reports/run/check_words.h"
 #include "reports/run/impact_words.h"
 #include "reports/run/invariants.h"
@@ -20,6 +21,7 @@
 #include "reports/run/log_words.h"
 #include "reports/run/mechanism_words.h"
 #include "reports/story/waits.h"
+#include "reports/text/escape.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
 #include "reports/why/episode_history.h"
@@ -44,7 +46,7 @@ struct WhyArguments {
   std::string format = "text";  // of why_formats()
   bool has_no_remedies = false;
   std::vector<std::string> repeat_options;
-  std::string preface;                  // the lines that say which moment of a window is explained
+  std::string preface;                  // says which moment of a window is explained
   const sim::Summary* range = nullptr;  // of that window
 };
 
@@ -227,7 +229,11 @@ std::string episode_answer(const WhyArguments& arguments, const LoadedPlan& load
 // The reader gets the explanation while the remedies are tried.
 int print_with_advice(const std::string& text, const WhyArguments& arguments, const LoadedPlan& loaded,
                       const sim::Outcome& outcome) {
-  return print(arguments.preface + text) && print(advice_text(arguments, loaded, outcome)) ? kGood : kUsage;
+  std::vector<std::string> head{reports::assumptions_sentence(loaded.plan), arguments.preface};
+  const sim::Harms worst = arguments.range == nullptr ? outcome.impact.harms : worst_harms_of(*arguments.range);
+  for (const std::string& note : reports::answer_notes(loaded.plan, worst))
+    head.push_back("note: " + reports::one_line(note));
+  return print(wrapped_lines(head) + text) && print(advice_text(arguments, loaded, outcome)) ? kGood : kUsage;
 }
 
 // "records_failed" is also the name of a fact, which comes first.
@@ -261,9 +267,8 @@ void choose_run(WhyArguments& arguments, Question& question) {
   if (!is_range) return;
   plan = plan_at(plan, moment);
   arguments.range = &summary;
-  arguments.preface = wrapped_lines(
-      {reports::assumptions_sentence(plan), fmt::format("This is the worst of {}: {}", reports::runs_text(summary),
-                                                        reports::joined(arguments.repeat_options, " "))});
+  arguments.preface = fmt::format("This is the worst of {}: {}", reports::runs_text(summary),
+                                  reports::joined(arguments.repeat_options, " "));
 }
 
 int explain_run(const WhyArguments& arguments, const LoadedPlan& loaded) {
@@ -330,7 +335,7 @@ int why_command(const WhyArguments& asked) {
   WhyArguments arguments = asked;
   Question question{std::move(plans.plans.front())};
   choose_run(arguments, question);
-  print_notes(question.loaded.plan);
+  if (arguments.format != "text") print_notes(question.loaded.plan);
   return explain_run(arguments, question.loaded);
 }
 

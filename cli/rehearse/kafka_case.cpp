@@ -6,7 +6,6 @@
 #include "cli/load.h"
 #include "cli/question.h"
 #include "cli/scenario_file.h"
-#include "reports/run/answer.h"
 #include "reports/run/check_words.h"
 #include "reports/text/words.h"
 #include "sim/kernel/fault_moment.h"
@@ -61,6 +60,7 @@ std::optional<KafkaCase> load_kafka_case(const std::string& path, const RunArgum
   if (!file.plan) return one;
   one.plan = *std::move(file.plan);
   if (!change_plan(run, one.plan)) return std::nullopt;
+  note_side_effects(path, run, one.plan);
   set_seed(one.plan, run.seeds ? run.seeds->first : run.seed.value_or(one.plan.seed));
   one.origin = scenarios::edited_scenario(base_text(path, run).value.value_or(""), load_options(run));
   one.plays = seeds_of(run, one.plan).value_or(kPlayedMoments);
@@ -99,7 +99,6 @@ void conclude_case(KafkaCase& one, const RehearseArguments& arguments) {
     for (const std::string& race : scenarios::unseen_races(one.plan, one.summary))
       one.summary.caveats.insert("note: " + race);
   }
-  if (one.path.empty()) one.summary.caveats.insert("cluster: " + reports::assumptions_sentence(one.plan));
   if (has_windows(one.plan))
     one.summary.caveats.insert("worst play: " + reports::moment_text(one.summary.worst_moment));
   one.kafka.is_in_suite = one.is_in_suite;

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "reports/run/assumptions.h"
 #include "reports/run/check_words.h"
 #include "reports/run/harm_table.h"
 #include "reports/run/harm_totals.h"
@@ -86,41 +87,7 @@ std::vector<std::string> worst_run_lines(const sim::Plan& plan, const sim::Outco
   return lines;
 }
 
-// Only a race shows this loss, and no moment may have met the race.
-std::string luck_sentence(const sim::Plan& plan, const sim::Harms& harms, bool is_range) {
-  const bool is_exposed =
-      std::ranges::count(plan.config.producers, model::Acks::leader, &model::ProducerConfig::acks) > 0;
-  if (!is_exposed || !plan.origins.has_typed_faults || plan.config.has_application() ||
-      harms[sim::harm_index("records_lost")].value > 0 || harms[sim::harm_index("no_leader_us")].value == 0)
-    return "";
-  return std::string("note: with acks=1, a change of leader can lose a write in flight; ") +
-         (is_range ? "no run met one" : "a fault without a time tries that race");
-}
-
 }  // namespace
-
-std::string assumptions_sentence(const sim::Plan& plan) {
-  const model::ClusterConfig& config = plan.config;
-  std::vector<std::string> parts{"Kafka " + plan.version, config.is_kraft() ? "KRaft" : "ZooKeeper",
-                                 counted(std::ssize(config.brokers), "broker")};
-  std::set<std::int64_t> replicas;
-  std::int64_t partitions = 0;
-  for (const model::TopicConfig& topic : config.topics) {
-    if (topic.name == model::kOffsetsTopic) continue;
-    partitions += std::ssize(topic.assignment);
-    for (const model::Replicas& one : topic.assignment) replicas.insert(std::ssize(one));
-  }
-  if (partitions > 0)
-    parts.push_back(fmt::format("{} × {}{}", counted(partitions, "partition"),
-                                replicas.size() > 1 ? fmt::format("{} to ", *replicas.begin()) : "",
-                                counted(*replicas.rbegin(), "replica")));
-  std::set<std::string> acks;
-  for (const model::ProducerConfig& producer : config.producers)
-    acks.insert(producer.acks == model::Acks::all ? "acks=all"
-                                                  : fmt::format("acks={}", static_cast<int>(producer.acks)));
-  parts.push_back(acks.empty() ? "no producer" : listed({acks.begin(), acks.end()}));
-  return joined(parts, ", ") + ".";
-}
 
 std::string runs_text(const sim::Summary& summary) {
   return counted(std::ssize(summary.typical()), "moment") +
@@ -238,8 +205,8 @@ std::string text_of_answer(const sim::Plan& plan, const sim::Outcome& outcome, c
     lines.push_back(latency_sentence(impact.harms));
     caveats = caveat_lines(plan, outcome);
   }
-  lines.push_back(luck_sentence(plan, is_range ? worst_harms_of(*options.range) : impact.harms, is_range));
-  for (const std::string& line : note_lines(plan)) lines.push_back("note: " + line);
+  for (const std::string& line : answer_notes(plan, is_range ? worst_harms_of(*options.range) : impact.harms))
+    lines.push_back("note: " + line);
   lines.insert(lines.end(), caveats.begin(), caveats.end());
   std::erase(lines, "");
   for (const std::string& line : lines) text += with_broken_lines(one_line(line) + "\n", options.columns);

@@ -1,7 +1,7 @@
 // The answer to a question, for one run and for a range of moments: the assumptions, the harm, its cause, and the
 // limits.
 //
-//   Kafka 3.9, KRaft, 3 brokers, 3 partitions × 3 replicas, acks=all. Tried 20 moments and 2 races.
+//   Kafka 3.9, KRaft, 3 brokers, 3 partitions × 3 replicas, acks=all, 100 records/s. Tried 20 moments and 2 races.
 //   Writes and reads stopped for 32.2 to 44.8 s (median 38.7 s). No record was lost.
 //   The worst run: Writes and reads stopped for 44.8 s from 19.8 s on, because of the cut between b2 and b1.
 //   BROKEN     expected writes_stopped <= 35 s; found: 44.833 s (seed 14, at 19.787 s)
@@ -22,8 +22,6 @@ std::string text_of_checks(const sim::Plan& plan, const sim::Outcome& outcome, c
 // What the other runs of a range must add to an answer that explains only the worst run (Experiment::caveats_of).
 std::vector<std::string> range_caveats(const sim::Plan& plan, const sim::Outcome& outcome);
 
-// "Kafka 3.9, KRaft, 3 brokers, 3 partitions × 3 replicas, acks=all."
-std::string assumptions_sentence(const sim::Plan& plan);
 std::string runs_text(const sim::Summary& summary);  // "20 moments and 2 races"
 // "30.8 to 44.8 s", "12", "3.0 to at least 50.0 s". `harm` is an index into sim::kHarmMeasures.
 std::string range_text(const sim::Summary& summary, std::size_t harm);

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "reports/run/answer.h"
+#include "reports/run/assumptions.h"
 #include "reports/run/conclusion.h"
 #include "reports/run/harm_table.h"
 #include "reports/run/harm_totals.h"
@@ -293,7 +294,7 @@ std::string text_of_comparison(const Comparison& comparison, std::size_t columns
   if (!conclusions.empty())
     text += (comparison.is_of_sides ? "\n" : "\nThe inputs differ:\n") + sides_text(comparison, conclusions, columns);
   text = with_broken_lines(text, columns) + "\n" + table_of_sides(comparison, columns) + "\n";
-  for (const ComparedMode& mode : comparison.modes) text += mode.race_commands;
+  for (const ComparedMode& mode : comparison.modes) text += mode.race_command;
   return text + (text.ends_with("\n\n") ? "" : "\n") + findings_of_sides(comparison, columns);
 }
 

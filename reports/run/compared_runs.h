@@ -12,11 +12,11 @@ namespace reports {
 
 struct ComparedMode {
   const sim::Plan* plan = nullptr;
-  std::string changes{};        // of two sides: " --set acks=1", what the command line changes in this one
-  sim::Summary shown{};         // the runs that the user has asked for, with their tallies
-  sim::Summary paired{};        // the moments that decide the conclusion; exact times have moved
-  sim::Outcome first{};         // of the first seed
-  std::string race_commands{};  // whole lines
+  std::string changes{};       // of two sides: " --set acks=1", what the command line changes in this one
+  sim::Summary shown{};        // the runs that the user has asked for, with their tallies
+  sim::Summary paired{};       // the moments that decide the conclusion; exact times have moved
+  sim::Outcome first{};        // of the first seed
+  std::string race_command{};  // a whole line, if the worst run is a race
 };
 
 // Runs the plans, which have the same seed, as sim::run_range() does. To test their differences, it then brings them to

@@ -1,6 +1,7 @@
 #include "reports/run/json_run.h"
 
 #include "model/text.h"
+#include "reports/run/assumptions.h"
 #include "reports/run/client_summary.h"
 #include "reports/run/gaps.h"
 #include "reports/run/harm_table.h"
@@ -135,7 +136,10 @@ void write_run(JsonWriter& json, const JsonRun& run) {
   if (plan.config.has_application()) write_session(json, plan, outcome);
   write_expectations(json, plan, outcome);
   json.list("dropped_expectations", plan.notes.dropped_expectations);
-  json.list("notes", plan.notes.sentences);
+  json.member("assumptions", assumptions_sentence(plan));
+  std::vector<std::string> notes = permitted_harm_notes(plan, outcome.impact.harms);
+  notes.insert(notes.begin(), plan.notes.sentences.begin(), plan.notes.sentences.end());
+  json.list("notes", notes);
   json.list("not_understood", plan.origins.not_understood);
   write_invariants(json, plan, outcome);
   write_gaps(json, plan, outcome);

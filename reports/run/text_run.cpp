@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "reports/run/answer.h"
+#include "reports/run/assumptions.h"
 #include "reports/run/check_words.h"
 #include "reports/run/closing.h"
 #include "reports/run/gaps.h"
@@ -99,11 +100,7 @@ bool answers_first(const sim::Plan& plan) { return plan.origins.has_typed_faults
 
 std::string header(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options) {
   const model::ClusterConfig& config = plan.config;
-  std::string rules = fmt::format("Kafka {} rules", plan.version);
-  if (!plan.platform.empty()) rules += fmt::format(" ({})", plan.platform);
-  if (!plan.without.empty()) rules += fmt::format(" without {}", joined(plan.without, ", "));
-  std::vector<std::string> parts{plan.mode + " mode", rules,
-                                 counted(static_cast<std::int64_t>(config.brokers.size()), "broker")};
+  std::vector<std::string> parts;
   if (config.controllers > 0) parts.push_back(counted(config.controllers, "controller"));
   for (std::string& topics : topic_texts(config.topics)) parts.push_back(std::move(topics));
   if (config.other_partitions.count > 0) {
@@ -119,6 +116,7 @@ std::string header(const sim::Plan& plan, const sim::Outcome& outcome, const Tex
     text += paint(padded(name, kRowIndent), Ink::dim, options.colour);
     append_wrapped(text, value, kRowIndent, options.columns);
   };
+  if (!answers_first(plan)) row("cluster", assumptions_sentence(plan));
   if (!model::is_among(note_lines(plan), plan.title)) row("about", plan.title);
   row("racks", racks_text(plan));
   std::vector<std::string> clients;
@@ -135,7 +133,7 @@ std::string header(const sim::Plan& plan, const sim::Outcome& outcome, const Tex
     append_row_parts(text, values, kRowIndent, options.columns);
   }
   if (answers_first(plan)) return text;
-  for (const std::string& line : note_lines(plan)) row("note", one_line(line));
+  for (const std::string& line : answer_notes(plan, outcome.impact.harms)) row("note", one_line(line));
   return text;
 }
 
@@ -217,7 +215,7 @@ std::string commands_of_range(const sim::Plan& plan, const sim::Outcome& worst, 
   const bool has_question =
       !worst.impact.episodes.empty() || !worst.impact.server_waits.empty() || sim::ends_with_breach(plan, worst);
   if (has_question) text += "the worst: " + one_line(options.why_lost) + "\n";
-  return text + options.race_commands;
+  return text + options.race_command;
 }
 
 }  // namespace
@@ -257,20 +255,12 @@ std::string text_of_run(const sim::Plan& plan, const sim::Outcome& outcome, cons
   } else if (!options.is_quiet) {
     rest = commands_of_range(plan, outcome, options);
   }
-  const std::string last = outcome.verdict == sim::Verdict::passed ? text_without_limit(plan, options.columns) : "";
-  if (!last.empty() && rest.empty()) parts.emplace_back(kOnlyInvariants);
-  if (!rest.empty()) rest += last;
+  if (outcome.verdict == sim::Verdict::passed && plan.expectations.empty() && !plan.config.has_application())
+    parts.emplace_back(kOnlyInvariants);
   const std::string_view word = is_range ? word_of(*options.range) : word_of(outcome);
   text += paint(word, ink_of_word(word), options.colour) + "  ";
   append_parts(text, joined(parts, " · "), " · ", word.size() + 2, options.columns, word.size() + 2);
   return text + rest;
-}
-
-std::string text_without_limit(const sim::Plan& plan, std::size_t columns) {
-  std::string text;
-  if (plan.expectations.empty() && !plan.config.has_application())
-    append_parts(text, fmt::format("No limit was given (--expect), so {}.", kOnlyInvariants), ", ", 0, columns, 0);
-  return text;
 }
 
 std::string text_of_seed(const sim::Outcome& outcome, const TextOptions& options) {
@@ -302,6 +292,7 @@ std::string text_of_tally(const sim::Summary& summary) {
   };
   append(&sim::RunResult::lost_to_bugs, "to a Kafka bug");
   append(&sim::RunResult::lost_by_design, "by design");
+  if (summary.worst.expectations.empty()) text += fmt::format("; {}", kOnlyInvariants);
   return text + "\n";
 }
 

@@ -23,7 +23,7 @@ struct TextOptions {
   std::optional<sim::Time> shown_until{};
   bool is_quiet = false;                // -q: only the harms, the verdict, and what qualifies them
   const sim::Summary* range = nullptr;  // the run is the worst of these
-  std::string race_commands{};          // of the range; whole lines
+  std::string race_command{};           // a whole line, if the worst run of the range is a race
 };
 
 // The lines of the timeline after TextOptions::shown_until and up to `until`. The run may still be under way.
@@ -33,9 +33,6 @@ std::string text_of_timeline(const sim::Plan& plan, const sim::Outcome& outcome,
 // A report of one run, or of a range. With --fault, the answer (answer.h) comes first. Only a single run has a
 // timeline, which needs Outcome::facts, best with those of each record.
 std::string text_of_run(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options);
-
-// Returns the last line of a pass that has checked only invariants, or "".
-std::string text_without_limit(const sim::Plan& plan, std::size_t columns);
 
 // "seed 7  PASS  4 of 4 expectations · fingerprint 53de64a7…": one line for one of many seeds.
 std::string text_of_seed(const sim::Outcome& outcome, const TextOptions& options);

@@ -43,6 +43,8 @@ std::vector<Annotation> annotations_of(const TestedScenario& scenario) {
     const std::string why = scenario.why_lost.empty() ? "" : "\nwhy: " + scenario.why_lost;
     annotations.push_back({true, 1, 1, scenario.name + ": records lost", loss + why});
   }
+  for (const std::string& caveat : scenario.summary.caveats)
+    annotations.push_back({true, 0, 0, scenario.name + ": note", caveat});
   const std::string again = scenario.repeat.empty() ? "" : "\nagain: " + scenario.repeat;
   for (const sim::WorstCheck& check : scenario.summary.checks) {
     if (!prevents_pass(check) || scenario.is_known_bug()) continue;
@@ -74,15 +76,16 @@ std::string markdown_of_test(const std::vector<TestedScenario>& scenarios) {
       out += fmt::format("| FINDING | {} | {} |\n", markdown(finding.file), markdown(finding.sentence));
   }
   for (const TestedScenario& scenario : scenarios) {
-    if (is_good(scenario)) continue;
+    if (is_good(scenario) && scenario.summary.caveats.empty()) continue;
     out += fmt::format("\n**{}**{}{}\n\n", markdown(scenario.file), scenario.title.empty() ? "" : ": ",
                        markdown(scenario.title));
+    if (!scenario.is_bad()) out += fmt::format("- {}\n", markdown(scenario.assumptions));
     for (const Annotation& annotation : annotations_of(scenario)) {
       const std::string sentence = annotation.message.substr(0, annotation.message.find("\nagain: "));
       out += annotation.line > 0 ? fmt::format("- line {}: {}\n", annotation.line, markdown(sentence))
                                  : fmt::format("- {}\n", markdown(sentence));
     }
-    if (!scenario.repeat.empty()) out += fmt::format("- again: {}\n", markdown(scenario.repeat));
+    if (!is_good(scenario) && !scenario.repeat.empty()) out += fmt::format("- again: {}\n", markdown(scenario.repeat));
   }
   return out + "\n";
 }

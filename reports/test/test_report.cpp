@@ -6,6 +6,7 @@
 #include <map>
 
 #include "model/invariants/invariant.h"
+#include "reports/run/assumptions.h"
 #include "reports/run/check_words.h"
 #include "reports/run/harm_table.h"
 #include "reports/run/settings.h"
@@ -44,6 +45,7 @@ std::string details(const TestedScenario& scenario, std::size_t columns) {
   }
   text += indented(scenario.answer);
   if (scenario.answer.empty()) {
+    if (!scenario.is_bad()) text += with_broken_lines("  " + one_line(scenario.assumptions) + "\n", columns);
     if (scenario.expects_harms && !is_single(scenario)) text += text_of_spread(scenario.summary, columns);
     for (const std::string& caveat : scenario.summary.caveats)
       text += with_broken_lines("  " + one_line(caveat) + "\n", columns);
@@ -56,7 +58,7 @@ std::string details(const TestedScenario& scenario, std::size_t columns) {
   if (scenario.kafka && !scenario.kafka->folders.empty())
     text += fmt::format("  Kafka's logs: {}\n", one_line(joined(scenario.kafka->folders, ", ")));
   if (!is_good(scenario) && !scenario.repeat.empty()) text += fmt::format("  again: {}\n", one_line(scenario.repeat));
-  return text + indented(scenario.race_commands);
+  return text + indented(scenario.race_command);
 }
 
 void write_check(JsonWriter& json, const TestedScenario& scenario, const sim::WorstCheck& check) {
@@ -106,6 +108,8 @@ void write_scenario(JsonWriter& json, const TestedScenario& scenario) {
   json.member("name", scenario.name);
   json.member("file", scenario.file);
   json.member("title", scenario.title);
+  json.member("assumptions", scenario.assumptions);
+  json.list("notes", std::vector(summary.caveats.begin(), summary.caveats.end()));
   json.member("verdict", verdict_of(scenario));
   json.member("exit", exit_of(scenario));
   if (!scenario.is_bad()) {
@@ -136,12 +140,15 @@ void write_scenario(JsonWriter& json, const TestedScenario& scenario) {
 
 void add_summary(TestedScenario& scenario, const sim::Plan& plan, sim::Summary summary, const EntryPlaces& places) {
   scenario.title = plan.title;
+  scenario.assumptions = assumptions_sentence(plan);
   scenario.dropped_expectations = plan.notes.dropped_expectations;
   scenario.expects_harms =
       std::ranges::count(plan.expectations, sim::Expectation::Form::harm, &sim::Expectation::form) > 0;
   if (!scenario.kafka)
     scenario.harm_text = joined(harms_in_brief(plan, summary.worst, lost_with_reason(summary.worst)), " · ");
-  for (const std::string& line : note_lines(plan)) summary.caveats.insert("note: " + line);
+  // A test of Kafka has its own notes about races.
+  for (const std::string& line : scenario.kafka ? note_lines(plan) : answer_notes(plan, worst_harms_of(summary)))
+    summary.caveats.insert("note: " + line);
   // Entries may share a line, and the plan has them in the order of the file.
   std::map<Subject, std::multimap<std::int32_t, std::int32_t>> unused;
   unused[Subject::expectation].insert(places.expectations.begin(), places.expectations.end());

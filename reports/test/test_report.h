@@ -41,13 +41,13 @@ struct TestedScenario {
   std::vector<FileProblem> problems{};
   sim::Summary summary{};
   std::vector<std::int32_t> columns{};  // by Summary::checks, from 1; 0 or missing: unknown
-  std::string title{};
+  std::string title{}, assumptions{};
   std::vector<std::string> dropped_expectations{};  // by --mode
   std::string harm_text{};                          // of the worst run
   bool expects_harms = false;                       // only then does the text show the spread
   std::string answer{};              // whole lines, of a scenario with windows or --fault (reports/run/answer.h)
   std::string repeat{}, why_lost{};  // commands for the worst run and for the worst loss
-  std::string race_commands{};       // whole lines
+  std::string race_command{};        // a whole line, if the worst run is a race
   std::vector<GateFinding> findings{};
   std::optional<KafkaTest> kafka{};
 
@@ -82,7 +82,8 @@ std::string text_of_scenario(const TestedScenario& scenario, bool colour, std::s
 // The text of each scenario, and then the totals.
 std::string text_of_test(const std::vector<TestedScenario>& scenarios, bool colour, std::size_t columns = 100,
                          bool omits_passes = false);
-// {"version": 1, "scenarios": [{"name", "file", "title", "verdict", "exit", "seeds": [first, last], "seed", "events",
+// {"version": 1, "scenarios": [{"name", "file", "title", "assumptions", "notes", "verdict", "exit",
+//  "seeds": [first, last], "seed", "events",
 //  "expectations": [{"text", "line", "column", "met", "decided", "found", "seed"}],
 //  "faults": [{"text", "line", "column", "effect", "found", "seed"}],
 //  "invariants": [{"name", "kind", "held", "exposed", "suspended", "found", "seed"}],

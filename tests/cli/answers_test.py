@@ -123,7 +123,7 @@ def test_verdict():
 
 def test_healthy():
     """A healthy run states its threshold, and mentions no harm and no limit"""
-    has(output("run --until 5s"), "No client was held up for over 1 s.", "\nPASS  the invariants held\n")
+    has(output("run --until 5s"), "No client was held up for over 1 s.", "\nPASS  the invariants held · only")
     lacks(output("run --until 5s"), "in flight", "unanswered", "Model limit", "Warning", "Redundancy")
 
 

@@ -113,7 +113,7 @@ def test_set_names_its_option():
 def test_other_mode():
     """Run, test and twice take a mode and a version, and the command that repeats a run has them"""
     result = run("run", "crash.json", "--mode", "kraft", "--kafka-version", "3.7")
-    has(result.out, "kraft mode, Kafka 3.7 rules")
+    has(result.out, "Kafka 3.7, KRaft,")
     again = re.search(r"^again: (.*)$", result.out, re.M).group(1).split()
     same(run(*again[1:]).out, result.out)
     same(run("twice", "crash.json", "--mode", "kraft").returncode, 0)

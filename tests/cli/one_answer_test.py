@@ -88,9 +88,11 @@ def test_ranges_say_what_runs_say():
 
 
 def test_last_line_and_width():
-    """Without a limit, the last line says so, and only a command exceeds the width"""
+    """Without a limit, the verdict's line says so, and only a command exceeds the width"""
     for line in (f"run {DEAD}", f"run -q {DEAD}", f"run {DEAD} --seeds 1:2", f"run {RANGE} --fault 'crash b1'"):
-        has(lines_of(line)[-1], "only invariants were checked")
+        # The verdict may go on in indented lines.
+        verdict = re.search(r"^(PASS|2 seeds:) .*(\n  .*)*", "\n".join(lines_of(line)), re.M)[0]
+        has(" ".join(verdict.split()), "only invariants were checked")
     for line in (
         f"test {RANGE} --acks 1 --fault 'cut b1 from brokers,controllers' --never record_lost",
         "test zombie-leader --seeds 1:2 --never record_lost",

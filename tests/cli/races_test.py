@@ -69,14 +69,20 @@ def two_windows():
 
 
 def test_commands():
-    """The printed command and the options in the JSON repeat each race of a file with two windows"""
+    """The options in the JSON repeat each race of a file with two windows"""
     races = [run for run in ask_json(PLACE, f"run {two_windows()}")["runs"] if "race" in run]
-    commands = re.findall(r"^race \(.*?\): \S+ (.*)", PLACE.run("run", "two.json").out, re.M)
     same(len(races), 4)
-    for race, command in zip(races, commands, strict=True):
-        for line in (command, "run two.json " + shlex.join(race["repeat_options"])):
-            same(ask_json(PLACE, line)["fingerprint"], race["fingerprint"])
+    for race in races:
+        same(ask_json(PLACE, "run two.json " + shlex.join(race["repeat_options"]))["fingerprint"], race["fingerprint"])
     has(ask(PLACE, "run two.json --moment 3s", 64), "one time for each window, and the faults have 2")
+
+
+def test_printed_race():
+    """A race's command is printed only if that race is the worst run"""
+    line = "run --rate 10/s --fault 'crash leader(t-0)' --acks 1"
+    (command,) = re.findall(r"^race \(appended but not copied\): \S+ (.*)", PLACE.run(*shlex.split(line)).out, re.M)
+    assert ask_json(PLACE, command)["impact"]["harms"]["records_lost"] > 0
+    assert "race (" not in ask(PLACE, "run --rate 10/s --fault 'cut b2 from b1 for 60s'")
 
 
 def test_guards_aim():

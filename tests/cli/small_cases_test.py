@@ -25,10 +25,10 @@ def test_sessions():
 
 
 def test_experiment():
-    """Two variants run at the same moments and races"""
+    """Two variants run at the same moments"""
     done = PLACE.run("compare", *CRASH, "--set-b", CURE)
     assert done.returncode == 0, done.err
-    has(done.out, "race (", "Better in B: time with stopped writes", "20 moments")
+    has(done.out, "Better in B: time with stopped writes", "20 moments")
 
 
 def test_remedies():
