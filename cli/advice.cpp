@@ -25,6 +25,7 @@ std::optional<sim::Plan> plan_with_remedy(RunArguments run, const LoadedPlan& lo
   const std::size_t new_settings = options.settings.size() - run.settings.size();
   const bool is_upgrade = options.version != run.version;
   run.version = options.version;
+  run.without = options.without;
   run.settings = options.settings;
   run.edits = options.edits;
   // The files of a real cluster were read for their own release, and another release may read them differently.

@@ -10,26 +10,33 @@
 #include "scenarios/plan/settings.h"
 #include "scenarios/write/writer.h"
 #include "sim/kernel/fault_moment.h"
+#include "sim/why/tested_waits.h"
 #include "tools/remedies/advice_report.h"
 #include "tools/remedies/explained_harms.h"
 
 namespace playground {
 namespace {
 
+// A click gives a fault an exact time, but only a window has races. An expectation about an event is tied to the exact
+// time.
+sim::Plan at_any_moment(sim::Plan plan, model::Duration period) {
+  if (has_windows(plan)) return plan;
+  std::erase_if(plan.expectations,
+                [](const sim::Expectation& row) { return row.form != sim::Expectation::Form::harm; });
+  return with_window(std::move(plan), period);
+}
+
 ProblemList keep_range(const scenarios::Value& request, Session& session) {
   const std::string text(text_member(request, "text"));
   if (session.range != nullptr && session.range->text == text) return {};
   scenarios::Result<sim::Plan> loaded = load_within_limits(request);
   if (!loaded.value) return loaded.errors;
-  session.range = std::make_unique<KeptRange>(KeptRange{text, std::move(*loaded.value)});
-  const sim::Plan& plan = session.range->plan;
-  const sim::Variant variant{&plan, &session.range->summary};
-  const sim::Experiment experiment{.period = longest_period(plan), .caveats_of = reports::range_caveats};
-  if (has_windows(plan)) {
-    run_range(experiment, {&variant, 1}, std::nullopt);
-  } else {
-    run_moments(experiment, {&variant, 1}, sim::kFewMoments);
-  }
+  const model::Duration period = longest_period(*loaded.value);
+  session.range = std::make_unique<KeptRange>(KeptRange{text, at_any_moment(std::move(*loaded.value), period), period});
+  const sim::Variant variant{&session.range->plan, &session.range->summary};
+  const sim::Experiment experiment{.caveats_of = reports::range_caveats};
+  run_range(experiment, {&variant, 1},
+            has_windows(session.range->plan) ? std::nullopt : std::optional(sim::kFewMoments));
   return {};
 }
 
@@ -72,11 +79,14 @@ void write_remedy(reports::JsonWriter& json, const KeptRange& kept, const remedi
 ProblemList answer_range(const scenarios::Value& request, Session& session, reports::JsonWriter& json) {
   ProblemList problems = keep_range(request, session);
   if (!problems.empty()) return problems;
-  const auto& [text, plan, summary] = *session.range;
+  const auto& [text, plan, period, summary] = *session.range;
   json.member("tried", reports::assumptions_sentence(plan) + " Tried " + reports::runs_text(summary) + ".");
   json.member("range", reports::range_sentences(plan, summary));
   json.member("settings", reports::responsible_settings(plan, summary.worst.impact));
-  json.list("caveats", std::vector(summary.caveats.begin(), summary.caveats.end()));
+  std::vector<std::string> caveats(summary.caveats.begin(), summary.caveats.end());
+  for (const std::string& note : reports::answer_notes(plan, worst_harms_of(summary)))
+    caveats.push_back("note: " + note);
+  json.list("caveats", caveats);
   return {};
 }
 
@@ -86,17 +96,19 @@ ProblemList answer_advice(const scenarios::Value& request, Session& session, rep
   const KeptRange& kept = *session.range;
   const sim::Summary* range = has_windows(kept.plan) ? &kept.summary : nullptr;
   const sim::Plan plan = range != nullptr ? plan_at(kept.plan, range->worst_moment) : kept.plan;
-  const sim::Outcome outcome =
+  sim::Outcome outcome =
       range != nullptr ? range->worst : sim::run(plan, {.keep_figures = true, .decides_liveness = true});
-  const std::vector<sim::EpisodeKind> harms = remedies::harms_to_cure(plan, outcome, "");
+  sim::test_waits(plan, outcome);
+  const std::vector<std::size_t> harms = remedies::harms_to_cure(plan, outcome, "");
   const remedies::Loader load = [&](remedies::Proposal& proposal) {
-    return changed_plan(kept.text, options_with(proposal, kept.plan));
+    std::optional<sim::Plan> changed = changed_plan(kept.text, options_with(proposal, kept.plan));
+    return changed ? std::optional(at_any_moment(*std::move(changed), kept.period)) : std::nullopt;
   };
   const scenarios::Value scenario = scenarios::edited_scenario(kept.text, {});
   const remedies::Advice advice = remedies::find_remedies({plan, outcome, scenario, load}, {harms, range});
   const char* without_harm = outcome.impact.episodes.empty() ? "This run has no harm to cure."
                                                              : "An invariant is broken, and no setting mends that.";
-  json.member("note", harms.empty() ? without_harm : shortfall_of(advice));
+  json.member("note", harms.empty() ? without_harm : remarks_on(advice));
   json.key("remedies");
   json.begin_array();
   for (const remedies::Trial& trial : advice.trials) {

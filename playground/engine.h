@@ -29,6 +29,7 @@ struct KeptRun {
 struct KeptRange {
   std::string text;
   sim::Plan plan;
+  model::Duration period;  // the window of faults that have exact times
   sim::Summary summary{};
 };
 

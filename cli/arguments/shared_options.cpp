@@ -97,8 +97,8 @@ void add_scenario_options(Options& options, RunArguments& run) {
   add_defect(options, run.defects);
   options.add({"--seed", &options.texts.seed, "N", "use this seed instead of the scenario's"});
   // The options of a remedy are appended to the user's own.
-  for (const char* name :
-       {"--acks", "--brokers", "--controllers", "--kafka-version", "--racks", "--replicas", "--until"})
+  for (const char* name : {"--acks", "--brokers", "--client-version", "--controllers", "--kafka-version", "--racks",
+                           "--replicas", "--until"})
     options.named(name).takes_last = true;
   for (std::size_t i = first; i < options.all.size(); ++i) options.all[i].heading = "Scenario options";
 }

@@ -15,6 +15,7 @@
 #include "reports/run/answer.h"
 #include "reports/run/assumptions.h"
 #include "reports/run/check_words.h"
+#include "reports/run/harm_table.h"
 #include "reports/run/impact_words.h"
 #include "reports/run/invariants.h"
 #include "reports/run/limits.h"
@@ -121,9 +122,9 @@ std::string default_event(const sim::Plan& plan, const sim::Outcome& outcome) {
 // one.
 std::vector<sim::Episode> proven_episodes(const sim::Plan& plan, sim::Outcome& outcome, const std::string& event,
                                           bool is_text) {
-  if (remedies::explained_episodes(plan, outcome, event).empty()) return {};
   sim::prove_causes(plan, outcome);
   std::vector<sim::Episode> episodes = remedies::explained_episodes(plan, outcome, event);
+  if (episodes.empty()) return {};
   if (is_text) sim::prove_timeouts(plan, scenarios::try_setting, episodes, outcome);
   std::vector<model::NodeId>& clients = episodes.front().clients;
   if (!is_text && !clients.empty() && plan.config.is_producer(clients.front()))
@@ -151,7 +152,7 @@ std::string episode_name_of(std::string event) {
 // Tries remedies if the question is about a harm.
 std::optional<remedies::Advice> advice_on(const WhyArguments& arguments, const LoadedPlan& loaded,
                                           const sim::Outcome& outcome) {
-  const std::vector<sim::EpisodeKind> harms =
+  const std::vector<std::size_t> harms =
       remedies::harms_to_cure(loaded.plan, outcome, episode_name_of(arguments.event));
   if (arguments.has_no_remedies || harms.empty() || !culprit_of(loaded.plan, outcome, "").empty()) return std::nullopt;
   return advice_for(arguments.run, loaded, outcome,
@@ -194,6 +195,29 @@ std::string harmless_text(const sim::Plan& plan, const sim::Outcome& outcome) {
          wrapped_lines(reports::caveat_lines(plan, outcome));
 }
 
+// Says what is known about a broken limit that no episode explains.
+std::string unexplained_limit_text(const sim::Plan& plan, const sim::Outcome& outcome) {
+  const std::size_t harm = sim::limited_harm(*remedies::broken_limits(plan, outcome).front()).value_or(0);
+  std::vector<std::string> lines{"No record waited for over 1 s, so there is no wait to explain."};
+  if (const std::optional<sim::Measure> calm = remedies::breach_without_faults(plan, outcome)) {
+    lines = {fmt::format("No fault is the cause, because a run without faults breaks the limit too ({}).",
+                         reports::harm_text(harm, *calm))};
+  } else if (sim::kHarmMeasures[harm].sufferer == sim::Sufferer::cluster) {
+    lines = {reports::redundancy_line(outcome.impact), reports::recovery_line(plan, outcome)};
+  }
+  return wrapped_lines(lines) + wrapped_lines(reports::caveat_lines(plan, outcome));
+}
+
+// A limit or a long stop may have chosen another episode than the worst harm to records.
+std::string other_record_harm(const sim::Plan& plan, const sim::Outcome& outcome,
+                              const std::optional<sim::Episode>& explained) {
+  const auto worst = std::ranges::min_element(outcome.impact.episodes, sim::is_worse);
+  if (worst == outcome.impact.episodes.end() || !sim::counts_records(worst->kind)) return "";
+  return explained && explained->kind == worst->kind
+             ? ""
+             : wrapped_lines({reports::episode_sentence(plan, outcome, *worst)});
+}
+
 // Returns the explanation of the worst episode, or of the worst one of the kind that `event` names. Returns "" if there
 // is no episode of that kind, or if a broken invariant needs the chain of events.
 std::string episode_answer(const WhyArguments& arguments, const LoadedPlan& loaded, sim::Outcome& outcome) {
@@ -209,8 +233,12 @@ std::string episode_answer(const WhyArguments& arguments, const LoadedPlan& load
       event.empty() && !complaints.empty()) {
     reports::append_wrapped(text, "The run does not pass: " + complaints.front(), 0, columns());
   }
-  if (!worst && event.empty() && default_event(plan, outcome).empty()) text += harmless_text(plan, outcome);
-  if (!worst) return text;
+  const bool has_limit = event.empty() && !remedies::broken_limits(plan, outcome).empty();
+  if (!worst && has_limit) text += unexplained_limit_text(plan, outcome);
+  const std::string other = event.empty() && (worst || has_limit) ? other_record_harm(plan, outcome, worst) : "";
+  if (!worst && !has_limit && event.empty() && default_event(plan, outcome).empty())
+    text += harmless_text(plan, outcome);
+  if (!worst) return text + other;
   if (event.empty() && !outcome.impact.ending.dead_clients.empty())
     text += wrapped_lines({reports::clients_sentence(plan, outcome)});
   if (event.empty() && !outcome.impact.ending.moving.empty())
@@ -218,12 +246,13 @@ std::string episode_answer(const WhyArguments& arguments, const LoadedPlan& load
   if (arguments.run.quiet) {
     for (const sim::Episode& episode : episodes)
       text += wrapped_lines({reports::episode_sentence(plan, outcome, episode)});
-    return text + wrapped_lines(reports::caveat_lines(plan, outcome));
+    return text + other + wrapped_lines(reports::caveat_lines(plan, outcome));
   }
-  if (!sim::counts_records(worst->kind)) return reports::text_of_episode(plan, outcome, *worst, columns(), text);
+  if (!sim::counts_records(worst->kind))
+    return reports::text_of_episode(plan, outcome, *worst, columns(), text) + (other.empty() ? "" : "\n" + other);
   return reports::text_of_episode(plan, sim::run(plan, {.keep_facts = true, .keep_record_facts = true}), *worst,
                                   columns(), text) +
-         (episodes.size() > 1 ? wait_text(plan, outcome, episodes.back()) : "");
+         (episodes.size() > 1 ? wait_text(plan, outcome, episodes.back()) : "") + (other.empty() ? "" : "\n" + other);
 }
 
 // The reader gets the explanation while the remedies are tried.

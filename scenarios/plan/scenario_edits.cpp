@@ -147,6 +147,18 @@ void edit_library(const std::string& library, Value& root, Problems& problems) {
   }
 }
 
+void edit_client_version(const std::string& version, Value& root, Problems& problems) {
+  bool has_java = false;
+  for (Value& client : list_in(root, "clients").items) {
+    if (!client.is_object() || part_or_null(client, "library").text == "librdkafka") continue;
+    has_java = true;
+    member_in(client, "version") = without_place(tree_of_json(json_string(version)));
+  }
+  if (!has_java)
+    problems.error("conflict", typed_value(version),
+                   "--client-version needs a simulated Java client, and the scenario has none");
+}
+
 // The consumer app becomes app1, app2, ... The other subscribers of its group are replaced too.
 void edit_consumers(const std::string& text, Value& root, Problems& problems) {
   const auto count = read_integer(typed_value(text), "--consumers", 1, kConsumersMax, problems);
@@ -208,6 +220,7 @@ void apply_edits(const ScenarioEdits& edits, Value& root, Problems& problems) {
   if (!edits.rate.empty()) edit_rate(edits.rate, root, problems);
   if (!edits.consumers.empty()) edit_consumers(edits.consumers, root, problems);
   if (!edits.library.empty()) edit_library(edits.library, root, problems);
+  if (!edits.client_version.empty()) edit_client_version(edits.client_version, root, problems);
   if (!edits.until.empty()) member_in(root, "until") = typed_value(edits.until);
   for (const JsonEdit& edit : edits.of_remedy) apply_json_edit(edit, root);
 }

@@ -16,7 +16,7 @@ namespace scenarios {
 struct ScenarioEdits {
   std::string brokers{}, partitions{}, replicas{}, racks{}, rate{}, until{}, consumers{};
   std::vector<std::string> faults{};  // "crash leader(t-0) at 10s for 20s"
-  std::string controllers{}, latency{}, library{}, moment{};
+  std::string controllers{}, latency{}, library{}, moment{}, client_version{};
   bool is_combined = false;  // the first brokers are the controllers
   // The window of a fault without a time has this length, if several variants share it. 0: the settings decide.
   model::Duration period{};
@@ -39,6 +39,7 @@ inline constexpr auto kEditOptions = std::to_array<EditOption>({
     {"--rate", "RATE", "the rate of each producer, such as 500/s or 5MB/s", &ScenarioEdits::rate},
     {"--consumers", "N", "replace the first consumer by a group of N subscribers", &ScenarioEdits::consumers},
     {"--library", "NAME", "the library of all clients: java or librdkafka", &ScenarioEdits::library},
+    {"--client-version", "VERSION", "the Kafka version of all Java clients", &ScenarioEdits::client_version},
     {"--until", "TIME", "when the run ends, such as 5m", &ScenarioEdits::until},
     {"--moment", "TIME,...", "replace each window of the faults by this exact time", &ScenarioEdits::moment},
 });

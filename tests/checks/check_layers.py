@@ -49,7 +49,7 @@ ROOMS = {
     "tools/remedies": ["model", "sim/kernel", "sim/run", "scenarios/json", "scenarios/plan", "scenarios/write",
                        "reports/text", "reports/story", "reports/run"],
 
-    "playground": ["model", "sim/kernel", "sim/run", "scenarios/json", "scenarios/plan", "scenarios/lab", "scenarios",
+    "playground": ["model", "sim/kernel", "sim/run", "sim/why", "scenarios/json", "scenarios/plan", "scenarios/lab", "scenarios",
                    "scenarios/write", "reports/text", "reports/run", "reports/lesson", "reports/page", "tools/remedies"],
     "playground/file": ["reports/text", "reports/page", "playground"],
     "playground/wasm": ["playground"],

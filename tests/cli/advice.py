@@ -38,7 +38,9 @@ def applied(place: Place, line: str, offer: Json) -> str:
         parent, (*steps, last) = scenario, edit["path"]
         for step in steps:
             parent = parent[step] if isinstance(step, int) else parent.setdefault(step, {})
-        if "value" in edit:
+        if last == len(parent):
+            parent.append(edit["value"])
+        elif "value" in edit:
             parent[last] = edit["value"]
         else:
             del parent[last]
@@ -56,13 +58,15 @@ def group_works(place: Place, line: str) -> bool:
 def check_promise(offer: Json, before: Json, after: Json) -> None:
     was, now, harm = before["harms"], after["harms"], offer["harm"]
     assert (was[harm], now[harm]) == (offer["before"], offer["after"])
-    assert 4 * now[harm] <= 3 * was[harm]
+    assert 4 * now[harm] <= 3 * was[harm] or "not in this run" in offer["price"]
+    assert offer["price"].count(";") <= 1
     assert after["harm_kinds"][harm] == "exact" or before["harm_kinds"][harm] != "exact"
     assert 4 * sum(offer["moments_after"]) <= 3 * sum(offer["moments_before"])
     rank = next((rank for rank, keys in enumerate(KINDS) if harm in keys), 3)
     for other, keys in enumerate(KINDS):
         for key in keys:
-            assert other >= rank or now[key] <= was[key] or (other == 2 and was[key] > 0), f"{key} must veto"
+            may_grow = other >= rank or key == "records_read_again" or (other == 2 and was[key] > 0)
+            assert may_grow or now[key] <= was[key], f"{key} must veto"
             is_worse = now[key] > 1.2 * was[key] + (1e6 if key.endswith("_us") else 0)
             assert not is_worse or before["harm_kinds"][key] != "exact" or key in offer["worse"], f"{key} is a price"
 

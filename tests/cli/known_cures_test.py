@@ -22,7 +22,7 @@ def test_reports():
     """The cure of each public report is recommended"""
     for name, cure in [
         ("old-metadata", "--set metadata.max.age.ms=5000"),
-        ("reader-behind-move", "--kafka-version 3.9"),
+        ("reader-behind-move", "--kafka-version 3.3 --client-version 2.7"),
         ("no-commit", "--set auto.offset.reset=earliest"),
         ("queue-full", "--brokers 4 --replicas 4"),
         ("killed-in-roll", 'write "stop" instead of "crash" in each fault'),
@@ -33,16 +33,17 @@ def test_reports():
 
 
 def test_no_contradiction():
-    """A slow member gets a longer poll interval, and not also a shorter one"""
-    same(cures(f"{QUESTIONS}/slow-member.json"), ["--set max.poll.interval.ms=600000"])
-    has(ask(PLACE, f"why {QUESTIONS}/slow-member.json"), "If the time with stopped reads matters more, lower max.poll")
+    """A slow member gets a shorter poll interval against its stop, and a longer one only as the alternative"""
+    same(cures(f"{QUESTIONS}/slow-member.json"), ["--set max.poll.interval.ms=150000"])
+    has(ask(PLACE, f"why {QUESTIONS}/slow-member.json"), "To reduce the records read again instead, raise max.poll")
+    same(cures(f"{QUESTIONS}/slow-member.json --expect 'records_read_again == 0'"), ["--set max.poll.interval.ms=600000"])
 
 
 def test_upgrade():
     """A throttle comes before an upgrade, which says that only the clients helped"""
     throttle, upgrade, *_ = checked_advice(PLACE, f"{QUESTIONS}/unthrottled-move.json")["remedies"]
     has(throttle["change"], '"throttle"')
-    has(upgrade["price"], "of the clients; the brokers can stay")
+    same((upgrade["options"][0], upgrade["price"].split(";")[0]), ("--client-version", "an upgrade of the clients"))
 
 
 def test_questions():
@@ -57,8 +58,8 @@ def test_questions():
         (f"--from {QUESTIONS}/clusters/two-replicas.describe {crash}", "--replicas 3"),
     ]:
         same(cures(f"--rate 10/s --seed 1 {line}")[0], cure)
-    # The first remedy cures the repeated records, and the others cure the stop.
-    for_stop = cures("--rate 10/s --seed 1 --consumers 3 --fault 'crash app1 at 16s for 10s'")[1:]
+    # The last remedy cures the repeated records.
+    for_stop = cures("--rate 10/s --seed 1 --consumers 3 --fault 'crash app1 at 16s for 10s'")[:2]
     same(for_stop, ["--set group.instance.id=member", "--set session.timeout.ms=22500"])
 
 

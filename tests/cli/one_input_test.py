@@ -28,6 +28,7 @@ VALUES = {
     "--brokers": "4",
     "--controllers": "1",
     "--library": "librdkafka",
+    "--client-version": "2.8",
     "--partitions": "2",
     "--replicas": "3",
     "--racks": "2",

@@ -9,6 +9,7 @@
 #include "scenarios/json/value_tree.h"
 #include "scenarios/plan/rolling_restart.h"
 #include "scenarios/plan/spoken_entries.h"
+#include "sim/run/impact/mechanisms.h"
 #include "tools/remedies/proposals.h"
 
 namespace remedies {
@@ -30,12 +31,6 @@ model::Duration duration_in(const scenarios::Value& fault, std::string_view key,
   const scenarios::Source source("", "");
   scenarios::Problems ignored(source);
   return read_duration(part_or_null(fault, key), key, {{1}, scenarios::kUntilMax}, ignored).value_or(usual);
-}
-
-std::string whole_seconds(model::Duration time) { return fmt::format("{}s", (time.us + 999'999) / 1'000'000); }
-
-Option end_later_by(const Symptom& symptom, model::Duration time) {
-  return {"--until", whole_seconds({(symptom.plan.until + time).us})};
 }
 
 // Gives a member to each fault of one kind. A fault in words has no quotes.
@@ -67,16 +62,27 @@ std::int64_t inflow_of(const model::ClusterConfig& config, model::PartitionId pa
   return sum;
 }
 
-// Tries a half, a quarter and an eighth of the slowest disk or network card. A move ends only if its throttle exceeds
-// what the producers add meanwhile (Kafka's documentation, "Limiting Bandwidth Usage during Data Migration").
-void propose_throttles(const Symptom& symptom, std::vector<Proposal>& found) {
+// Returns a half, a quarter and an eighth of the slowest disk or network card, as far as they are below `present`. A
+// copy ends only if its throttle exceeds the `inflow` that the producers add meanwhile (Kafka's documentation,
+// "Limiting Bandwidth Usage during Data Migration"). All rates are bytes per second.
+std::vector<std::string> throttles_for(const sim::Plan& plan, std::int64_t inflow, std::int64_t present) {
   constexpr std::int64_t kMegabyte = 1'000'000;
-  const model::ClusterConfig& config = symptom.plan.config;
-  std::int64_t capacity = INT64_MAX, present = 0, needed = 0;
-  for (const sim::Bandwidth& machine : symptom.plan.links.bandwidths) {
+  std::int64_t capacity = INT64_MAX;
+  for (const sim::Bandwidth& machine : plan.links.bandwidths) {
     for (const std::int64_t rate : {machine.network, machine.disk})
       capacity = rate > 0 ? std::min(capacity, rate) : capacity;
   }
+  std::vector<std::string> rates;
+  for (const std::int64_t share : {2, 4, 8}) {
+    const std::int64_t megabytes = std::max(capacity / share / kMegabyte, inflow * 5 / 4 / kMegabyte + 1);
+    if (capacity != INT64_MAX && megabytes * kMegabyte < present) rates.push_back(fmt::format("{}MB/s", megabytes));
+  }
+  return rates;
+}
+
+void propose_throttled_moves(const Symptom& symptom, std::vector<Proposal>& found) {
+  const model::ClusterConfig& config = symptom.plan.config;
+  std::int64_t present = 0, needed = 0;
   std::map<model::NodeId, std::int64_t> inflows;
   for (const sim::Fault& fault : symptom.plan.faults) {
     if (fault.kind != FaultKind::reassign) continue;
@@ -85,16 +91,35 @@ void propose_throttles(const Symptom& symptom, std::vector<Proposal>& found) {
     for (const model::NodeId broker : fault.replicas) {
       if (!config.topic_of(fault.partition).assignment[number].contains(broker))
         inflows[broker] += inflow_of(config, fault.partition);
-      needed = std::max(needed, inflows[broker] * 5 / 4);
+      needed = std::max(needed, inflows[broker]);
     }
   }
-  if (capacity == INT64_MAX) return;
-  for (const std::int64_t share : {2, 4, 8}) {
-    const std::int64_t megabytes = std::max(capacity / share / kMegabyte, needed / kMegabyte + 1);
-    if (megabytes * kMegabyte < present)
-      found.push_back(
-          with_fault_member(symptom, Remedy::throttle, "reassign", "throttle", fmt::format("{}MB/s", megabytes)));
+  for (const std::string& rate : throttles_for(symptom.plan, needed, present))
+    found.push_back(with_fault_member(symptom, Remedy::throttle, "reassign", "throttle", rate));
+}
+
+// A replica that returns copies what it has missed as fast as it can. A throttle holds only for listed replicas, and
+// only while they are outside the ISR.
+void propose_throttled_copies(const Symptom& symptom, std::vector<Proposal>& found) {
+  const model::ClusterConfig& config = symptom.plan.config;
+  std::map<model::NodeId, std::int64_t> inflows;
+  for (const sim::ImpairmentSpan& span : sim::spans_of(symptom.outcome.impairments)) {
+    if (config.is_broker(span.what.node) && span.until < symptom.plan.until) inflows[span.what.node] = 0;
   }
+  if (inflows.empty() || std::ranges::count(symptom.plan.faults, FaultKind::throttle, &sim::Fault::kind) > 0) return;
+  std::int64_t needed = 0;
+  for (std::size_t i = 0; i < config.partitions.size(); ++i) {
+    const model::PartitionId partition = model::partition_id(i);
+    for (const model::NodeId broker :
+         config.topic_of(partition).assignment[static_cast<std::size_t>(config.partitions[i].number)]) {
+      if (inflows.contains(broker)) needed = std::max(needed, inflows[broker] += inflow_of(config, partition));
+    }
+  }
+  for (const std::string& rate : throttles_for(symptom.plan, needed, model::kUnthrottled))
+    found.push_back(
+        proposal_of(Remedy::throttled_copy, {{"--fault", fmt::format("throttle {} at 0s", rate)},
+                                             setting_option("leader.replication.throttled.replicas", "*"),
+                                             setting_option("follower.replication.throttled.replicas", "*")}));
 }
 
 // A single crash is an accident. Crashes are a rolling restart if they hit different nodes, one at a time.
@@ -143,21 +168,39 @@ void propose_slower_roll(const Symptom& symptom, std::vector<Proposal>& found) {
   found.back().options.push_back(end_later_by(symptom, (slower - now) * turns));
 }
 
-// Kafka keeps a broker whose disk is slow or hangs. Only a kill ends a process that waits for a hung disk.
+// Returns the one broker whose link, cut by this fault, the clients have waited for this long, or kNoNode.
+model::NodeId awaited_broker(const Symptom& symptom, std::int32_t fault, model::Duration least) {
+  std::set<model::NodeId> brokers;
+  for (const sim::Episode& episode : symptom.outcome.impact.episodes) {
+    for (const sim::Phase& phase : episode.phases) {
+      if (phase.kind != sim::PhaseKind::link_repair || phase.until - phase.from <= least || episode.clients.empty())
+        continue;
+      for (const sim::Impairment& cut : episode.impairments) {
+        if (std::cmp_not_equal(cut.fault, fault + 1) || !cut.touches(phase.node)) continue;
+        const model::NodeId other = cut.node == phase.node ? cut.peer : cut.node;
+        brokers.insert(symptom.plan.config.is_broker(phase.node) ? phase.node : other);
+      }
+    }
+  }
+  return brokers.size() == 1 ? *brokers.begin() : model::kNoNode;
+}
+
+// Kafka keeps a broker whose disk is slow or hangs, or that only the clients cannot reach. Only a kill ends a process
+// that waits for a hung disk.
 void propose_stop_of_sick_broker(const Symptom& symptom, std::vector<Proposal>& found) {
   constexpr model::Duration kReaction = model::seconds(30);
-  for (const sim::RecordedFault& recorded : symptom.outcome.faults) {
-    const sim::AppliedFault& applied = recorded.applied;
+  for (std::size_t i = 0; i < symptom.outcome.faults.size(); ++i) {
+    const sim::AppliedFault& applied = symptom.outcome.faults[i].applied;
     const sim::Fault& fault = symptom.plan.faults[applied.row];
     const bool is_of_disk = fault.kind == FaultKind::slow_disk || fault.kind == FaultKind::hang_disk;
-    if (!is_of_disk || applied.undo || applied.who.size() != 1 || !symptom.plan.config.is_broker(applied.who.front()))
-      continue;
+    model::NodeId broker = is_of_disk && applied.who.size() == 1 ? applied.who.front() : model::kNoNode;
+    if (fault.kind == FaultKind::cut) broker = awaited_broker(symptom, static_cast<std::int32_t>(i), kReaction);
+    if (applied.undo || !symptom.plan.config.is_broker(broker) || (fault.lasts && *fault.lasts <= kReaction)) continue;
     const sim::Time at = (fault.window ? fault.window->last : applied.at) + kReaction;
-    if (fault.lasts && *fault.lasts <= kReaction) continue;
     const std::string words = fmt::format("{} {} at {}{}", fault.kind == FaultKind::hang_disk ? "crash" : "stop",
-                                          symptom.plan.config.name_of(applied.who.front()), whole_seconds({at.us}),
+                                          symptom.plan.config.name_of(broker), whole_seconds({at.us}),
                                           fault.lasts ? " for " + whole_seconds(*fault.lasts - kReaction) : "");
-    found.push_back(proposal_of(Remedy::stop_sick_broker, {{"--fault", words}}));
+    found.push_back(proposal_of(is_of_disk ? Remedy::stop_sick_broker : Remedy::stop_cut_broker, {{"--fault", words}}));
   }
 }
 
@@ -176,7 +219,9 @@ Options options_for_brokers(const Symptom& symptom, std::size_t brokers) {
 
 std::vector<Proposal> action_proposals(const Symptom& symptom) {
   std::vector<Proposal> found;
-  propose_throttles(symptom, found);
+  propose_throttled_moves(symptom, found);
+  if (symptom.is_outage()) propose_throttled_copies(symptom, found);
+  if (std::optional<Proposal> in_turn = stops_in_turn(symptom)) found.push_back(*std::move(in_turn));
   propose_clean_stops(symptom, found);
   propose_slower_roll(symptom, found);
   if (symptom.is_outage()) propose_stop_of_sick_broker(symptom, found);

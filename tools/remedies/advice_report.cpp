@@ -6,6 +6,7 @@
 #include <array>
 #include <utility>
 
+#include "model/rules/changes.h"
 #include "reports/run/answer.h"
 #include "reports/run/harm_table.h"
 #include "reports/text/words.h"
@@ -68,37 +69,55 @@ std::string harm_words(std::size_t harm) {
 std::string range_of_runs(const std::vector<sim::RunResult>& runs, std::size_t harm) {
   const sim::Measure worst = worst_of(measures_of(runs, harm));
   if (worst.value == 0 && needs_later_end(worst.doubt)) return "none so far";
+  if (harm >= sim::harm_index("write_median_us")) {
+    // A latency needs milliseconds.
+    const std::string least = reports::harm_text(harm, std::ranges::min(measures_of(runs, harm))),
+                      most = reports::harm_text(harm, worst);
+    return least == most ? most : least + " to " + most;
+  }
   sim::Summary summary;
   summary.runs = runs;
   summary.moments = runs.size();
   return reports::range_text(summary, harm);
 }
 
-std::string full_price(const Advice& advice, const Trial& trial) {
-  std::vector<std::string> parts = trial.proposal.prices;
-  std::vector<Worsening> worse = worsenings_of(advice, trial);
-  // The states of the cluster and the latencies only repeat what the clients suffer.
-  const auto is_detail = [](const Worsening& one) { return one.harm >= sim::harm_index("no_leader_us"); };
-  std::erase_if(worse, [](const Worsening& one) { return one.harm == sim::harm_index("under_replicated_us"); });
-  if (!std::ranges::all_of(worse, is_detail)) std::erase_if(worse, is_detail);
-  for (const auto& [harm, before, after] : worse)
-    parts.push_back(fmt::format("{}: {} instead of {}", harm_words(harm), reports::harm_text(harm, after),
-                                reports::harm_text(harm, before.value == 0 ? sim::exactly(0) : before)));
-  constexpr std::size_t kReads = sim::harm_index("reads_stopped_us");
+// Returns what the change leaves of the harms that come with the cured one.
+std::vector<std::string> remaining_harms(const Advice& advice, const Trial& trial) {
+  std::vector<std::string> parts;
   const sim::Harms& harms = trial.runs.front().harms;
-  if (trial.harm == sim::harm_index("writes_stopped_us") &&
-      4 * harms[kReads].value > 3 * advice.before.front().harms[trial.harm].value)
-    parts.push_back("reads still stop for " + range_of_runs(trial.runs, kReads));
-  constexpr std::size_t kSlowReads = sim::harm_index("reads_slow_us");
-  if (trial.harm == sim::harm_index("writes_slow_us") &&
-      4 * harms[kSlowReads].value > 3 * advice.before.front().harms[trial.harm].value)
+  const auto remains = [&](std::size_t cured, std::size_t other) {
+    return trial.harm == cured && 4 * harms[other].value > 3 * advice.before.front().harms[cured].value;
+  };
+  constexpr std::size_t kWrites = sim::harm_index("writes_stopped_us"), kReads = sim::harm_index("reads_stopped_us"),
+                        kSlowReads = sim::harm_index("reads_slow_us");
+  if (trial.runs.front().unended[kWrites]) parts.emplace_back("writes do not resume within the run");
+  if (remains(kWrites, kReads)) parts.push_back("reads still stop for " + range_of_runs(trial.runs, kReads));
+  if (remains(sim::harm_index("writes_slow_us"), kSlowReads))
     parts.push_back("reads stay slow for " + range_of_runs(trial.runs, kSlowReads));
-  if (trial.runs.front().unended[sim::harm_index("writes_stopped_us")])
-    parts.emplace_back("writes do not resume within the run");
   const std::size_t wait = advice.harms.back();
-  if (wait != trial.harm && harms[wait].value > 0 && std::ranges::count(worse, wait, &Worsening::harm) == 0)
+  if (wait != trial.harm && harms[wait].value > 0)
     parts.push_back(fmt::format("{}: still {}", harm_words(wait), range_of_runs(trial.runs, wait)));
-  return reports::joined(parts, "; ");
+  return parts;
+}
+
+// The first part is what the change always costs. The second is the most important of the rest, where a harm that the
+// runs have shown comes first.
+std::string price_text(const Advice& advice, const Trial& trial) {
+  std::vector<std::string> rest, details;
+  if (trial.runs.front().harms[trial.harm].value * 4 > advice.before.front().harms[trial.harm].value * 3)
+    rest.emplace_back("it helps at other moments, but not in this run");
+  for (const auto& [harm, before, after] : worsenings_of(advice, trial)) {
+    if (harm == sim::harm_index("under_replicated_us") || harm == sim::harm_index("partitions_harmed")) continue;
+    // The states of the cluster and the latencies only repeat what the clients suffer.
+    (harm >= sim::harm_index("no_leader_us") ? details : rest)
+        .push_back(fmt::format("{}: {} instead of {}", harm_words(harm), reports::harm_text(harm, after),
+                               reports::harm_text(harm, before.value == 0 ? sim::exactly(0) : before)));
+  }
+  const std::vector<std::string>& prices = trial.proposal.prices;
+  rest.insert(rest.end(), prices.begin() + 1, prices.end());
+  std::ranges::move(remaining_harms(advice, trial), std::back_inserter(rest));
+  rest.insert(rest.end(), details.begin(), details.end());
+  return prices.front() + (rest.empty() ? "" : "; " + rest.front());
 }
 
 std::vector<std::string> words_of_options(const Trial& trial) {
@@ -111,7 +130,7 @@ std::string change_words(const Trial& trial) {
   std::vector<std::string> parts = trial.proposal.instructions;
   std::vector<std::string> words = words_of_options(trial);
   for (std::string& word : words) {
-    if (word.find(' ') != std::string::npos) word = fmt::format("'{}'", word);
+    if (word.find_first_of(" *") != std::string::npos) word = fmt::format("'{}'", word);
   }
   if (!words.empty()) parts.push_back((parts.empty() ? "" : "add ") + reports::joined(words, " "));
   return reports::joined(parts, ", and ");
@@ -194,7 +213,8 @@ void write_offer(reports::JsonWriter& json, const Advice& advice, const Trial& t
   json.member("after", value_of(trial.runs.front()));
   json.list("moments_before", advice.before, value_of);
   json.list("moments_after", trial.runs, value_of);
-  json.member("price", full_price(advice, trial));
+  json.member("price", price_text(advice, trial));
+  json.list("fixes", trial.fixes, [](const model::Change* change) { return change->id; });
   json.list("worse", worsenings_of(advice, trial),
             [](const Worsening& one) { return sim::kHarmMeasures[one.harm].key; });
   json.end_object();
@@ -204,26 +224,37 @@ void write_offer(reports::JsonWriter& json, const Advice& advice, const Trial& t
 
 OfferWords words_of_offer(const Advice& advice, const Trial& trial) {
   return {change_words(trial), harm_words(trial.harm), range_of_runs(advice.before, trial.harm),
-          range_of_runs(trial.runs, trial.harm), full_price(advice, trial)};
+          range_of_runs(trial.runs, trial.harm), price_text(advice, trial)};
 }
 
-std::string shortfall_of(const Advice& advice) {
+std::string remarks_on(const Advice& advice) {
   std::vector<std::string> sentences;
   const auto cures_first = [&](const Trial& one) { return one.is_recommended && one.harm == advice.harms.front(); };
   if (!model::has_any(advice.trials, cures_first))
     sentences.push_back(fmt::format("No change was found that removes a quarter of the {}.",
                                     sim::kHarmMeasures[advice.harms.front()].label));
+  const auto meets_limit = [&](const Trial& one) {
+    return cures_first(one) && worst_of(measures_of(one.runs, one.harm)).value <= advice.limit;
+  };
+  if (sentences.empty() && advice.limit && !model::has_any(advice.trials, meets_limit))
+    sentences.emplace_back("None of these changes meets the limit at every moment.");
+  for (const Trial& trial : advice.trials) {
+    if (!trial.is_recommended) continue;
+    for (const model::Change* fix : trial.fixes)
+      sentences.push_back(fmt::format("Kafka {} helps through {}: {}", trial.proposal.new_release, fix->id, fix->what));
+  }
   // The search has left out what contradicts a remedy for the first harm.
   for (const Trial& other : advice.trials) {
+    const bool is_lower = other.proposal.shortened_ms > 0;
     const auto is_opposite = [&](const Trial& one) {
-      return cures_first(one) && one.proposal.names == other.proposal.names && one.proposal.shortened_ms == 0 &&
-             one.proposal.kind == Kind::tuning;
+      return cures_first(one) && one.proposal.names == other.proposal.names && one.proposal.kind == Kind::tuning &&
+             (one.proposal.shortened_ms > 0) != is_lower;
     };
     const bool has_gain = other.result == Trial::Result::helps || other.result == Trial::Result::unconfirmed;
-    if (has_gain && other.harm != advice.harms.front() && other.proposal.shortened_ms > 0 &&
+    if (has_gain && other.harm != advice.harms.front() && other.proposal.kind == Kind::tuning &&
         model::has_any(advice.trials, is_opposite))
-      sentences.push_back(fmt::format("If the {} matters more, lower {} instead of raising it.",
-                                      sim::kHarmMeasures[other.harm].label, other.proposal.names.front()));
+      sentences.push_back(fmt::format("To reduce the {} instead, {} {}.", sim::kHarmMeasures[other.harm].label,
+                                      is_lower ? "lower" : "raise", other.proposal.names.front()));
   }
   const auto untried = std::ranges::count(advice.trials, Trial::Result::too_large, &Trial::result);
   if (untried > 0)
@@ -241,9 +272,10 @@ std::string text_of_advice(const Advice& advice, bool lists_all, std::size_t col
     text += table_of_offers(std::exchange(rows, {}), columns) + other_trials(advice, harm, columns);
   }
   text += table_of_offers(rows, columns);
-  if (const std::string shortfall = shortfall_of(advice); !shortfall.empty())
-    reports::append_wrapped(text, shortfall + (lists_all || advice.trials.empty() ? "" : " -v lists the trials."), 0,
-                            columns);
+  const bool points_to_trials =
+      !lists_all && !advice.trials.empty() && std::ranges::none_of(advice.trials, &Trial::is_recommended);
+  if (const std::string remarks = remarks_on(advice); !remarks.empty())
+    reports::append_wrapped(text, remarks + (points_to_trials ? " -v lists the trials." : ""), 0, columns);
   return text;
 }
 

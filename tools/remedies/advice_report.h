@@ -18,9 +18,9 @@ struct OfferWords {
   std::string harm, before, after, price;
 };
 OfferWords words_of_offer(const Advice& advice, const Trial& trial);
-// Says for which harm nothing was found, where two harms need opposite changes, and whether the budget has left
-// proposals untried. May be empty.
-std::string shortfall_of(const Advice& advice);
+// Says for which harm nothing was found, whether the limit stays broken, which fix an upgrade brings, where two harms
+// need opposite changes, and whether the budget has left proposals untried. May be empty.
+std::string remarks_on(const Advice& advice);
 
 // Without `lists_all`, the text has only the recommended trials.
 std::string text_of_advice(const Advice& advice, bool lists_all, std::size_t columns);

@@ -8,7 +8,8 @@
 namespace remedies {
 namespace {
 
-constexpr std::string_view kMachines = "new or moved machines";
+constexpr std::string_view kMachines = "new or moved machines",
+                           kReactionTime = "an alarm and an operator must react in that time";
 
 constexpr auto kChangeRows = [] {
   using enum Remedy;
@@ -21,6 +22,7 @@ constexpr auto kChangeRows = [] {
       {min_insync_replicas, "a higher min.insync.replicas",
        "a leader that is cut off from its followers refuses writes", design, true},
       {restore_replicas, "full ISRs", "the missing replicas must catch up", design},
+      {wait_for_isr, "waiting until the ISR is full", "the maintenance takes longer", design},
       {persistent_storage, "persistent storage", "persistent volumes", design, true},
       {more_brokers, "more brokers", kMachines, design},
       {more_racks, "a third rack", kMachines, design},
@@ -42,8 +44,9 @@ constexpr auto kChangeRows = [] {
       {clean_stop, "a clean stop", "only a planned restart allows it, and the process needs time to exit",
        gentle_action},
       {slower_roll, "a slower rolling restart", "the restart takes longer", gentle_action},
-      {stop_sick_broker, "stopping a broker with a bad disk", "an alarm and an operator must react in that time",
-       gentle_action},
+      {throttled_copy, "a throttled copy", "a replica takes longer to rejoin the ISR", gentle_action},
+      {stop_sick_broker, "stopping a broker with a bad disk", kReactionTime, gentle_action},
+      {stop_cut_broker, "stopping a broker that is cut off", kReactionTime, gentle_action},
       {larger_buffer, "a larger buffer", "the producer needs more memory, and loses more if it crashes", tuning, true},
       {flushes, "flush.messages", "each write waits for the disk", tuning, true},
       {newer_kafka, "a newer release", "an upgrade", upgrade},

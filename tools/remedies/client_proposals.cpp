@@ -106,18 +106,6 @@ void propose_for_consumers(const Symptom& symptom, std::vector<Proposal>& found)
 
 }  // namespace
 
-std::vector<scenarios::JsonEdit> client_release_edits(const Symptom& symptom, const std::string& version,
-                                                      bool of_pinned) {
-  std::vector<scenarios::JsonEdit> edits;
-  const std::vector<scenarios::Value>& clients = part_or_null(symptom.scenario, "clients").items;
-  for (std::size_t i = 0; i < clients.size(); ++i) {
-    const std::string& own = part_or_null(clients[i], "version").text;
-    if (part_or_null(clients[i], "library").text != "librdkafka" && own.empty() != of_pinned && own != version)
-      edits.push_back({{"clients", i, "version"}, scenarios::json_string(version)});
-  }
-  return edits;
-}
-
 Proposal with_group(const Symptom& symptom, Proposal proposal) {
   const model::ClusterConfig& config = symptom.plan.config;
   if (config.topics.empty() || std::ranges::any_of(config.consumers, &model::ConsumerConfig::subscribes))
@@ -141,10 +129,6 @@ std::vector<Proposal> client_proposals(const Symptom& symptom) {
   propose_for_consumers(symptom, found);
   if (symptom.waits_for(PhaseKind::bootstrap))
     found.push_back(proposal_of(Remedy::rebootstrap, {setting_option("metadata.recovery.strategy", "rebootstrap")}));
-  Proposal upgrade = proposal_of(Remedy::newer_clients);
-  upgrade.edits = client_release_edits(symptom, model::profiles().back().version, true);
-  upgrade.instructions = {fmt::format(R"(give the clients "version": "{}")", model::profiles().back().version)};
-  if (!upgrade.edits.empty()) found.push_back(upgrade);
   return found;
 }
 

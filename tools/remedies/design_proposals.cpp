@@ -64,7 +64,6 @@ class DesignProposer {
     propose_replicas();
     propose_offsets_replicas();
     propose_controllers();
-    propose_upgrades();
     if (symptom_.is_outage()) propose_trade_offs();
     return std::move(found_);
   }
@@ -230,20 +229,6 @@ class DesignProposer {
     if (config_.quorum.kraft_version == 0)
       more.prices.emplace_back("a running quorum can add voters only with kraft.version=1, since Kafka 3.9 (KIP-853)");
     add(more);
-  }
-
-  void propose_upgrades() {
-    const bool could_use_feature = config_.is_kraft() &&
-                                   (symptom_.is_loss() || symptom_.waits_for(PhaseKind::eligible_replica)) &&
-                                   config_.quorum.eligible_leader_replicas_version == 0;
-    if (could_use_feature && plan_.rules->kraft.eligible_leader_replicas)
-      add(proposal_of(Remedy::eligible_leader_replicas, {setting_option("eligible.leader.replicas.version", 1)}));
-    const std::string& newest = newest_release_in_mode(plan_).version;
-    if (model::release_of(newest) <= model::release_of(plan_.version)) return;
-    Proposal upgrade = proposal_of(Remedy::newer_kafka, {{"--kafka-version", newest}});
-    // Only a new cluster gets the feature by itself.
-    if (could_use_feature) upgrade.options.push_back(setting_option("eligible.leader.replicas.version", 1));
-    add(upgrade);
   }
 
   void propose_trade_offs() {

@@ -9,9 +9,11 @@ remedies_sources = files(
   'explained_harms.cpp',
   'proposals.cpp',
   'safety.cpp',
+  'stop_proposals.cpp',
   'timeout_proposals.cpp',
   'trial_runs.cpp',
   'trials.cpp',
+  'upgrade_proposals.cpp',
 )
 
 remedies_lib = static_library(

@@ -22,6 +22,12 @@ Option setting_option(std::string_view key, const std::string& value) {
 }
 Option setting_option(std::string_view key, std::int64_t value) { return setting_option(key, std::to_string(value)); }
 
+std::string whole_seconds(model::Duration time) { return fmt::format("{}s", (time.us + 999'999) / 1'000'000); }
+
+Option end_later_by(const Symptom& symptom, model::Duration time) {
+  return {"--until", whole_seconds({(symptom.plan.until + time).us})};
+}
+
 Proposal together(Proposal a, const Proposal& b) {
   const auto add_new = [](const auto& more, auto& known) {
     for (const auto& one : more) {
@@ -44,6 +50,7 @@ Proposal together(Proposal a, const Proposal& b) {
   a.kind = std::max(a.kind, b.kind);
   a.removes_cause = a.removes_cause && b.removes_cause;
   a.shortened_ms = 0;
+  if (a.new_release.empty()) std::tie(a.old_release, a.new_release) = std::pair(b.old_release, b.new_release);
   return a;
 }
 
@@ -51,6 +58,8 @@ void add_to_load_options(const Proposal& proposal, scenarios::LoadOptions& optio
   for (const Option& option : proposal.options) {
     if (option.name == "--kafka-version") {
       options.version = option.value;
+    } else if (option.name == "--without") {
+      options.without.push_back(option.value);
     } else if (option.name == "--set") {
       options.settings.push_back(option.value);
     } else if (option.name == "--fault") {

@@ -11,6 +11,10 @@
 #include "sim/run/run.h"
 #include "tools/remedies/catalogue.h"
 
+namespace model {
+struct Change;
+}
+
 namespace remedies {
 
 // An option of the command line, such as {"--set", "acks=all"}.
@@ -29,7 +33,8 @@ struct Proposal {
   // What no option can change, and the same in words.
   std::vector<scenarios::JsonEdit> edits{};
   std::vector<std::string> instructions{};
-  std::int64_t shortened_ms = 0;  // the new value, if it only lowers one timeout
+  std::int64_t shortened_ms = 0;             // the new value, if it only lowers one timeout
+  std::string old_release{}, new_release{};  // if it upgrades the brokers or the clients
 };
 Proposal proposal_of(Remedy id, Options options = {});
 Option setting_option(std::string_view key, const std::string& value);
@@ -42,13 +47,14 @@ void add_to_load_options(const Proposal& proposal, scenarios::LoadOptions& optio
 // change does not apply.
 using Loader = std::function<std::optional<sim::Plan>(Proposal&)>;
 
-// A run, and the harm to cure in it. The first rows of sim::kHarmMeasures have the order of sim::EpisodeKind.
+// A run, and the harm to cure in it.
 struct Symptom {
   const sim::Plan& plan;
   const sim::Outcome& outcome;
   const scenarios::Value& scenario;  // after the user's options (scenarios::edited_scenario)
   const Loader& load;
-  sim::EpisodeKind harm{};
+  std::size_t measure = 0;  // an index into sim::kHarmMeasures
+  sim::EpisodeKind harm{};  // the kind of episode that is nearest to it
 
   bool waits_for(sim::PhaseKind kind) const;
   bool is_loss() const;
@@ -60,15 +66,26 @@ std::vector<Proposal> client_proposals(const Symptom& symptom);
 std::vector<Proposal> design_proposals(const Symptom& symptom);
 std::vector<Proposal> action_proposals(const Symptom& symptom);
 std::vector<Proposal> timeout_proposals(const Symptom& symptom);
+std::vector<Proposal> upgrade_proposals(const Symptom& symptom);  // to the newest release
+// Returns 5 s for the clients' request timeout, for the age of their metadata, and for both.
+std::vector<Proposal> short_client_timeouts(const Symptom& symptom);
+
+// Returns the minor releases between the two of an upgrade, the oldest first.
+std::vector<std::string> releases_within(const Proposal& upgrade);
+Proposal with_new_release(Proposal upgrade, const std::string& release);
+// Returns the changes of Kafka that the upgrade's new release has, and that `earlier` lacks.
+std::vector<const model::Change*> changes_since(const std::string& earlier, const Proposal& upgrade, bool is_kraft);
 
 // A wait that two timeouts guard lasts until both have expired. So if both proposals lower a timeout, both get the
 // shorter value.
 Proposal pair_of(const Symptom& symptom, const Proposal& a, const Proposal& b);
-// Returns edits that give the Java clients a release. The flag chooses those with or without a release of their own.
-std::vector<scenarios::JsonEdit> client_release_edits(const Symptom& symptom, const std::string& version,
-                                                      bool of_pinned);
 // Adds a consumer group if the scenario has none, so that the plan has __consumer_offsets and a run uses that topic.
 Proposal with_group(const Symptom& symptom, Proposal proposal);
+// Returns the scenario's stops of brokers, each delayed until the ISRs are full again. nullopt: none must wait.
+std::optional<Proposal> stops_in_turn(const Symptom& symptom);
+
+std::string whole_seconds(model::Duration time);  // rounded up: "40s"
+Option end_later_by(const Symptom& symptom, model::Duration time);
 // Returns --brokers if the cluster has fewer, and the --until that a rolling restart of them needs.
 Options options_for_brokers(const Symptom& symptom, std::size_t brokers);
 

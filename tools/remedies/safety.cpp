@@ -51,7 +51,9 @@ bool vetoes(EpisodeKind caused, EpisodeKind cured) { return severity_of_harm(cau
 std::string damage_of(EpisodeKind cured, std::span<const sim::RunResult> before,
                       std::span<const sim::RunResult> after) {
   for (const auto& [kind, words] : kDamages) {
-    if (vetoes(kind, cured) && grows(kind, before, after)) return std::string(words);
+    // A consumer with at-least-once delivery expects to read records again.
+    const bool is_price = kind == EpisodeKind::records_read_again || sim::is_stop(kind);
+    if (!is_price && vetoes(kind, cured) && grows(kind, before, after)) return std::string(words);
   }
   for (std::size_t i = 0; i < after.size(); ++i) {
     // A stop for good is worse than any stop that ends.
@@ -65,6 +67,9 @@ std::string damage_of(EpisodeKind cured, std::span<const sim::RunResult> before,
 
 std::string damage_without_faults(const sim::RunResult& before, const sim::RunResult& after) {
   std::string damage = damage_of(EpisodeKind::writes_slow, {&before, 1}, {&after, 1});
+  for (const auto& [kind, words] : kDamages) {
+    if (damage.empty() && grows(kind, {&before, 1}, {&after, 1})) damage = words;
+  }
   // These show in the topics that no client uses, too.
   for (const std::size_t harm : {sim::harm_index("no_leader_us"), sim::harm_index("below_min_isr_us")}) {
     if (after.harms[harm].value - before.harms[harm].value >= sim::kLate.us) damage = "stops a partition";

@@ -15,7 +15,8 @@ Severity severity_of_harm(sim::EpisodeKind kind);
 // Only a worse kind of harm vetoes a cure. Any other harm is its price.
 bool vetoes(sim::EpisodeKind caused, sim::EpisodeKind cured);
 
-// These two return words such as "loses more records", or "". The lists have the same moments.
+// These two return words such as "loses more records", or "". The lists have the same moments. More waiting, and
+// more records that are read again, are only a price.
 std::string damage_of(sim::EpisodeKind cured, std::span<const sim::RunResult> before,
                       std::span<const sim::RunResult> after);
 // Without a fault, nothing may be lost, fail or stop that did not before.

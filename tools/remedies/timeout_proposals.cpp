@@ -173,6 +173,29 @@ std::vector<Proposal> timeout_proposals(const Symptom& symptom) {
   return found;
 }
 
+std::vector<Proposal> short_client_timeouts(const Symptom& symptom) {
+  constexpr std::int64_t kShortMs = 5'000;
+  std::array<Proposal, 2> found;
+  const auto shorten = [&](std::string_view key, model::Duration now, Proposal& all) {
+    if (now.us / 1'000 <= kShortMs) return;
+    const Timeout* timeout = find_timeout(scenarios::scoped_key_of(key).key);
+    if (timeout != nullptr) all = together(with_values(symptom, *timeout, {{std::string(key), kShortMs}}, true), all);
+  };
+  const auto add_client = [&](const auto& client, std::string_view model::LibraryRules::*request_key) {
+    const model::LibraryRules& library = model::library_rules(client.library);
+    shorten(library.*request_key, client.request_timeout, found[0]);
+    shorten(library.metadata_age_key, client.metadata_max_age, found[1]);
+  };
+  for (const model::ConsumerConfig& consumer : symptom.plan.config.consumers)
+    add_client(consumer, &model::LibraryRules::consumer_timeout_key);
+  for (const model::ProducerConfig& producer : symptom.plan.config.producers)
+    add_client(producer, &model::LibraryRules::producer_timeout_key);
+  std::vector<Proposal> proposals;
+  std::ranges::copy_if(found, std::back_inserter(proposals), [](const Proposal& one) { return !one.options.empty(); });
+  if (proposals.size() == found.size()) proposals.push_back(together(found[0], found[1]));
+  return proposals;
+}
+
 Proposal pair_of(const Symptom& symptom, const Proposal& a, const Proposal& b) {
   const std::int64_t common = std::min(a.shortened_ms, b.shortened_ms);
   const auto matched = [&](const Proposal& one) {

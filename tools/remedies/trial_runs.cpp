@@ -14,7 +14,7 @@ constexpr std::int64_t kRunsPerMoment = 8;
 
 }  // namespace
 
-TrialRuns::TrialRuns(const Symptom& symptom, const sim::Summary* range, const std::vector<sim::EpisodeKind>& harms,
+TrialRuns::TrialRuns(const Symptom& symptom, const sim::Summary* range, const std::vector<std::size_t>& harms,
                      sim::Experiment experiment)
     : symptom_(symptom),
       experiment_(std::move(experiment)),
@@ -32,14 +32,13 @@ TrialRuns::TrialRuns(const Symptom& symptom, const sim::Summary* range, const st
 
 // The other moments are the first seeds. If they were the worst ones, any change would seem to cure a harm that is
 // rare.
-void TrialRuns::choose_moments(const sim::Summary& range, const std::vector<sim::EpisodeKind>& harms) {
+void TrialRuns::choose_moments(const sim::Summary& range, const std::vector<std::size_t>& harms) {
   std::vector<sim::RunResult>& runs = before_.runs;
   const auto add = [&](const sim::RunResult& run) {
     const auto has_seed = [&](const sim::RunResult& known) { return known.moment.seed == run.moment.seed; };
     if (runs.size() < moments_ && !model::has_any(runs, has_seed)) runs.push_back(run);
   };
-  for (const sim::EpisodeKind kind : harms) {
-    const auto harm = static_cast<std::size_t>(kind);
+  for (const std::size_t harm : harms) {
     add(worst_run_for(range, harm));
     add(*std::ranges::min_element(range.typical(), {}, [&](const sim::RunResult& run) { return run.harms[harm]; }));
   }

@@ -18,7 +18,7 @@ class TrialRuns {
 
   // `range` may be null. Otherwise it has the runs of the plan's windows, and the trials use some of its moments,
   // including the best and the worst for each of the `harms`.
-  TrialRuns(const Symptom& symptom, const sim::Summary* range, const std::vector<sim::EpisodeKind>& harms,
+  TrialRuns(const Symptom& symptom, const sim::Summary* range, const std::vector<std::size_t>& harms,
             sim::Experiment experiment);
 
   // Runs each proposal at the first moment. A null pointer stands for one that the budget did not allow.
@@ -32,7 +32,7 @@ class TrialRuns {
   std::string damage_in_calm(const Proposal& proposal);  // see damage_without_faults()
 
  private:
-  void choose_moments(const sim::Summary& range, const std::vector<sim::EpisodeKind>& harms);
+  void choose_moments(const sim::Summary& range, const std::vector<std::size_t>& harms);
   std::optional<sim::RunResult> run_in_calm(const Proposal& proposal) const;
 
   Symptom symptom_;

@@ -5,7 +5,9 @@
 #include <tuple>
 #include <utility>
 
+#include "model/rules/changes.h"
 #include "sim/run/experiment/paired.h"
+#include "tools/remedies/explained_harms.h"
 #include "tools/remedies/safety.h"
 #include "tools/remedies/trial_runs.h"
 
@@ -21,6 +23,7 @@ constexpr std::size_t kMostPartners = 3;
 
 struct Candidate : Trial {
   TrialRuns::Variant* variant = nullptr;
+  std::size_t number = 0;  // in the order of the proposals
   bool is_promising() const { return result == Result::helps || result == Result::unconfirmed; }
   bool is_trade_off() const { return proposal.kind == Kind::weakens_durability; }
 };
@@ -57,12 +60,12 @@ model::Duration time_governed_by(const Proposal& proposal, const sim::Outcome& o
 // The search against one harm.
 class RemedySearch {
  public:
-  RemedySearch(const Symptom& symptom, TrialRuns& runs)
-      : symptom_(symptom), runs_(runs), harm_(static_cast<std::size_t>(symptom.harm)) {}
+  RemedySearch(const Symptom& symptom, TrialRuns& runs) : symptom_(symptom), runs_(runs), harm_(symptom.measure) {}
 
   void try_proposals() {
     std::vector<Proposal> singles;
-    for (const auto propose : {client_proposals, design_proposals, action_proposals, timeout_proposals})
+    for (const auto propose :
+         {client_proposals, design_proposals, action_proposals, timeout_proposals, upgrade_proposals})
       std::ranges::move(propose(symptom_), std::back_inserter(singles));
     std::ranges::stable_sort(singles, {}, place_in_catalogue);
     try_once(singles);
@@ -89,6 +92,7 @@ class RemedySearch {
       confirm(*one);
       if (one->result == Result::helps) best.push_back(one);
     }
+    if (std::ranges::all_of(best, &Candidate::is_trade_off)) add_short_timeouts(taken, best);
     return ranked(best);
   }
 
@@ -108,6 +112,7 @@ class RemedySearch {
   }
 
  private:
+  bool is_time() const { return sim::kHarmMeasures[harm_].is_time(); }
   Runs before(std::size_t moments) const { return Runs(runs_.before().runs).first(moments); }
 
   // A value that may still grow proves no gain, and neither does a run that one of the faults has missed.
@@ -130,14 +135,12 @@ class RemedySearch {
   // Where records are counted, none is better than a few.
   bool is_clearly_less(Runs a, Runs b) const {
     const std::int64_t less = total_of(a), more = total_of(b);
-    return (more - less) * 100 > total_of(before(a.size())) * kEqualPercent ||
-           (sim::counts_records(symptom_.harm) && less == 0 && more > 0);
+    return (more - less) * 100 > total_of(before(a.size())) * kEqualPercent || (!is_time() && less == 0 && more > 0);
   }
 
   bool has_gain(Runs after, bool removes_cause = true) const {
     const sim::PairedResult gain =
-        compare_paired(sim::kHarmMeasures[harm_].is_time(), measures_of(before(after.size()), harm_),
-                       proven_measures(after), kLeastGainPercent);
+        compare_paired(is_time(), measures_of(before(after.size()), harm_), proven_measures(after), kLeastGainPercent);
     const bool may_be_luck =
         !removes_cause && std::cmp_less(gain.better, std::min<std::uint64_t>(after.size(), sim::kFewestMoments));
     return gain.ranking == sim::Ranking::better && !may_be_luck;
@@ -164,12 +167,28 @@ class RemedySearch {
     for (std::size_t i = 0; i < proposals.size(); ++i) {
       TrialRuns::Variant* variant = variants[i];
       if (variant != nullptr && std::ranges::count(candidates_, variant, &Candidate::variant) > 0) continue;
-      Candidate one{{variant == nullptr ? proposals[i] : variant->proposal, harm_}, variant};
+      Candidate one{{variant == nullptr ? proposals[i] : variant->proposal, harm_}, variant, candidates_.size()};
       if (variant != nullptr) one.result = Result::not_applicable;
       if (variant != nullptr && variant->plan) judge(one, 1, Result::unconfirmed);
       if (one.is_promising()) reject_dodge(one);
       candidates_.push_back(std::move(one));
     }
+  }
+
+  // Whom a client asks for metadata is a matter of chance, so one run without a gain does not rule these out.
+  void add_short_timeouts(const std::vector<Candidate*>& taken, std::vector<Candidate*>& best) {
+    std::vector<Candidate*> helping;
+    for (const Proposal& proposal : short_client_timeouts(symptom_)) {
+      const auto overlaps = [&](const Candidate* other) { return share_name(other->proposal, proposal); };
+      if (model::has_any(taken, overlaps) || model::has_any(helping, overlaps)) continue;
+      try_once({proposal});
+      const auto one = std::ranges::find(candidates_, proposal.options,
+                                         [](const Candidate& known) { return known.proposal.options; });
+      if (one == candidates_.end() || (one->result != Result::no_help && one->result != Result::unconfirmed)) continue;
+      confirm(*one);
+      if (one->result == Result::helps) helping.push_back(&*one);
+    }
+    best.insert(best.end(), helping.begin(), helping.end());
   }
 
   void reject_dodge(Candidate& one) const {
@@ -195,7 +214,7 @@ class RemedySearch {
     if (all.empty()) return;
     const Candidate& best = *all.front();
     const std::int64_t left = total_of(best.runs);
-    if (left == 0 || (!sim::counts_records(symptom_.harm) && left * 100 <= total_of(before(1)) * kEqualPercent)) return;
+    if (left == 0 || (is_time() && left * 100 <= total_of(before(1)) * kEqualPercent)) return;
     std::ranges::stable_sort(all, std::greater(), [&](const Candidate* one) {
       if (one->is_promising() || one->proposal.kind == Kind::design) return model::Duration{INT64_MAX};
       return time_governed_by(one->proposal, best.variant->summary.worst);
@@ -216,37 +235,50 @@ class RemedySearch {
     if (all.names.size() > 1) try_once({all});
   }
 
-  void confirm(Candidate& one) {
+  void confirm_as_is(Candidate& one) {
     const bool is_affordable = runs_.run_at_all_moments(*one.variant);
     if (!is_affordable) return;
     judge(one, one.variant->summary.moments, Result::helps);
     if (one.result != Result::helps) return;
     one.remark = runs_.damage_in_calm(one.proposal);
-    if (!one.remark.empty()) {
-      one.result = Result::harmful;
-      return;
-    }
-    const auto upgrade = std::ranges::find(one.proposal.prices, price_of(Remedy::newer_kafka));
-    if (upgrade != one.proposal.prices.end()) *upgrade += upgraded_side(one);
+    if (!one.remark.empty()) one.result = Result::harmful;
   }
 
-  // --kafka-version also replaces the clients that have no release of their own.
-  std::string upgraded_side(const Candidate& one) const {
-    const auto helps_with = [&](Proposal proposal, const std::string& clients) {
-      std::ranges::move(client_release_edits(symptom_, clients, false), std::back_inserter(proposal.edits));
-      const std::optional<sim::Plan> plan = symptom_.load(proposal);
-      if (!plan) return false;
-      const std::vector runs{runs_.run_alone(*plan)};
-      return has_gain(runs) && !is_clearly_less(Runs(one.runs).first(1), runs);
-    };
-    Proposal old_brokers = one.proposal;
-    std::erase_if(old_brokers.options, [](const Option& option) {
-      return option.name == "--kafka-version" || option.value.starts_with("eligible.");
+  void confirm(Candidate& one) {
+    confirm_as_is(one);
+    if (one.result == Result::helps && !one.proposal.new_release.empty()) find_first_release(one);
+  }
+
+  // Returns the asked run of a proposal, or nothing if it does not apply or the budget is spent.
+  Runs first_run(const Proposal& proposal) {
+    const TrialRuns::Variant* variant = runs_.run_once({proposal}).front();
+    return variant == nullptr || !variant->plan ? Runs() : Runs(variant->summary.runs).first(1);
+  }
+
+  // Replaces an upgrade by the one to the first release that does as much, and finds the changes that it needs.
+  void find_first_release(Candidate& one) {
+    const std::vector<std::string> releases = releases_within(one.proposal);
+    const auto first = std::ranges::partition_point(releases, [&](const std::string& release) {
+      const Runs run = first_run(with_new_release(one.proposal, release));
+      return run.empty() || !has_gain(run) || is_clearly_less(Runs(one.runs).first(1), run);
     });
-    const bool brokers = helps_with(one.proposal, symptom_.plan.version),
-               clients = helps_with(old_brokers, one.variant->plan.value().version);
-    if (brokers) return clients ? " of the brokers or of the clients" : " of the brokers; the clients can stay";
-    return clients ? " of the clients; the brokers can stay" : " of both the brokers and the clients";
+    if (first != releases.end()) {
+      TrialRuns::Variant* variant = runs_.run_once({with_new_release(one.proposal, *first)}).front();
+      Candidate earlier{{variant->proposal, harm_}, variant, one.number};
+      confirm_as_is(earlier);
+      if (earlier.result != Result::helps) return;
+      one = std::move(earlier);
+    }
+    const std::string& previous = first == releases.begin() ? one.proposal.old_release : *std::prev(first);
+    for (const model::Change* change : changes_since(previous, one.proposal, symptom_.plan.config.is_kraft())) {
+      Proposal undone = one.proposal;
+      undone.options.push_back({"--without", std::string(change->id)});
+      if (const Runs run = first_run(undone); run.empty() || has_gain(run)) continue;
+      // One run may lose the gain by chance.
+      TrialRuns::Variant& variant = *runs_.run_once({undone}).front();
+      const bool is_affordable = runs_.run_at_all_moments(variant);
+      if (is_affordable && !has_gain(variant.summary.runs)) one.fixes.push_back(change);
+    }
   }
 
   std::vector<Candidate*> with_result(Result result) {
@@ -271,8 +303,7 @@ class RemedySearch {
       const Candidate* best = std::ranges::min(
           rest, {}, [&](const Candidate* one) { return std::pair(stage_of(one), total_of(one->runs)); });
       const auto next = std::ranges::min_element(rest, {}, [&](const Candidate* one) {
-        return std::tuple(stage_of(one), is_clearly_less(best->runs, one->runs), one->proposal.kind,
-                          one - candidates_.data());
+        return std::tuple(stage_of(one), is_clearly_less(best->runs, one->runs), one->proposal.kind, one->number);
       });
       order.push_back(*next);
       rest.erase(next);
@@ -283,7 +314,7 @@ class RemedySearch {
   Symptom symptom_;
   TrialRuns& runs_;
   std::size_t harm_;
-  std::vector<Candidate> candidates_;
+  std::deque<Candidate> candidates_;  // pointers to them stay valid
 };
 
 }  // namespace
@@ -293,10 +324,14 @@ Advice find_remedies(const Symptom& symptom, const AdviceRequest& request) {
   std::deque<RemedySearch> searches;
   std::vector<Candidate*> best;
   Advice advice;
-  for (const sim::EpisodeKind harm : request.harms) {
-    advice.harms.push_back(static_cast<std::size_t>(harm));
-    RemedySearch& search =
-        searches.emplace_back(Symptom{symptom.plan, symptom.outcome, symptom.scenario, symptom.load, harm}, runs);
+  advice.harms = request.harms;
+  for (const sim::Expectation* limit : broken_limits(symptom.plan, symptom.outcome)) {
+    if (limit->form == sim::Expectation::Form::harm && !request.harms.empty() && limit->harm == request.harms.front())
+      advice.limit = limit->most;
+  }
+  for (const std::size_t harm : request.harms) {
+    RemedySearch& search = searches.emplace_back(
+        Symptom{symptom.plan, symptom.outcome, symptom.scenario, symptom.load, harm, kind_of_measure(harm)}, runs);
     search.try_proposals();
     const auto settled = static_cast<std::size_t>(std::ranges::count(best, false, &Candidate::is_trade_off));
     const std::vector<Candidate*> more =

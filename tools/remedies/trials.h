@@ -13,7 +13,7 @@ inline constexpr std::size_t kMostRecommended = 3;
 
 struct Trial {
   enum class Result : std::uint8_t {
-    helps,  // it removes a quarter of the harm, in the asked run and over all moments
+    helps,  // it removes a quarter of the harm, over all moments
     no_help,
     harmful,         // it would help, but safety.h forbids it
     unconfirmed,     // it helps in the asked run, but was not tried at other moments
@@ -26,23 +26,27 @@ struct Trial {
   std::string remark{};                // why it does not count: "loses more records"
   std::vector<sim::RunResult> runs{};  // the first is the asked run
   bool is_recommended = false;
+  std::vector<const model::Change*> fixes{};  // without each of these changes of Kafka, the upgrade does not help
 };
 
 struct Advice {
   std::vector<std::size_t> harms;
+  std::optional<std::int64_t> limit;  // that the first harm has broken
   std::vector<sim::RunResult> before;
   std::vector<Trial> trials;  // by harm, and then the best first
 };
 
 struct AdviceRequest {
-  std::vector<sim::EpisodeKind> harms;  // harms_to_cure(); they replace Symptom::harm
+  std::vector<std::size_t> harms;       // harms_to_cure(); they replace the harm of the symptom
   const sim::Summary* range = nullptr;  // the runs of the plan's windows, of which the symptom is one
   bool confirms_all = false;            // this does not change what is recommended
   sim::Experiment experiment{};
 };
 
 // Tries each proposal once, and then the best together with some others. The best results are confirmed at eight
-// moments, and in a run without faults. At most kMostRecommended trials are recommended, and none contradicts another.
+// moments, and in a run without faults. If none helps, short timeouts of the clients are tried at all moments. An
+// upgrade goes to the first release that helps. At most kMostRecommended trials are recommended, and none contradicts
+// another.
 Advice find_remedies(const Symptom& symptom, const AdviceRequest& request);
 
 }  // namespace remedies

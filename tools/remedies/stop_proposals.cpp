@@ -1,0 +1,131 @@
+// Planned stops of brokers that overlap, done one after the other instead.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <map>
+
+#include "sim/kernel/fault_moment.h"
+#include "tools/remedies/proposals.h"
+
+namespace remedies {
+namespace {
+
+// The time in which one broker is stopped.
+struct PlannedStop {
+  model::NodeId broker{};
+  sim::Time at;  // the latest time of a window
+  model::Duration lasts;
+  std::size_t row = 0;                     // of Plan::faults
+  std::optional<std::size_t> start_row{};  // if a fault of its own starts the broker again
+  bool shares_row = false;
+};
+
+// Returns nothing if some broker does not return, or if its stop cannot be moved.
+std::vector<PlannedStop> planned_stops(const Symptom& symptom) {
+  std::vector<PlannedStop> stops;
+  const std::vector<sim::RecordedFault>& faults = symptom.outcome.faults;
+  for (auto stop = faults.begin(); stop != faults.end(); ++stop) {
+    const sim::AppliedFault& applied = stop->applied;
+    const sim::Fault& fault = symptom.plan.faults[applied.row];
+    if (fault.kind != sim::FaultKind::stop || applied.undo) continue;
+    const bool has_own_window =
+        fault.window && !stops.empty() && fault.window != symptom.plan.faults[stops[0].row].window;
+    if (fault.when || fault.when_state || has_own_window) return {};
+    for (const model::NodeId broker : applied.who) {
+      const auto start = std::find_if(stop, faults.end(), [&](const sim::RecordedFault& one) {
+        return symptom.plan.faults[one.applied.row].kind == sim::FaultKind::start &&
+               one.applied.who == std::vector{broker};
+      });
+      if (!symptom.plan.config.is_broker(broker) || (!fault.lasts && start == faults.end())) return {};
+      stops.push_back({broker, fault.window ? fault.window->last : applied.at,
+                       fault.lasts ? *fault.lasts : start->applied.at - applied.at, applied.row,
+                       fault.lasts ? std::nullopt : std::optional(start->applied.row), applied.who.size() > 1});
+    }
+  }
+  return stops;
+}
+
+// Runs this stop alone. Returns how long after its beginning every ISR is full again.
+std::optional<model::Duration> time_until_full(const sim::Plan& asked, const PlannedStop& stop) {
+  const sim::Time end = stop.at + stop.lasts + std::max(stop.lasts, model::seconds(60));
+  sim::Plan plan = with_later_end(asked, std::max(end - asked.until, model::Duration{}));
+  plan.until = end;
+  plan.expectations.clear();
+  std::erase_if(plan.faults, [](const sim::Fault& one) { return one.at >= sim::Time{0} && is_disturbance(one.kind); });
+  sim::Fault& fault = plan.faults.emplace_back();
+  fault.kind = sim::FaultKind::stop;
+  fault.at = stop.at;
+  fault.lasts = stop.lasts;
+  fault.who.emplace_back().node = stop.broker;
+  std::erase_if(plan.faults,
+                [&](const sim::Fault& one) { return one.kind == sim::FaultKind::start && one.at >= sim::Time{0}; });
+  const std::optional<sim::Time> healthy = sim::run(plan, {.keep_figures = true}).impact.healthy_from;
+  return healthy ? std::optional(std::max(*healthy - stop.at, stop.lasts)) : std::nullopt;
+}
+
+// Returns the index in "faults" of each stop and start of the plan, or nothing if they do not correspond.
+std::map<std::size_t, std::size_t> written_places(const Symptom& symptom) {
+  std::vector<std::size_t> rows, places;
+  for (std::size_t i = 0; i < symptom.plan.faults.size(); ++i) {
+    const sim::Fault& fault = symptom.plan.faults[i];
+    if (fault.kind == sim::FaultKind::stop || (fault.kind == sim::FaultKind::start && fault.at >= sim::Time{0}))
+      rows.push_back(i);
+  }
+  const std::vector<scenarios::Value>& faults = part_or_null(symptom.scenario, "faults").items;
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    if (faults[i].find("stop") != nullptr || faults[i].find("restart") != nullptr || faults[i].find("start") != nullptr)
+      places.push_back(i);
+  }
+  std::map<std::size_t, std::size_t> by_row;
+  for (std::size_t i = 0; i < rows.size() && rows.size() == places.size(); ++i) by_row[rows[i]] = places[i];
+  return by_row;
+}
+
+}  // namespace
+
+std::optional<Proposal> stops_in_turn(const Symptom& symptom) {
+  constexpr std::size_t kMostStops = 8;
+  // The return of a broker falls differently between the heartbeats at another moment.
+  constexpr model::Duration kMargin = model::seconds(5);
+  const std::vector<PlannedStop> stops = planned_stops(symptom);
+  std::map<std::size_t, std::size_t> places = written_places(symptom);
+  if (stops.size() < 2 || stops.size() > kMostStops || places.empty()) return std::nullopt;
+  Proposal proposal = proposal_of(Remedy::wait_for_isr);
+  const auto text_of = [](sim::Time at) { return scenarios::json_string(whole_seconds({at.us})); };
+  std::vector<std::string> moves;
+  sim::Time free_from = stops.front().at;
+  model::Duration delay;
+  std::size_t written = part_or_null(symptom.scenario, "faults").items.size();
+  for (const PlannedStop& stop : stops) {
+    const std::string name = symptom.plan.config.name_of(stop.broker);
+    const sim::Time at = std::max(stop.at, free_from);
+    const std::size_t place = places[stop.row];
+    const bool is_restart = part_or_null(symptom.scenario, "faults").items[place].find("restart") != nullptr;
+    // The first broker of a shared fault keeps that fault, and the others get their own.
+    const bool keeps_row = &stop == stops.data() || (&stop - 1)->row != stop.row;
+    if (stop.shares_row && keeps_row)
+      proposal.edits.push_back({{"faults", place, is_restart ? "restart" : "stop"}, scenarios::json_string(name)});
+    if (at > stop.at) {
+      moves.push_back(fmt::format("{} at {}", name, whole_seconds({at.us})));
+      delay = std::max(delay, at - stop.at);
+      if (stop.start_row)
+        proposal.edits.push_back({{"faults", places[*stop.start_row], "at"}, text_of(at + stop.lasts)});
+      if (keeps_row) proposal.edits.push_back({{"faults", place, "at"}, text_of(at)});
+    }
+    if (!keeps_row)
+      proposal.edits.push_back({{"faults", written++},
+                                fmt::format(R"({{"at": {}, "stop": {}{}}})", text_of(at), scenarios::json_string(name),
+                                            stop.start_row ? "" : R"(, "for": )" + text_of({stop.lasts.us}))});
+    if (&stop == &stops.back()) break;
+    const std::optional<model::Duration> busy = time_until_full(symptom.plan, stop);
+    if (!busy) return std::nullopt;
+    free_from = at + *busy + kMargin;
+  }
+  if (moves.empty()) return std::nullopt;
+  proposal.instructions = {fmt::format("wait until the ISR is full: stop {}", fmt::join(moves, ", "))};
+  proposal.options = {end_later_by(symptom, delay)};
+  return proposal;
+}
+
+}  // namespace remedies
