@@ -423,10 +423,8 @@ void fire(Reader& reader, const TimerKey& key) {
   if (link == nullptr) return;
   if (key.kind == TimerKind::client_backoff && link->state == LinkState::backing_off)
     enter_state(network_of(reader), *link, LinkState::closed);
-  if (key.kind == TimerKind::client_connect_timeout && gives_up_attempt(network_of(reader), *link)) {
-    note_unanswered_attempt(reader);
+  if (key.kind == TimerKind::client_connect_timeout && gives_up_attempt(network_of(reader), *link))
     close_link(reader, *link, request_limit(network_of(reader)));
-  }
 }
 
 // The application has ended. Its client closes all connections.

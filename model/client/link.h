@@ -136,8 +136,13 @@ void connect(const Network& network, Link& link) {
 // unanswered attempt to the operating system.
 template <typename Link>
 bool gives_up_attempt(const Network& network, Link& link) {
-  if (network.connects_time_out || link.state != LinkState::connecting || link.is_left_to_tcp)
-    return is_preparing(link);
+  if (!is_preparing(link)) return false;
+  if (network.connects_time_out || link.state != LinkState::connecting || link.is_left_to_tcp) {
+    // While the known machines are silent, one attempt is nearly always under way. The client then keeps its list of
+    // brokers with either recovery strategy, because it rarely finds all brokers backing off at once.
+    enters_gap(network.context, gap_of(GapId::no_rebootstrap));
+    return true;
+  }
   link.is_left_to_tcp = true;
   enters_gap(network.context, gap_of(GapId::no_connect_timeout));
   network.context.arm(timer_of(TimerKind::client_connect_timeout, link), kTcpConnectTimeout - kConnectTimeout);

@@ -36,13 +36,6 @@ void maybe_bootstrap_anew(Client& client) {
   enters_gap(client.context, gap_of(GapId::no_rebootstrap));
 }
 
-// An attempt to connect has had no answer. While the known machines are silent, one attempt is nearly always under way.
-// The client then keeps its list with either strategy, because it rarely finds all brokers backing off at once.
-template <typename Client>
-void note_unanswered_attempt(Client& client) {
-  enters_gap(client.context, gap_of(GapId::no_rebootstrap));
-}
-
 // Arms the back-off before the next request for metadata. It grows with each answer that brings nothing new (KIP-580,
 // Metadata.timeToAllowUpdate).
 template <typename Client>

@@ -393,10 +393,8 @@ void fire_of_broker(Client& client, const TimerKey& key) {
   if (key.kind == TimerKind::client_backoff && state == LinkState::backing_off) {
     enter_state(network_of(client), *link, LinkState::closed);
   }
-  if (key.kind == TimerKind::client_connect_timeout && gives_up_attempt(network_of(client), *link)) {
-    note_unanswered_attempt(client);
+  if (key.kind == TimerKind::client_connect_timeout && gives_up_attempt(network_of(client), *link))
     close_link(client, *link, ErrorCode::network_exception);
-  }
 }
 
 void fire(Client& client, const TimerKey& key) {
