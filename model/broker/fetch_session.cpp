@@ -3,7 +3,8 @@
 // session can say that for all of them. So an idle partition rests, and costs nothing until it changes.
 //
 // A session changes what messages name, and never what happens. So all versions have sessions, and a run without them
-// has the same fingerprint. Kafka's cache of sessions and its evictions are left out.
+// has the same fingerprint. Kafka's cache of sessions and its evictions are left out. Kafka also closes a follower's
+// old session at its next full fetch, and then refuses a delayed fetch of that session. Here that fetch still counts.
 #include "model/broker/broker.h"
 
 namespace model {

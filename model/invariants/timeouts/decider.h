@@ -52,7 +52,6 @@ void watch_zookeeper_sessions(const Decider& decider);
 void watch_broker_sessions(const Decider& decider);
 
 // --- replica_lag.cpp ---
-void watch_older_sessions(const Decider& decider);  // before the step
 void watch_followers(const Decider& decider);
 bool is_shrink_due(const View& view, NodeId leader, const WatchKey& key, const TimeoutWatch& watch);
 

@@ -72,32 +72,24 @@ void note_follower_fetch(const Decider& decider, NodeId follower, FetchPartition
   watch.fetch.leader_end = end;
 }
 
-// An incremental request repeats the partitions that the leader has let rest in the session (KIP-227).
+// An incremental request repeats the partitions that the leader has let rest in the session (KIP-227). A delayed
+// request of an older connection repeats the offsets of that connection, which the follower may have passed since.
 void note_fetch_request(const Decider& decider, const FetchRequest& request) {
-  if (request.kind == FetchKind::incremental) {
-    decider.for_each(TimeoutId::replica_lag, [&](const WatchKey& key, const TimeoutWatch& watch) {
-      if (watch.via == decider.via() &&
-          !std::ranges::binary_search(request.partitions, partition_id(key.about), {}, &FetchPartition::partition))
-        note_follower_fetch(decider, key.peer, watch.fetch.asked);
-    });
-  } else if (request.kind == FetchKind::full) {
-    decider.for_each(TimeoutId::replica_lag, [&](const WatchKey&, TimeoutWatch& watch) {
-      if (watch.via == decider.via()) watch.via.reset();
-    });
+  if (request.kind != FetchKind::incremental) decider.own.fetch_sessions.erase(decider.via());
+  if (request.kind != FetchKind::sessionless) {
+    auto& session = decider.own.fetch_sessions[decider.via()];
+    for (const FetchPartition& asked : request.partitions) session[asked.partition] = {asked};
+    for (const auto& [p, partition] : session) {
+      if (partition.rests) note_follower_fetch(decider, request.replica, partition.asked);
+    }
   }
   for (const FetchPartition& asked : request.partitions) note_follower_fetch(decider, request.replica, asked);
 }
 
 void note_fetch_answer(const Decider& decider, const ConnectionId& via, const FetchResponse& answer) {
-  for (const FetchData& data : answer.partitions) {
-    TimeoutWatch* watch = decider.find(lag_key(via.client, data.partition));
-    if (watch == nullptr) continue;
-    if (data.rests) {
-      watch->via = via;
-    } else if (watch->via == via) {
-      watch->via.reset();
-    }
-  }
+  const auto session = decider.own.fetch_sessions.find(via);
+  if (session == decider.own.fetch_sessions.end()) return;
+  for (const FetchData& data : answer.partitions) session->second[data.partition].rests = data.rests;
 }
 
 // Each leader epoch gives the members of the ISR the whole time again (Replica.resetReplicaState).
@@ -112,7 +104,6 @@ void note_new_epoch(const Decider& decider, const BecameLeader& told) {
     const TimeoutWatch before = decider.find(key) == nullptr ? TimeoutWatch{} : *decider.find(key);
     TimeoutWatch& watch =
         decider.begin(key, lag_limit(decider), told.isr.contains(follower) ? decider.just_now() : LastContact{});
-    watch.via = before.via;
     watch.fetch.asked = before.fetch.asked;
     watch.fetch.is_queued = before.fetch.is_queued;
   }
@@ -151,22 +142,6 @@ void review_followers(const Decider& decider) {
 
 }  // namespace
 
-// A watch knows only the follower's latest session. A delayed request of an older connection or an earlier leadership
-// repeats partitions too, and only its session says which.
-void watch_older_sessions(const Decider& decider) {
-  const FetchRequest& request = *decider.received<FetchRequest>();
-  if (request.kind != FetchKind::incremental || request.replica == kNoNode) return;
-  for (const Served& served : broker_at(decider.view, decider.step.node).memory.served) {
-    if (served.via != decider.via()) continue;
-    for (const FetchPartition& asked : served.session.woken) {
-      TimeoutWatch* watch = decider.find(lag_key(request.replica, asked.partition));
-      if (watch == nullptr || watch->via == decider.via()) continue;
-      if (!watch->via) watch->fetch.asked = asked;
-      note_doubtful_fetch(decider, *watch);
-    }
-  }
-}
-
 void watch_followers(const Decider& decider) {
   const auto* request = decider.received<FetchRequest>();
   // A broker that does not serve yet may close the connection instead.
@@ -178,6 +153,7 @@ void watch_followers(const Decider& decider) {
     const auto* answer = sent.via.kind == ChannelKind::fetch ? std::get_if<FetchResponse>(&sent.body) : nullptr;
     if (answer != nullptr) note_fetch_answer(decider, sent.via, *answer);
   }
+  if (const auto* gone = std::get_if<Disconnected>(decider.step.input)) decider.own.fetch_sessions.erase(gone->via);
   constexpr FactSet kNewRoles =
       facts_of<BecameLeader, BecameFollower, IsrCommitted, ReplicaDeleted, IsrShrinkProposed>();
   const Facts& facts = decider.step.effects->facts;

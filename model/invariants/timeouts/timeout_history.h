@@ -33,6 +33,12 @@ struct LastFetch {
   bool is_queued = false;  // the leader has not read it yet
 };
 
+// One partition in the fetch session of a follower's connection.
+struct SessionPartition {
+  FetchPartition asked{};  // by the last request that named it
+  bool rests = false;      // by the last answer that named it
+};
+
 // An election or a rebalance ends a lease before its time.
 struct LeaseBasis {
   NodeId leader = kNoNode;
@@ -44,11 +50,10 @@ struct LeaseBasis {
 struct TimeoutWatch {
   Duration limit{};
   LastContact contact{};
-  Instant able_since{};  // until then the decider was impaired, or the decision was not due
-  // The connection of a ZooKeeper session, or of the fetch session that stands for an idle partition.
-  std::optional<ConnectionId> via{};
-  LastFetch fetch{};   // of a follower
-  LeaseBasis basis{};  // of a lease
+  Instant able_since{};               // until then the decider was impaired, or the decision was not due
+  std::optional<ConnectionId> via{};  // of a ZooKeeper session
+  LastFetch fetch{};                  // of a follower
+  LeaseBasis basis{};                 // of a lease
 };
 
 struct MemberRequest {
@@ -61,6 +66,7 @@ struct DeciderHistory {
   std::map<WatchKey, TimeoutWatch> watches;
   Instant next_look;  // no watch expires earlier
   bool has_queued_fetch = false;
+  std::map<ConnectionId, std::map<PartitionId, SessionPartition>> fetch_sessions;
   Offset image_offset = kUnknownOffset;         // of an active controller, when its brokers were last compared
   Voters voters;                                // of a quorum leader
   std::map<NodeId, LastContact> voter_fetches;  // that it has had from them

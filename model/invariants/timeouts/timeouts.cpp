@@ -130,7 +130,6 @@ void before_step(const Decider& decider) {
   }
   if (decider.view.config.is_broker(step.node)) watch_waiting_members(decider);
   if (step.now.us >= decider.own.next_look.us) look_for_late_decisions(decider);
-  if (decider.received<FetchRequest>() != nullptr) watch_older_sessions(decider);
   if (decider.received<QuorumFetchResponse>() != nullptr) watch_quorum_answer(decider);
 }
 
