@@ -295,6 +295,9 @@ void restore_generation(const Context& context, Broker& broker, CoordinatedGroup
   group.generation = record.generation;
   group.protocol = record.protocol;
   for (const MemberMetadata& member : record.members) {
+    // A restart can leave the leader epoch as it was, and no new member may get the id of a loaded one.
+    if (member.id.leader_epoch == broker.partition(group.partition).leader_epoch)
+      group.issued_ids = std::max(group.issued_ids, member.id.number);
     if (context.rules.recovery.loaded_members_expire) {
       step.add(group.members, member);
     } else {
