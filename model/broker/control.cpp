@@ -266,6 +266,8 @@ void on_update_metadata(const Context& context, Broker& broker, const Connection
   if (error == ErrorCode::none) {
     BrokerMemory& memory = broker.memory;
     memory.cached_controller = request.controller;
+    if (has_any(memory.cached_live, [&](NodeId known) { return !request.live_brokers.contains(known); }))
+      enters_gap(context, gap_of(GapId::late_metadata));
     memory.cached_live = request.live_brokers;
     for (const UpdateMetadataPartition& item : request.partitions) {
       const CachedLeader& cached = memory.cached[index(item.partition)];

@@ -146,7 +146,9 @@ Gap late_metadata_gap() {
           .harm =
               "The broker tells clients an old leader. Or it treats a live broker as dead, and neither follows that "
               "broker nor admits it to an ISR.",
-          .evidence = "ReplicaManager.maybeUpdateMetadataCache",
+          .grade = EvidenceGrade::run,
+          .evidence =
+              "ReplicaManager.maybeUpdateMetadataCache and makeFollowers; played on Kafka 3.9.1 with a virtual clock",
           .scope = GapScope::node,
           .damages = {Property::replication, Property::write_path, Property::read_path},
           .nearby_defect = "stopped-replica-fetcher"};

@@ -72,12 +72,14 @@ bool is_needed_beyond_snapshot(const View& view, PartitionId p, NodeId broker) {
 }
 
 // A request that its controller still waits for is not late, whatever it contains.
-bool awaits_no_metadata(const View& view, PartitionId /*unused*/, NodeId broker) {
+bool is_outdated_by_late_request(const View& view, PartitionId /*unused*/, NodeId broker) {
   const NodeId controller = broker_at(view, broker).memory.cached_controller;
-  return !has_any(broker_at(view, controller).memory.controller.senders, [&](const Sender& sender) {
+  const auto awaits_it = [&](const Sender& sender) {
     return sender.broker == broker && sender.in_flight &&
            std::holds_alternative<UpdateMetadataRequest>(sender.queue.front());
-  });
+  };
+  return !has_any(broker_at(view, controller).memory.controller.senders, awaits_it) &&
+         !has_current_metadata(view, broker);
 }
 
 // A controller that fails to load its predecessor's state gets the same answer.
@@ -104,7 +106,7 @@ constexpr std::array kRemotePreconditions{
     RemotePrecondition{GapId::reused_sequence, has_given_up_batch},
     RemotePrecondition{GapId::restarted_sequence, has_given_up_batch},
     RemotePrecondition{GapId::unknown_creation, has_own_state},
-    RemotePrecondition{GapId::late_metadata, awaits_no_metadata},
+    RemotePrecondition{GapId::late_metadata, is_outdated_by_late_request},
     RemotePrecondition{GapId::old_snapshot, is_needed_beyond_snapshot},
     RemotePrecondition{GapId::stale_isr_version, is_proposal_stored},
 };

@@ -243,15 +243,6 @@ bool has_request_backlog(const View& view, NodeId producer) {
   });
 }
 
-bool has_current_metadata(const View& view, NodeId broker) {
-  const auto& cached = broker_at(view, broker).memory.cached;
-  for (std::size_t p = 0; p < cached.size(); ++p) {
-    const PartitionHistory& past = view.history.partitions[p];
-    if (past.created && cached[p].leader_epoch < past.stored.leader_epoch) return false;
-  }
-  return knows_live_brokers(view, broker);
-}
-
 bool is_node_healthy(const View& view, NodeId id) {
   if (view.config.is_broker(id)) return is_broker_healthy(view, id);
   return raft_disk_at(view, id) != nullptr ? follows_quorum(view, id) : is_client_healthy(view, id);
@@ -272,6 +263,15 @@ bool knows_live_brokers(const View& view, NodeId broker) {
     if (view.history.brokers[id].is_registered && !known.contains(node_id(id))) return false;
   }
   return true;
+}
+
+bool has_current_metadata(const View& view, NodeId broker) {
+  const auto& cached = broker_at(view, broker).memory.cached;
+  for (std::size_t p = 0; p < cached.size(); ++p) {
+    const PartitionHistory& past = view.history.partitions[p];
+    if (past.created && cached[p].leader_epoch < past.stored.leader_epoch) return false;
+  }
+  return knows_live_brokers(view, broker);
 }
 
 bool is_healthy_again(const View& view, OpenGap& gap) {

@@ -23,5 +23,7 @@ bool is_healthy_again(const View& view, OpenGap& gap);
 bool knows_running_broker(const View& view, NodeId client);
 // ZooKeeper mode: whether the broker's list of live brokers has every registered broker.
 bool knows_live_brokers(const View& view, NodeId broker);
+// The same, and the broker's metadata has every stored leader epoch.
+bool has_current_metadata(const View& view, NodeId broker);
 
 }  // namespace model

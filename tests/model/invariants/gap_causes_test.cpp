@@ -164,6 +164,25 @@ TEST_CASE("metadata is late only if no controller waits for the request, and if 
   }
 }
 
+TEST_CASE("a request that drops a registered broker is late unless the controller awaits an UpdateMetadata") {
+  for (const bool awaits_metadata : {false, true}) {
+    for (const bool is_complete : {false, true}) {
+      ToldByHand told;
+      BrokerMemory& memory = told.broker(kB1).memory;
+      memory.cached_controller = kB2;
+      memory.cached_live = is_complete ? Brokers{kB1, kB2, kB3} : Brokers{kB1, kB2};
+      for (std::size_t p = 0; p < memory.cached.size(); ++p)
+        memory.cached[p].leader_epoch = told.history.partitions[p].stored.leader_epoch;
+      Sender& sender = told.broker(kB2).memory.controller.senders.emplace_back();
+      sender.broker = kB1;
+      sender.in_flight = true;
+      sender.queue.push_back(awaits_metadata ? Body(UpdateMetadataRequest{}) : Body(LeaderAndIsrRequest{}));
+      note_reported_gap(told.history, told.view(), kB1, gap_of(GapId::late_metadata));
+      CHECK(told.is_open(GapId::late_metadata) == (!awaits_metadata && !is_complete));
+    }
+  }
+}
+
 TEST_CASE("the judge does not open a gap that the release or the mode does not have") {
   ToldByHand told;
   open_gap(told.history, told.view(), gap_of(GapId::lost_isr_write, kT0));
