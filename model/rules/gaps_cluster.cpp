@@ -230,18 +230,24 @@ Gap no_rebootstrap_gap() {
 }
 
 Gap request_backlog_gap() {
-  return {.id = GapId::request_backlog,
-          .name = "gap-request-backlog",
-          .kind = GapKind::by_design,
-          .what =
-              "librdkafka sends one request for each partition, and the broker answers them in turn. An answered "
-              "request has waited for over a second behind five or more others.",
-          .harm = "If requests come faster than the leader can commit them, the latency grows without a fault.",
-          .grade = EvidenceGrade::real_cluster,
-          .evidence = "rd_kafka_toppar_producer_serve, SocketServer; librdkafka 2.16 with Kafka 3.9.1",
-          .scope = GapScope::node,
-          .damages = {Property::write_path},
-          .nearby_defect = "high-watermark-one-short"};
+  return {
+      .id = GapId::request_backlog,
+      .name = "gap-request-backlog",
+      .kind = GapKind::by_design,
+      .what =
+          "A broker answers the requests of a connection in turn. librdkafka sends one request for each partition, "
+          "and an answered request has waited for over a second behind five or more others. Or the leader commits "
+          "records that a fault has queued, but only after their delivery.timeout.ms.",
+      .harm =
+          "If requests come as fast as the leader can commit them, the latency stays high without a fault. Every "
+          "record can then expire, although the leader appends it.",
+      .grade = EvidenceGrade::real_cluster,
+      .evidence =
+          "rd_kafka_toppar_producer_serve, SocketServer; librdkafka 2.16 with Kafka 3.9.1. The expiring records were "
+          "only played with a virtual clock, on that release and its Java producer",
+      .scope = GapScope::node,
+      .damages = {Property::write_path},
+      .nearby_defect = "high-watermark-one-short"};
 }
 
 Gap no_delivery_timeout_gap() {

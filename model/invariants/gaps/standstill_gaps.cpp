@@ -139,6 +139,10 @@ bool is_unfenced_after_death(const View& view, NodeId broker) {
 }
 
 void open_standstills_of_cluster(History& history, const View& view) {
+  for (const auto& [writer, backlog] : history.writes.backlogs) {
+    if (!Clock(history.writes.moment.now).has_elapsed(backlog.moved_in_vain, kSlowButWorking))
+      open_standstill(history, view, gap_of(GapId::request_backlog, writer.first));
+  }
   for (std::size_t i = 0; i < view.config.producers.size(); ++i) {
     const NodeId producer = view.config.producer_id(i);
     if (has_batch_behind_younger(view, producer)) open_standstill(history, view, gap_of(GapId::expiry_order, producer));

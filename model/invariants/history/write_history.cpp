@@ -47,14 +47,33 @@ struct WriteFold {
   [[gnu::noinline]] void note_outcome(PartitionId p, std::int32_t first_value) {
     if (!history.has_undisturbed) history.has_undisturbed = undisturbed_since(view, teller, p, first_value).has_value();
   }
+  // The backlog that the record belongs to. Null: it has not waited for at least `wait`, or no fault has queued it.
+  WriteBacklog* backlog_of(NodeId producer, PartitionId p, std::int32_t value, Duration wait) {
+    const std::optional<Instant>& started = history.started[view.config.producer_index(producer)];
+    if (!started) return nullptr;
+    const Instant due{started->us + view.config.producer(producer).due_after(value).us};
+    if (!Clock(now()).has_elapsed(due, wait)) return nullptr;
+    WriteBacklog& backlog = history.backlogs[{producer, p}];
+    const bool has_queued = due.us <= std::max(backlog.moved.us, backlog.moved_in_vain.us);
+    return has_queued || undisturbed_since(view, p, due) != due ? &backlog : nullptr;
+  }
   [[gnu::noinline]] void note_backlog(const RecordsAcknowledged& told) {
-    const std::optional<Instant>& started = history.started[view.config.producer_index(teller)];
-    if (!started) return;
-    const Instant due{started->us + view.config.producer(teller).due_after(told.first_value).us};
-    if (!Clock(now()).has_elapsed(due, kSlowButWorking)) return;
-    WriteBacklog& backlog = history.backlogs[{teller, told.partition}];
-    if (due.us <= backlog.moved.us || undisturbed_since(view, told.partition, due) != due)
-      backlog = {now(), told.first_value};
+    WriteBacklog* backlog = backlog_of(teller, told.partition, told.first_value, kSlowButWorking);
+    if (backlog == nullptr) return;
+    backlog->moved = now();
+    backlog->value = told.first_value;
+  }
+  // A producer does not report the acknowledgement of a batch that has expired in flight.
+  [[gnu::noinline]] void note_expired_backlog(const AcksAllAnswered& told) {
+    const Log& log = log_at(view, told.partition, teller);
+    const std::size_t at = first_batch_at(log, told.base_offset);
+    if (at == log.batches.size()) return;
+    const Batch& batch = log.batches[at];
+    const std::vector<NodeId>& failed = history_of(view, told.partition).failed_producers;
+    if (view.config.is_real(batch.producer) || !is_among(failed, batch.producer)) return;
+    const Duration limit = view.config.producer(batch.producer).delivery_timeout;
+    if (WriteBacklog* backlog = backlog_of(batch.producer, told.partition, batch.first_value, limit))
+      backlog->moved_in_vain = now();
   }
 
   void operator()(const ProducerStarted&) {
@@ -80,6 +99,9 @@ struct WriteFold {
   void operator()(const RecordsAcknowledged& f) {
     note_outcome(f.partition, f.first_value);
     if (history.moment.quiet_since != kNever) note_backlog(f);
+  }
+  void operator()(const AcksAllAnswered& f) {
+    if (!history_of(view, f.partition).failed_producers.empty()) note_expired_backlog(f);
   }
   void operator()(const RecordsFailed& f) { note_outcome(f.partition, f.first_value); }
   template <typename F>

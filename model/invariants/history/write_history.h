@@ -37,6 +37,7 @@ struct PartitionWrites {
 struct WriteBacklog {
   Instant moved;           // when the last such record was acknowledged
   std::int32_t value = 0;  // of that record
+  Instant moved_in_vain;   // when the leader last committed such a record after its delivery.timeout.ms
 };
 
 struct WriteHistory {
