@@ -292,6 +292,11 @@ std::vector<std::string> note_lines(const sim::Plan& plan) {
   if (plan.origins.samples_clients && !plan.title.empty() && !plan.title.ends_with("every topic"))
     lines.push_back(plan.title);
   lines.insert(lines.end(), plan.notes.sentences.begin(), plan.notes.sentences.end());
+  if (const auto& quorum = plan.config.quorum;
+      plan.config.is_kraft() && quorum.broker_heartbeat_interval >= quorum.broker_session_timeout)
+    lines.push_back(fmt::format(
+        "broker.heartbeat.interval.ms={} is not below broker.session.timeout.ms={}, so healthy brokers are fenced",
+        quorum.broker_heartbeat_interval.us / 1'000, quorum.broker_session_timeout.us / 1'000));
   if (const auto& dropped = plan.notes.dropped_expectations; !dropped.empty())
     lines.push_back(fmt::format("{} dropped in {} mode: {}", counted(std::ssize(dropped), "expectation"), plan.mode,
                                 joined(dropped, "; ")));

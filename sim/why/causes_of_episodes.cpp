@@ -165,7 +165,16 @@ class CauseProver {
     return keeps_size(episode, known->second);
   }
 
-  // If two faults can replace each other, the one that comes first in `rows` stays.
+  bool hits_awaited_node(std::size_t row, const Episode& episode) const {
+    const auto longest =
+        std::ranges::max_element(episode.phases, {}, [](const Phase& one) { return one.until - one.from; });
+    return longest != episode.phases.end() && model::has_any(outcome_.faults, [&](const RecordedFault& one) {
+             return one.applied.row == row && model::is_among(one.applied.who, longest->node);
+           });
+  }
+
+  // If two faults can replace each other, the one that comes first in `rows` stays. Of two entries of one fault, the
+  // entry stays that hits the node of the longest wait.
   Rows needed_of(const Rows& rows, const Rows& candidates, const Episode& episode) {
     std::set<std::size_t> removed = other_rows(rows);
     const auto try_without = [&](const Rows& more) {
@@ -180,8 +189,10 @@ class CauseProver {
     // Whole faults go before their entries, so that the spelling does not decide between faults.
     for (auto row = rows.rbegin(); row != rows.rend(); ++row) try_without(rows_beside(*row));
     const auto is_kept = [&](std::size_t row) { return !removed.contains(row); };
-    for (auto row = rows.rbegin(); row != rows.rend(); ++row) {
-      if (std::ranges::count_if(rows_beside(*row), is_kept) > 1) try_without({*row});
+    Rows entries(rows.rbegin(), rows.rend());
+    std::ranges::stable_partition(entries, [&](std::size_t row) { return !hits_awaited_node(row, episode); });
+    for (const std::size_t row : entries) {
+      if (std::ranges::count_if(rows_beside(row), is_kept) > 1) try_without({row});
     }
     Rows needed;
     std::ranges::copy_if(rows, std::back_inserter(needed), is_kept);
@@ -216,7 +227,13 @@ class CauseProver {
 void prove_causes(const Plan& plan, Outcome& outcome) {
   test_waits(plan, outcome);
   std::vector<Episode*> unproven;
+  std::set<EpisodeKind> without_fault;
+  for (const Episode& episode : outcome.impact.episodes) {
+    if (episode.faults.empty()) without_fault.insert(episode.kind);
+  }
   for (Episode& episode : outcome.impact.episodes) {
+    // Where the same harm also comes without a fault, even the only fault needs a rerun.
+    if (!episode.faults.empty() && without_fault.contains(episode.kind)) episode.is_proven = false;
     if (!episode.is_proven) unproven.push_back(&episode);
   }
   // Without a fault, a real application would have sent other requests.

@@ -127,9 +127,27 @@ def test_errors():
     run = "run --until 55s --fault"
     alone = ask(PLACE, f"{run} 'cut p1 from b1 at 10s for 40s' --brokers 1")
     has(alone, "p1 gave up waiting for an answer (logged as REQUEST_TIMED_OUT).")
+    has(ask(PLACE, f"{run} 'cut b2 from b1 at 10s for 40s'"), "was answered with REQUEST_TIMED_OUT for other requests.")
     has(ask(PLACE, f"{run} 'crash b1 at 10s'"), "p1 lost a connection (logged as NETWORK_EXCEPTION).")
     has(ask(PLACE, f"{run} 'crash b1 at 10s' --set retries=0"), "raised NETWORK_EXCEPTION")
-    has(ask(PLACE, f"{run} 'crash b1,b2 at 10s for 20s'"), "was answered with NOT_ENOUGH_REPLICAS")
+    has(ask(PLACE, f"{run} 'crash b1,b2 at 10s for 20s'"), "was answered with NOT_LEADER_OR_FOLLOWER")
+
+
+def test_innocent_fault():
+    """A fault is not blamed for a stop that also comes without it, and the blamed broker is the awaited one"""
+    line = "run --rate 5/s --until 60s --fault 'crash b1 at 10s for 20s' --set broker.heartbeat.interval.ms=20000"
+    fenced = ask(PLACE, line, 11)
+    has(fenced, "broker.heartbeat.interval.ms=20000 is not below broker.session.timeout.ms=9000")
+    same(re.findall(r"stopped[^.]* for [\d.]+ s from 21.\d s on, because of the crash", fenced), [])
+    both = "--fault 'crash b1 at 10s for 60s' --fault 'crash b2 at 10s for 60s' --brokers 4 --replicas 4"
+    has(ask(PLACE, f"why --no-remedies {both}"), "because of the crash of b2.", "waiting for the session of b2")
+
+
+def test_capped_minimum():
+    """A minimum that Kafka caps at the number of replicas can be met"""
+    line = "run --rate 5/s --fault 'crash b1 at 10s for 20s' --set min.insync.replicas=4"
+    has(ask(PLACE, line), "min.insync.replicas=4 needs all of them")
+    has(ask(PLACE, f"{line} --kafka-version 3.5"), "cannot meet min.insync.replicas=4")
 
 
 def test_roles():

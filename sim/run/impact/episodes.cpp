@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "model/rules/rules.h"
 #include "sim/run/impact/diagnosis.h"
 #include "sim/run/impact/node_logs.h"
 #include "sim/run/impact/periods.h"
@@ -148,6 +149,10 @@ class EpisodeFinder {
   // Adds what needs the whole episode.
   void complete(Episode& episode) const {
     episode.reasons = diagnosis_.reasons_of(episode);
+    for (EpisodeReason& reason : episode.reasons) {
+      if (reason.kind == ReasonKind::too_few_replicas && plan_.rules->min_isr_capped_by_replicas)
+        reason.kind = ReasonKind::no_spare_replica;
+    }
     episode.role_loss = diagnosis_.role_loss_of(episode);
     episode.errors = errors_of(plan_.config, evidence_, episode);
     const auto comes_earlier = [&](const RecordedFault& one) {
