@@ -70,8 +70,13 @@ std::string errors_sentence(const model::ClusterConfig& config, const std::vecto
     }
     std::vector<std::string> clauses;
     clauses.reserve(by_origin.size());
-    for (const auto& [origin, names] : by_origin)
-      clauses.push_back(error_clause(origin, listed(names), clients.size() > 1));
+    for (const auto& [origin, names] : by_origin) {
+      using enum sim::EpisodeError::Origin;
+      // The leader's limit for a write is as long as the client's, so either limit can expire first.
+      const bool is_both = origin == answer && by_origin.contains(timeout);
+      clauses.push_back(error_clause(origin, listed(names), clients.size() > 1) +
+                        (is_both ? " for other requests" : ""));
+    }
     if (clauses.size() > 1) clauses.back().insert(0, "and ");
     if (!clauses.empty())
       sentences.push_back(first_few({clients.begin(), clients.end()}, "clients") + " " + joined(clauses, ", ") + ".");
