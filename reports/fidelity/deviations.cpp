@@ -133,8 +133,8 @@ void add_cluster(std::vector<Deviation>& rows) {
        "Corruption, compression and message formats cannot be studied.", kSettingWarns});
   rows.push_back({"fetch-sessions",
                   "A follower leaves idle partitions out of its fetches (KIP-227), in every version. Sessions are "
-                  "never evicted, and consumers have none.",
-                  "A session changes the cost of a run, never its outcome. Session errors cannot be studied.",
+                  "never evicted, and consumers have none. A leader serves a delayed fetch of a replaced session.",
+                  "Kafka refuses that fetch, so an ISR may shrink at another time. Session errors cannot be studied.",
                   kSameResult});
   rows.push_back(
       {"handlers",
