@@ -205,9 +205,11 @@ def test_github():
     has(result.out, f"::error file=s/red.json,line={line},col={column},title=red%3A expectation not met::"
                     "expected at 64 s controller is b2; found: b1%0Aagain: ")
     commands = [text for text in result.out.splitlines() if text.startswith("::")]
-    same(len(commands), 4)
+    notes = [text for text in commands if "note: with min.insync.replicas=1" in text]
+    same((len(commands), len(notes)), (8, 4))
     for command in commands:
-        if not re.fullmatch(r"::(error|warning) file=[^,:]+,line=\d+,col=\d+,title=[^,:]+::.+", command):
+        place = "" if command in notes else r",line=\d+,col=\d+"
+        if not re.fullmatch(rf"::(error|warning) file=[^,:]+{place},title=[^,:]+::.+", command):
             raise AssertionError(command)
 
 

@@ -148,7 +148,7 @@ def test_weakest_topic():
         has(read(f"{name}.json"), '"weak": {')
         attacked = run("run", f"{name}-attack.json")
         same(attacked.returncode, 0)
-        has(attacked.out.splitlines()[1], "weak")
+        has(attacked.out.splitlines()[2], "weak")
         has(attacked.out, "records of p1:")
     write("t.txt", safe)
     same(new("safe", ["b.properties"], "t.txt").returncode, 0)

@@ -174,7 +174,8 @@ def test_evidence_of_the_asked_node() -> None:
     same(PLACE.run("lab", "start", "111", "-o", "group.json").returncode, 0)
     PLACE.write("group.json", PLACE.read("group.json").replace('"1c": null', '"1c": "all five"'))
     (command,) = re.findall(r"fencepost (why .*)", PLACE.run("lab", "check", "group.json").out)
-    has(PLACE.run(*shlex.split(command)).out.splitlines()[0], "partition t-0", "base_offset 2")
+    lines = PLACE.run(*shlex.split(command)).out.splitlines()
+    has(next(line for line in lines if "partition t-" in line), "partition t-0", "base_offset 2")
 
 
 def test_translation() -> None:

@@ -84,3 +84,16 @@ test('a report of a window states the range, and draws the worst moment', async 
   await expect(page.locator('.impact')).toContainText(/ to (\S+ s)/.exec(range)?.[1] ?? range);
   await page.screenshot({ path: picturePath('what-helps-report') });
 });
+
+test('a crash of the leader with acks=1 loses a record in a race, and acks=all is offered', async ({ page }) => {
+  await page.goto(`${writePlayground().url}#new`);
+  await button(page, 'Crash the leader').click();
+  await expect(curtain(page)).toContainText('Fault added');
+  await button(page, 'Lift the curtain').click();
+  await button(page, 'What helps?').click();
+  const sheet = page.getByRole('region', { name: 'What helps' });
+  await expect(sheet).toContainText('acks=all', TRIALS);
+  await expect(sheet).toContainText(/acks=1.*races/);
+  await expect(sheet).not.toContainText('No record was lost');
+  await page.screenshot({ path: picturePath('what-helps-race') });
+});

@@ -300,7 +300,8 @@ TEST_CASE("a plan in KRaft mode shows the quorum's settings in the place of ZooK
   }));
   plan.mode = "kraft";
   const std::string text = reports::text_of_run(plan, Story().outcome, {false, "f.json", "again"});
-  CHECK(text.find("kraft mode, Kafka 3.9 rules, 3 brokers, 4 controllers, t: 2 partitions") != std::string::npos);
+  CHECK(text.find("4 controllers, t: 2 partitions") != std::string::npos);
+  CHECK(text.find("Kafka 3.9, KRaft, 3 brokers") != std::string::npos);
 }
 
 }  // namespace narrate_quorum_test

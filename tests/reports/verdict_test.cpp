@@ -105,7 +105,8 @@ TEST_CASE("how many seeds lost acknowledged records, and which of them most") {
   other.seed = 8;
   const sim::Summary tally = tests::summary_of_all(plan, {losing, other});
   CHECK(reports::text_of_tally(tally) ==
-        "2 seeds: 2 passed; 1 lost acknowledged records by design, at most 200 (seed 7)\n");
+        "2 seeds: 2 passed; 1 lost acknowledged records by design, at most 200 (seed 7); "
+        "only invariants were checked\n");
 }
 
 TEST_CASE("the gap, not the reason, says whether a loss is by design") {
@@ -130,8 +131,7 @@ TEST_CASE("an invariant that a gap has suspended is not checked, and is never co
   CHECK_FALSE(has(text, "invariants held ·"));
   const auto excused = std::ranges::count_if(outcome.invariants, &sim::InvariantResult::suspended);
   CHECK(has(reports::text_of_run(plan, outcome, {.path = "", .repeat = "", .columns = 1'000}),
-            "invariants held, except " + std::to_string(excused) +
-                " that Kafka does not guarantee in this situation (see -v)"));
+            std::to_string(excused) + " invariants not checked (no guarantee of Kafka here, see -v), the others held"));
   const std::string detail = reports::gaps_in_detail(plan, outcome);
   CHECK(has(detail, "gap-skipped-epoch (a Kafka bug) was open for t-0 "));
   CHECK(has(detail, "acked-record-not-lost"));
@@ -142,7 +142,8 @@ TEST_CASE("a loss to a Kafka bug is never called by design") {
   CHECK(has(text_of(plan), "\nPASS WITH LOSS  1 acknowledged record lost to a Kafka bug, as the scenario expects ·"));
   plan.expectations.clear();
   const std::string text = text_of(plan);
-  CHECK(has(text, "\nLOST  1 acknowledged record lost to a Kafka bug ·\n      the invariants"));
+  CHECK(has(text, "\nLOST  1 acknowledged record lost to a Kafka bug ·\n      "));
+  CHECK(has(text, "invariants not checked"));
   CHECK(has(text, " lacks 1 acknowledged record of p1: lost to a Kafka bug, the leader"));
   CHECK(has(text, "\nlost to a Kafka bug: 1 record of p1: the leader skipped an epoch and trusted stale follower"));
   CHECK_FALSE(has(text, "by design"));
@@ -177,7 +178,7 @@ TEST_CASE("a larger loss by design does not hide a loss to a Kafka bug") {
   reports::add_summary(scenario, plan, tally, {});
   CHECK(reports::text_of_tally(tally) ==
         "2 seeds: 2 passed; 1 lost acknowledged records to a Kafka bug, at most 2 (seed 8); 1 lost acknowledged "
-        "records by design, at most 200 (seed 7)\n");
+        "records by design, at most 200 (seed 7); only invariants were checked\n");
   CHECK(reports::worst_loss_of(tally).moment.seed == 8);
   CHECK(has(reports::figures_of(scenario),
             " · 2 acknowledged records lost to a Kafka bug · 200 acknowledged records lost by design · "));
