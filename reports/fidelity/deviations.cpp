@@ -135,7 +135,7 @@ void add_cluster(std::vector<Deviation>& rows) {
                   "A follower leaves idle partitions out of its fetches (KIP-227), in every version. Sessions are "
                   "never evicted, and consumers have none. A leader serves a delayed fetch of a replaced session.",
                   "Kafka refuses that fetch, so an ISR may shrink at another time. Session errors cannot be studied.",
-                  kSameResult});
+                  NoCondition("A run does not record which connection a delayed fetch has used.")});
   rows.push_back(
       {"handlers",
        "A broker handles a request in one step, so applying LeaderAndIsr to many partitions cannot be interrupted.",
