@@ -37,7 +37,10 @@ COMPILE = [
 # A run spends most of its time in these groups, so they are optimised for speed and the others for size.
 HOT_GROUPS = ("model-broker", "model-client", "model-data", "sim-kernel", "sim-run", "reports-scene", "reports-text")
 # These groups run once for each request, so only their size matters. The page must stay below 3 MB.
-COLD_GROUPS = ("scenarios", "tools", "reports-run", "reports-why", "reports-export", "reports-state", "sim-why")
+COLD_GROUPS = (
+    "scenarios", "tools", "reports-run", "reports-why", "reports-export", "reports-state", "sim-why",
+    "reports-story", "reports-describe", "reports-fidelity", "reports-lesson", "sim-run-impact",
+)  # fmt: skip
 STACK_BYTES = 8 << 20  # as much as the native program has
 MEMORY_BYTES = 512 << 20
 LINK = [
