@@ -110,6 +110,7 @@ Result<std::string> unknown_subject(std::string_view words, bool is_never) {
                                    : asked  ? first_word(words)
                                             : words;
   std::vector<std::string_view> known;
+  known.reserve(sim::kHarmMeasures.size());
   for (const sim::HarmMeasure& harm : sim::kHarmMeasures) known.push_back(harm.name());
   if (is_limit) {
     for (const StateWord& state : kStateWords) known.push_back(state.word);

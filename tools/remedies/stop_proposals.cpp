@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 
+#include "scenarios/json/value_tree.h"
 #include "sim/kernel/fault_moment.h"
 #include "tools/remedies/proposals.h"
 

@@ -3,6 +3,7 @@
 #include <map>
 
 #include "model/rules/changes.h"
+#include "scenarios/json/value_tree.h"
 #include "sim/run/impact/mechanisms.h"
 #include "tools/remedies/design_rules.h"
 #include "tools/remedies/proposals.h"
