@@ -190,7 +190,8 @@ class CauseProver {
     for (auto row = rows.rbegin(); row != rows.rend(); ++row) try_without(rows_beside(*row));
     const auto is_kept = [&](std::size_t row) { return !removed.contains(row); };
     Rows entries(rows.rbegin(), rows.rend());
-    std::ranges::stable_partition(entries, [&](std::size_t row) { return !hits_awaited_node(row, episode); });
+    std::stable_partition(entries.begin(), entries.end(),
+                          [&](std::size_t row) { return !hits_awaited_node(row, episode); });
     for (const std::size_t row : entries) {
       if (std::ranges::count_if(rows_beside(row), is_kept) > 1) try_without({row});
     }
