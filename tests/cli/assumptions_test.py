@@ -19,9 +19,14 @@ REPORTS = ["run --format json", "test -q", *(f"test --format {form}" for form in
 def test_one_line():
     """One line names the release, mode, size, acks and rate, for a file and for options"""
     for question, line in [
-        (PLACE.write("plain.json", FILE), "Kafka 3.9, ZooKeeper, 3 brokers, 2 partitions × 3 replicas, acks=all, 0.5 records/s."),
-        ("--rate 2/s --acks 1 --fault 'crash b1 at 10s'",
-         "Kafka 3.9, KRaft, 3 brokers, 3 partitions × 3 replicas, acks=1, 2 records/s."),
+        (
+            PLACE.write("plain.json", FILE),
+            "Kafka 3.9, ZooKeeper, 3 brokers, 2 partitions \u00d7 3 replicas, acks=all, 0.5 records/s.",
+        ),
+        (
+            "--rate 2/s --acks 1 --fault 'crash b1 at 10s'",
+            "Kafka 3.9, KRaft, 3 brokers, 3 partitions \u00d7 3 replicas, acks=1, 2 records/s.",
+        ),
     ]:
         for command in COMMANDS:
             text = PLACE.run(*shlex.split(f"{command} {question}")).out

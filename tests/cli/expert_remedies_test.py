@@ -67,9 +67,12 @@ def test_upgrade():
     """An upgrade keeps the clients, and names the first release that helps and its fix"""
     line = f"{QUESTIONS}/quorum-leader-cut.json --rate 2/s"
     (upgrade,) = (one for one in checked_advice(PLACE, line)["remedies"] if one["name"] == "a newer release")
-    same((upgrade["options"], upgrade["fixes"]), (["--kafka-version", "3.7", "--client-version", "3.6"], ["KAFKA-15489"]))
+    same(
+        (upgrade["options"], upgrade["fixes"]), (["--kafka-version", "3.7", "--client-version", "3.6"], ["KAFKA-15489"])
+    )
     crash = ask_json(PLACE, "why --rate 5/s --fault 'crash controller at 10s'")["remedies"]
-    assert crash and not any("write_median_us" in offer["worse"] for offer in crash)
+    assert crash
+    assert not any("write_median_us" in offer["worse"] for offer in crash)
 
 
 def test_planned_stops():

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A stated cause survives an experiment, and `why` tells the story of `run`. `explanations_test.py PROGRAM`; speaks TAP."""
+"""A stated cause survives a rerun, and `why` agrees with `run`. `explanations_test.py PROGRAM`; speaks TAP."""
 
 import random
 import re
@@ -32,7 +32,8 @@ def drawn_outage(seed):
     one, other = draw.sample(["b1", "b2", "b3"], 2)
     faults = [f"{kind} {one}" for kind in ("crash", "pause", "isolate", "hang_disk")]
     fault = draw.choice([*faults, *(f"cut {one} from {peer}" for peer in (other, deciders, "clients"))])
-    return f"--mode {mode} --rate 5/s --partitions {draw.choice('136')} --fault '{fault} at 10s for {draw.choice([25, 70])}s'"
+    cluster = f"--mode {mode} --rate 5/s --partitions {draw.choice('136')}"
+    return f"{cluster} --fault '{fault} at 10s for {draw.choice([25, 70])}s'"
 
 
 def rows_of(text):

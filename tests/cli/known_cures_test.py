@@ -36,7 +36,9 @@ def test_no_contradiction():
     """A slow member gets a shorter poll interval against its stop, and a longer one only as the alternative"""
     same(cures(f"{QUESTIONS}/slow-member.json"), ["--set max.poll.interval.ms=150000"])
     has(ask(PLACE, f"why {QUESTIONS}/slow-member.json"), "To reduce the records read again instead, raise max.poll")
-    same(cures(f"{QUESTIONS}/slow-member.json --expect 'records_read_again == 0'"), ["--set max.poll.interval.ms=600000"])
+    same(
+        cures(f"{QUESTIONS}/slow-member.json --expect 'records_read_again == 0'"), ["--set max.poll.interval.ms=600000"]
+    )
 
 
 def test_upgrade():
