@@ -95,14 +95,23 @@ ProblemList answer_advice(const scenarios::Value& request, Session& session, rep
   if (!problems.empty()) return problems;
   const KeptRange& kept = *session.range;
   const sim::Summary* range = has_windows(kept.plan) ? &kept.summary : nullptr;
-  const sim::Plan plan = range != nullptr ? plan_at(kept.plan, range->worst_moment) : kept.plan;
-  sim::Outcome outcome =
-      range != nullptr ? range->worst : sim::run(plan, {.keep_figures = true, .decides_liveness = true});
+  sim::Plan plan = plan_at(kept.plan, kept.summary.worst_moment);
+  sim::Outcome outcome = kept.summary.worst;
+  // The remedies are those of `why` for the user's own run, unless another moment or a race has another harm.
+  if (sim::Plan own = load_within_limits(request).value.value(); !has_windows(own)) {
+    sim::Outcome own_outcome = sim::run(own, {.keep_figures = true, .decides_liveness = true});
+    if (range == nullptr ||
+        remedies::harms_to_cure(own, own_outcome, "") == remedies::harms_to_cure(plan, outcome, "")) {
+      plan = std::move(own);
+      outcome = std::move(own_outcome);
+      range = nullptr;
+    }
+  }
   sim::test_waits(plan, outcome);
   const std::vector<std::size_t> harms = remedies::harms_to_cure(plan, outcome, "");
   const remedies::Loader load = [&](remedies::Proposal& proposal) {
     std::optional<sim::Plan> changed = changed_plan(kept.text, options_with(proposal, kept.plan));
-    return changed ? std::optional(at_any_moment(*std::move(changed), kept.period)) : std::nullopt;
+    return changed && range != nullptr ? std::optional(at_any_moment(*std::move(changed), kept.period)) : changed;
   };
   const scenarios::Value scenario = scenarios::edited_scenario(kept.text, {});
   const remedies::Advice advice = remedies::find_remedies({plan, outcome, scenario, load}, {harms, range});

@@ -10,7 +10,7 @@ import { button, curtain, press } from './stage.ts';
 const QUESTION = ['--fault', 'cut b2 from b1 for 60s'];
 const TRIALS = { timeout: 120_000 };
 
-const rangeOf = (...words: string[]) => fencepost('run', ...words).stdout.split('\n')[1];
+const rangeOf = (...words: string[]) => /^Writes .*$/m.exec(fencepost('run', ...words).stdout)?.[0] ?? 'no range';
 
 async function open(page: Page, command: string, ...words: string[]): Promise<void> {
   const path = scratchPath(`${command}.html`);
