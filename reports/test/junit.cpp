@@ -75,7 +75,7 @@ JunitCase case_of_failed(const TestedScenario& scenario) {
 // What the text says of it: how much was judged, and which losses nobody expected.
 std::string output_of(const TestedScenario& scenario) {
   std::string text = fmt::format("{}  {}", word_of(scenario), figures_of(scenario));
-  if (!scenario.is_bad()) text += "\n" + scenario.assumptions;
+  if (!scenario.is_bad()) text += " · " + scenario.assumptions;  // later lines are warnings to pytest
   if (const std::string loss = loss_text(scenario); !loss.empty()) {
     text += "\n" + loss + (scenario.why_lost.empty() ? "" : "\nwhy: " + scenario.why_lost);
   }
