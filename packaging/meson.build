@@ -12,7 +12,7 @@ install_subdir('../tests/recordings', install_dir: share / 'tests', exclude_file
 install_subdir(
   '../python/fencepost',
   install_dir: share / 'python',
-  exclude_directories: ['__pycache__', 'rehearse/__pycache__', 'rehearse/invariants/__pycache__', 'rehearse/virtual/__pycache__'],
+  exclude_directories: package_caches,
 )
 install_subdir('../jvm', install_dir: share)
 

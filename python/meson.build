@@ -23,7 +23,7 @@ interpreter.install_sources(
 install_subdir(
   'fencepost/rehearse',
   install_dir: interpreter.get_install_dir() / 'fencepost',
-  exclude_directories: ['__pycache__', 'invariants/__pycache__', 'virtual/__pycache__'],
+  exclude_directories: player_caches,
   install_tag: 'python-runtime',
 )
 install_subdir('../jvm', install_dir: interpreter.get_install_dir() / 'fencepost', install_tag: 'python-runtime')

@@ -21,7 +21,10 @@ COVERED = {
         *(f"tools/wire/{name}" for name in ("activity", "backlog", "drill", "habits", "sequels", "visitor", "writers")),
         *(f"tests/real_clients/{name}" for name in ("account", "drill", "python/reported_twins", "python/twins")),
     ),
-    "kafka-suite": ("scenarios/kafka/", "python/fencepost/rehearse/invariants/", "tools/rehearse/verdict/"),
+    "kafka-suite": (
+        *("scenarios/kafka/", "tools/rehearse/verdict/"),
+        *(f"python/fencepost/rehearse/{part}/" for part in ("inspection", "invariants")),
+    ),
     "linters": ("tests/lint",),
     "macos": ("tests/build-for-macos", "subprojects/"),
     "packages": ("packaging/", "pyproject.toml", "tests/packages"),
@@ -33,7 +36,7 @@ COVERED = {
     "sanitizers": ("model/base/", "sim/kernel/"),
     "searches": ("model/", "sim/search/", "tests/random/"),
     "threads": ("sim/run/experiment/",),
-    "virtual": ("jvm/", "python/fencepost/rehearse/virtual/", "tests/jvm/"),
+    "virtual": ("jvm/", "python/fencepost/rehearse/machines/virtual/", "tests/jvm/"),
 }
 # This file changes along with sources of any kind.
 GENERATED = "tests/linting/tidied.txt"

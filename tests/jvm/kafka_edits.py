@@ -7,8 +7,8 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parents[1] / "python"))
 
-from fencepost.rehearse.distribution import from_maven  # noqa: E402
-from fencepost.rehearse.virtual.jdk import find_jdk, installed_homes  # noqa: E402
+from fencepost.rehearse.machines.virtual.jdk import find_jdk, installed_homes  # noqa: E402
+from fencepost.rehearse.releases.distribution import from_maven  # noqa: E402
 
 RAFT, CONTROLLER = "org.apache.kafka.raft", "org.apache.kafka.controller"
 # These twelve were written down before the suite.

@@ -20,8 +20,8 @@ sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
 from kafka_edits import SKIPPED_EPOCH_FIX, write_classes  # noqa: E402
 
 import tap  # noqa: E402
-from fencepost.rehearse.distribution import from_maven  # noqa: E402
-from fencepost.rehearse.virtual.jdk import find_jdk, installed_homes  # noqa: E402
+from fencepost.rehearse.machines.virtual.jdk import find_jdk, installed_homes  # noqa: E402
+from fencepost.rehearse.releases.distribution import from_maven  # noqa: E402
 from place import Place  # noqa: E402
 from tap import has, same  # noqa: E402
 

@@ -16,11 +16,11 @@ sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
 
 import tap  # noqa: E402
 from fencepost.rehearse.errors import RehearsalError  # noqa: E402
-from fencepost.rehearse.machine import run  # noqa: E402
-from fencepost.rehearse.virtual.driver import PATIENCE, Driver  # noqa: E402
-from fencepost.rehearse.virtual.jdk import find_jdk, installed_homes  # noqa: E402
-from fencepost.rehearse.virtual.machine import VirtualMachine  # noqa: E402
-from fencepost.rehearse.virtual.runtime import program_for, runtime_for  # noqa: E402
+from fencepost.rehearse.machines.tools import run  # noqa: E402
+from fencepost.rehearse.machines.virtual.driver import PATIENCE, Driver  # noqa: E402
+from fencepost.rehearse.machines.virtual.jdk import find_jdk, installed_homes  # noqa: E402
+from fencepost.rehearse.machines.virtual.machine import VirtualMachine  # noqa: E402
+from fencepost.rehearse.machines.virtual.runtime import program_for, runtime_for  # noqa: E402
 from tap import has, same  # noqa: E402
 
 SOURCES = ROOT / "tests/jvm/programs"

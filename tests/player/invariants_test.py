@@ -16,7 +16,7 @@ sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
 
 import tap  # noqa: E402
 from fencepost.rehearse.invariants.judge import Judge, names_for  # noqa: E402
-from fencepost.rehearse.metadata_log import METADATA_LOG  # noqa: E402
+from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG  # noqa: E402
 from fencepost.rehearse.script import read_script  # noqa: E402
 from tap import has, same  # noqa: E402
 

@@ -15,24 +15,26 @@ ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
 
 import tap  # noqa: E402
-from fencepost.rehearse import disks, distribution, machine  # noqa: E402
-from fencepost.rehearse.client_log import Event, consumer_result, count_reordered, producer_result  # noqa: E402
-from fencepost.rehearse.clients import hosts_of_clients  # noqa: E402
-from fencepost.rehearse.cuts import Cuts, directions_of  # noqa: E402
-from fencepost.rehearse.delay_line import PacketQueue  # noqa: E402
-from fencepost.rehearse.deliveries import check_reads, checked_reads, checked_writes  # noqa: E402
+from fencepost.rehearse.cluster.settings import server_settings  # noqa: E402
+from fencepost.rehearse.cluster.state import State  # noqa: E402
 from fencepost.rehearse.errors import RehearsalError  # noqa: E402
-from fencepost.rehearse.java import java_command, properties_text  # noqa: E402
-from fencepost.rehearse.metadata_log import committed_batches  # noqa: E402
-from fencepost.rehearse.network import addresses_of  # noqa: E402
-from fencepost.rehearse.overload import signs_of_overload  # noqa: E402
-from fencepost.rehearse.own_classes import replaced_classes  # noqa: E402
-from fencepost.rehearse.record_batches import Batch, LogTail, batches_of  # noqa: E402
+from fencepost.rehearse.faults.cuts import Cuts, directions_of  # noqa: E402
+from fencepost.rehearse.faults.triggers import Trigger  # noqa: E402
+from fencepost.rehearse.kafka_files.metadata_log import committed_batches  # noqa: E402
+from fencepost.rehearse.kafka_files.record_batches import Batch, LogTail, batches_of  # noqa: E402
+from fencepost.rehearse.machines import tools  # noqa: E402
+from fencepost.rehearse.machines.real import disks  # noqa: E402
+from fencepost.rehearse.machines.real.delay_line import PacketQueue  # noqa: E402
+from fencepost.rehearse.machines.real.network import addresses_of  # noqa: E402
+from fencepost.rehearse.recordings.overload import signs_of_overload  # noqa: E402
 from fencepost.rehearse.refusals import refusals_of  # noqa: E402
+from fencepost.rehearse.releases import distribution  # noqa: E402
+from fencepost.rehearse.releases.java import java_command, properties_text  # noqa: E402
+from fencepost.rehearse.releases.own_classes import replaced_classes  # noqa: E402
 from fencepost.rehearse.script import Condition, FactPattern, Producer, Script, Server, Step, Target, Topic  # noqa: E402
-from fencepost.rehearse.settings import server_settings  # noqa: E402
-from fencepost.rehearse.state import State  # noqa: E402
-from fencepost.rehearse.triggers import Trigger  # noqa: E402
+from fencepost.rehearse.workloads.client_log import Event, consumer_result, count_reordered, producer_result  # noqa: E402
+from fencepost.rehearse.workloads.clients import hosts_of_clients  # noqa: E402
+from fencepost.rehearse.workloads.deliveries import check_reads, checked_reads, checked_writes  # noqa: E402
 from tap import has, same  # noqa: E402
 
 P1 = Producer("p1", "t", None, 1000, 100_000, 1, 100, 0, [], {})
@@ -316,7 +318,7 @@ def test_log_tail():
 def test_missing_tools():
     """One message names all missing programs and their packages"""
     with tempfile.TemporaryDirectory() as empty, mock.patch.dict(os.environ, PATH=empty):
-        error = error_of(machine.require_tools, ["mvn"])
+        error = error_of(tools.require_tools, ["mvn"])
     same(error.exit_code, 69)
     has(str(error), "lacks java, javac, ip,")
     has(str(error), "apt-get install default-jdk-headless iproute2 util-linux mount maven")

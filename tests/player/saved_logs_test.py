@@ -17,9 +17,9 @@ sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
 
 import tap  # noqa: E402
 from fencepost.rehearse.errors import RehearsalError  # noqa: E402
-from fencepost.rehearse.node_log import node_facts  # noqa: E402
+from fencepost.rehearse.kafka_files.node_log import node_facts  # noqa: E402
 from fencepost.rehearse.player import Play  # noqa: E402
-from fencepost.rehearse.recording import make_recording, text_of  # noqa: E402
+from fencepost.rehearse.recordings.recording import make_recording, text_of  # noqa: E402
 from fencepost.rehearse.script import read_script  # noqa: E402
 from tap import has, same  # noqa: E402
 

@@ -14,8 +14,8 @@ from parts_test import error_of  # noqa: E402
 
 import tap  # noqa: E402
 from fencepost.rehearse.errors import RehearsalError  # noqa: E402
-from fencepost.rehearse.virtual.cache import cached, key_of  # noqa: E402
-from fencepost.rehearse.virtual.jdk import find_jdk  # noqa: E402
+from fencepost.rehearse.machines.virtual.cache import cached, key_of  # noqa: E402
+from fencepost.rehearse.machines.virtual.jdk import find_jdk  # noqa: E402
 from tap import has, same  # noqa: E402
 
 

@@ -16,7 +16,7 @@ ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "tests" / "cli"), str(ROOT / "python")]
 tap = importlib.import_module("tap")
 PLACE = importlib.import_module("place").Place(sys.argv[1])
-sys.path.insert(0, str(importlib.import_module("fencepost.rehearse.distribution").confluent_kafka_folder()))
+sys.path.insert(0, str(importlib.import_module("fencepost.rehearse.releases.distribution").confluent_kafka_folder()))
 KAFKA = importlib.import_module("confluent_kafka")
 LIBRARY = ctypes.CDLL(KAFKA.cimpl.__file__)
 

@@ -19,21 +19,23 @@ import sys
 from datetime import datetime, timezone
 from pathlib import Path
 
-from fencepost.rehearse import distribution, isolation, machine
-from fencepost.rehearse.application import play_application, with_offsets_topic
-from fencepost.rehearse.cluster import Cluster, hosts_of
-from fencepost.rehearse.distribution import Kafka
+from fencepost.rehearse.cluster.cluster import Cluster, hosts_of
 from fencepost.rehearse.errors import RehearsalError
-from fencepost.rehearse.inspection import Inspection
-from fencepost.rehearse.own_classes import replaced_classes
+from fencepost.rehearse.inspection.inspection import Inspection
+from fencepost.rehearse.machines import tools
+from fencepost.rehearse.machines.real import isolation
+from fencepost.rehearse.machines.real.machine import RealMachine
+from fencepost.rehearse.machines.virtual import launch
+from fencepost.rehearse.machines.virtual.jdk import find_jdk, installed_homes
 from fencepost.rehearse.player import Play, Player
 from fencepost.rehearse.progress import Progress
-from fencepost.rehearse.real_machine import RealMachine
-from fencepost.rehearse.recording import make_recording, save_final_logs, text_of
+from fencepost.rehearse.recordings.recording import make_recording, save_final_logs, text_of
 from fencepost.rehearse.refusals import refusals_of
+from fencepost.rehearse.releases import distribution
+from fencepost.rehearse.releases.distribution import Kafka
+from fencepost.rehearse.releases.own_classes import replaced_classes
 from fencepost.rehearse.script import Script, read_script
-from fencepost.rehearse.virtual import launch
-from fencepost.rehearse.virtual.jdk import find_jdk, installed_homes
+from fencepost.rehearse.workloads.application import play_application, with_offsets_topic
 
 
 def _client_versions(script: Script) -> set[str]:
@@ -61,11 +63,11 @@ def _check(paths: list[Path], home: Path | None, is_virtual: bool) -> int:
     if playable and is_virtual:
         launch.require_tools(versions)
     elif playable:
-        tools = [] if all(map(distribution.is_cached, versions)) else ["mvn"]
+        needed = [] if all(map(distribution.is_cached, versions)) else ["mvn"]
         if any(script.needs_disks for script in playable):
-            tools.append("mkfs.ext4")
-        machine.require_tools(tools)
-        refused = refusals(machine.can_mount_disks(machine.isolating_command()))
+            needed.append("mkfs.ext4")
+        tools.require_tools(needed)
+        refused = refusals(tools.can_mount_disks(tools.isolating_command()))
     print(json.dumps({"refused": refused}))
     return 0
 
@@ -74,7 +76,7 @@ def _play(folder: Path, home: Path | None, own_classes: list[Path]) -> int:
     _releases(read_script(folder / "script.json"), home, own_classes)  # Maven needs the machine's own network
     options = ["--kafka-home", str(home)] if home else []
     options += [f"--classpath={entry}" for entry in own_classes]
-    return isolation.run_inside(machine.isolating_command(), ["play-inside", *options, str(folder)], folder)
+    return isolation.run_inside(tools.isolating_command(), ["play-inside", *options, str(folder)], folder)
 
 
 def _play_inside(folder: Path, home: Path | None, own_classes: list[Path]) -> int:
@@ -154,7 +156,7 @@ def main() -> int:
     parser.add_argument("--classpath", action="append", default=[], type=lambda text: Path(text).absolute())
     parser.add_argument("paths", nargs="+", type=lambda text: Path(text).absolute())
     arguments = parser.parse_intermixed_args()
-    machine.extend_path()
+    tools.extend_path()
     try:
         if arguments.call == "check":
             return _check(arguments.paths, arguments.kafka_home, arguments.virtual)

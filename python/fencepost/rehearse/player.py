@@ -9,14 +9,14 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
 
-from fencepost.rehearse import operator_requests
-from fencepost.rehearse.cluster import Cluster
-from fencepost.rehearse.cuts import Cuts, directions_of
+from fencepost.rehearse.cluster.cluster import Cluster
 from fencepost.rehearse.facts import Fact
-from fencepost.rehearse.holds import KILLING, Hold, Holds
+from fencepost.rehearse.faults import operator_requests
+from fencepost.rehearse.faults.cuts import Cuts, directions_of
+from fencepost.rehearse.faults.holds import KILLING, Hold, Holds
+from fencepost.rehearse.faults.triggers import Trigger
 from fencepost.rehearse.progress import Progress
 from fencepost.rehearse.script import OFFSETS_TOPIC, ZOOKEEPER, Latency, Step
-from fencepost.rehearse.triggers import Trigger
 
 # The program has checked that the outcome survives moving a step by this many seconds.
 LATE = 1.0

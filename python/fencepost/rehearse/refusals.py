@@ -5,10 +5,10 @@ from __future__ import annotations
 import os
 from collections.abc import Iterator
 
-from fencepost.rehearse.delay_line import TUN
-from fencepost.rehearse.distribution import numbers_of
+from fencepost.rehearse.faults.triggers import OBSERVABLE_FACTS, UNOBSERVABLE_STATES
+from fencepost.rehearse.machines.real.delay_line import TUN
+from fencepost.rehearse.releases.distribution import numbers_of
 from fencepost.rehearse.script import ZOOKEEPER, Script, Step, Target
-from fencepost.rehearse.triggers import OBSERVABLE_FACTS, UNOBSERVABLE_STATES
 
 OLDEST_SERVER = (2, 6)  # older brokers do not log when they become followers
 OLDEST_CLIENT = (2, 0)  # Clients.java calls poll(Duration)

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from fencepost.rehearse.distribution import numbers_of
 from fencepost.rehearse.facts import Fact
 from fencepost.rehearse.invariants.findings import Findings
+from fencepost.rehearse.releases.distribution import numbers_of
 from fencepost.rehearse.script import ZOOKEEPER, Script
 
 NAMES = ["controller-epoch-grows", "one-controller-per-epoch", "zombie-controller-writes-nothing", "stored-epochs-grow"]

@@ -6,7 +6,7 @@ from fencepost.rehearse.facts import Fact
 from fencepost.rehearse.invariants import controller, leaders, log_shape, quorum, records, recovery
 from fencepost.rehearse.invariants.findings import Findings
 from fencepost.rehearse.invariants.stored import Stored
-from fencepost.rehearse.metadata_log import METADATA_LOG
+from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
 from fencepost.rehearse.script import Script
 
 _NO_EXIT = "nothing-impossible"

@@ -5,7 +5,7 @@ from __future__ import annotations
 from fencepost.rehearse.facts import Fact
 from fencepost.rehearse.invariants.findings import Findings
 from fencepost.rehearse.invariants.stored import Entry, Stored
-from fencepost.rehearse.metadata_log import METADATA_LOG
+from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
 
 NAMES = ["epoch-order", "log-matching"]
 KRAFT_NAMES = ["metadata-log-matching"]

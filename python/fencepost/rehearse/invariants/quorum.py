@@ -7,7 +7,7 @@ from collections import defaultdict
 from fencepost.rehearse.facts import Fact
 from fencepost.rehearse.invariants.findings import Findings
 from fencepost.rehearse.invariants.stored import Entry, Stored
-from fencepost.rehearse.metadata_log import METADATA_LOG
+from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
 
 NAMES = [
     "one-quorum-leader-per-epoch",

@@ -12,7 +12,7 @@ from collections.abc import Collection, Iterable
 from fencepost.rehearse.facts import Fact
 from fencepost.rehearse.invariants.findings import Findings
 from fencepost.rehearse.invariants.stored import Stored
-from fencepost.rehearse.metadata_log import METADATA_LOG
+from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
 from fencepost.rehearse.script import Producer, split_partition
 
 NAMES = [

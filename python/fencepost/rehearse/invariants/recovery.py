@@ -9,7 +9,7 @@ from typing import NamedTuple
 from fencepost.rehearse.facts import Fact
 from fencepost.rehearse.invariants.findings import Findings
 from fencepost.rehearse.invariants.stored import Stored
-from fencepost.rehearse.metadata_log import METADATA_LOG
+from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
 from fencepost.rehearse.script import OFFSETS_TOPIC, ZOOKEEPER, Consumer, split_partition
 
 NAMES = ["partition-led", "isr-recovers", "writes-answered", "reads-progress"]

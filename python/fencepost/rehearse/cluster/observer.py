@@ -1,0 +1,56 @@
+"""Follows the files that the cluster writes, and keeps its State up to date."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from pathlib import Path
+
+from fencepost.rehearse.cluster.servers import Exit, Servers
+from fencepost.rehearse.cluster.settings import data_folder
+from fencepost.rehearse.cluster.state import State
+from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.kafka_files.metadata_log import MetadataFollower
+from fencepost.rehearse.kafka_files.node_log import node_facts
+from fencepost.rehearse.kafka_files.record_batches import Batch
+from fencepost.rehearse.kafka_files.text_log import GrowingFile
+from fencepost.rehearse.kafka_files.zookeeper_log import TransactionFollower
+from fencepost.rehearse.machines.contract import Clock
+from fencepost.rehearse.script import ZOOKEEPER, Script
+
+SAVED_METADATA = "metadata.bin"  # what the quorum or ZooKeeper has committed, in its own format
+
+
+class Observer:
+    def __init__(self, script: Script, servers: Servers, clock: Clock, logs: Path) -> None:
+        self.state = State(script)
+        self.facts: list[Fact] = []  # all so far
+        self.exits: list[Exit] = []
+        self.on_poll: Callable[[list[Fact]], None] | None = None  # gets the new facts, and wants to see every write
+        self._servers, self._clock = servers, clock
+        self._nodes = {server.name: GrowingFile(logs / f"{server.name}.log") for server in script.servers}
+        self._metadata: MetadataFollower | TransactionFollower
+        if script.is_kraft:
+            folders = {server.id: data_folder(server.name) for server in script.servers if server.is_controller}
+            voters = [server.id for server in script.servers if server.voter]
+            self._metadata = MetadataFollower(folders, voters, logs / SAVED_METADATA)
+        else:
+            self._metadata = TransactionFollower(data_folder(ZOOKEEPER), logs / SAVED_METADATA)
+
+    @property
+    def committed_batches(self) -> list[Batch]:
+        return self._metadata.batches if isinstance(self._metadata, MetadataFollower) else []
+
+    def poll(self) -> None:
+        exits, now = self._servers.exits(), self._clock.time()
+        facts = self._metadata.poll()
+        for name, log in self._nodes.items():
+            facts += node_facts(name, log.new_lines())
+        facts += [{"t": now, "node": each.name, "fact": "stopped"} for each in exits if each.was_told_to]
+        facts += [{"t": now, "node": each.name, "fact": "halted"} for each in exits if each.has_halted]
+        for fact in facts:
+            self.state.apply(fact)
+        self.state.set_running({name for name in self._nodes if self._servers.is_running(name)})
+        self.facts += facts
+        self.exits += exits
+        if self.on_poll is not None:
+            self.on_poll(facts)

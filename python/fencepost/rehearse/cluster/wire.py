@@ -1,0 +1,141 @@
+"""An operator's requests, sent to one chosen server.
+
+Kafka's tools need seconds to start, and their admin client may choose a broker that is cut off. These functions take
+milliseconds. Each returns Kafka's error code, where 0 means success, or raises OSError if the server does not answer.
+The layouts are those of Kafka's protocol guide, in versions that Kafka 2.6 to 4.4 accept.
+"""
+
+from __future__ import annotations
+
+import uuid
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from contextlib import closing
+
+from fencepost.rehearse.cluster.settings import CONTROLLER_LISTENER, CONTROLLER_PORT
+from fencepost.rehearse.cluster.storage import CLUSTER_ID
+from fencepost.rehearse.kafka_files.binary import Reader
+from fencepost.rehearse.kafka_files.zookeeper_log import OPERATOR_TIMEOUT_MS
+from fencepost.rehearse.machines.contract import Connection
+from fencepost.rehearse.script import Topic
+
+Connect = Callable[[float], Connection]  # opens a connection to the server, with a timeout in seconds
+
+NOT_LEADER_OR_FOLLOWER, NOT_CONTROLLER = 6, 41
+
+_TIMEOUT_MS = 60_000  # the admin client's default.api.timeout.ms
+_CREATE_TOPICS, _ELECT_LEADERS, _ALTER_CONFIGS, _REASSIGN, _ADD_VOTER, _REMOVE_VOTER = 19, 43, 44, 45, 80, 81
+_TOPIC_RESOURCE, _SET = 2, 0
+_NO_TAGS = b"\0"
+
+
+def _int(value: int, size: int = 4) -> bytes:
+    return value.to_bytes(size, "big", signed=True)
+
+
+def _text(text: str, size: int = 2) -> bytes:
+    return _int(len(text.encode()), size) + text.encode()
+
+
+def _array(items: Iterable[bytes]) -> bytes:
+    listed = list(items)
+    return _int(len(listed)) + b"".join(listed)
+
+
+def _compact(count: int) -> bytes:
+    rest, groups = count + 1, bytearray()
+    while rest >= 0x80:
+        groups.append(rest & 0x7F | 0x80)
+        rest >>= 7
+    return bytes([*groups, rest])
+
+
+def _compact_text(text: str) -> bytes:
+    return _compact(len(text.encode())) + text.encode()
+
+
+def _receive(connection: Connection, size: int) -> Reader:
+    data = b""
+    while len(data) < size:
+        part = connection.recv(size - len(data))
+        if not part:
+            raise ConnectionResetError("the server closed the connection")
+        data += part
+    return Reader(data)
+
+
+def _exchange(connection: Connection, message: bytes) -> Reader:
+    connection.sendall(_int(len(message)) + message)
+    return _receive(connection, _receive(connection, 4).integer(4))
+
+
+def _call(server: Connect, key: int, version: int, body: bytes, is_flexible: bool = False) -> Reader:
+    """Returns the response after its header and throttle_time_ms."""
+    tags = _NO_TAGS if is_flexible else b""
+    with closing(server(_TIMEOUT_MS / 1000)) as connection:
+        response = _exchange(connection, _int(key, 2) + _int(version, 2) + _int(1) + _text("fencepost") + tags + body)
+    response.take(4 + len(tags) + 4)
+    return response
+
+
+def create_topic(server: Connect, topic: Topic) -> int:
+    assignments = _array(_int(n) + _array(map(_int, replicas)) for n, replicas in enumerate(topic.assignment))
+    configs = _array(_text(key) + _text(value) for key, value in topic.config.items())
+    row = _text(topic.name) + _int(-1) + _int(-1, 2) + assignments + configs
+    response = _call(server, _CREATE_TOPICS, 3, _array([row]) + _int(_TIMEOUT_MS) + _int(False, 1))
+    response.take(4)
+    response.sized(2)
+    return response.integer(2)
+
+
+def elect(server: Connect, topic: str, partition: int, is_unclean: bool) -> int:
+    body = _int(is_unclean, 1) + _array([_text(topic) + _array([_int(partition)])]) + _int(_TIMEOUT_MS)
+    response = _call(server, _ELECT_LEADERS, 1, body)
+    if (error := response.integer(2)) or response.integer(4) == 0:
+        return error
+    response.sized(2)
+    response.take(8)
+    return response.integer(2)
+
+
+def alter_config(server: Connect, topic: str, config: Mapping[str, str]) -> int:
+    changes = _array(_text(key) + _int(_SET, 1) + _text(value) for key, value in config.items())
+    body = _array([_int(_TOPIC_RESOURCE, 1) + _text(topic) + changes]) + _int(False, 1)
+    response = _call(server, _ALTER_CONFIGS, 0, body)
+    response.take(4)
+    return response.integer(2)
+
+
+def reassign(server: Connect, topic: str, partition: int, replicas: Sequence[int]) -> int:
+    row = _int(partition) + _compact(len(replicas)) + b"".join(map(_int, replicas))
+    body = _int(_TIMEOUT_MS) + _compact(1) + _compact_text(topic) + _compact(1) + row + _NO_TAGS * 3
+    response = _call(server, _REASSIGN, 0, body, is_flexible=True)
+    error = response.integer(2)
+    response.compact_text()
+    if error or response.compact_count() == 0:
+        return error
+    response.compact_text()
+    response.compact_count()
+    response.take(4)
+    return response.integer(2)
+
+
+def add_voter(server: Connect, node_id: int, directory_id: uuid.UUID, host: str) -> int:
+    listener = _compact_text(CONTROLLER_LISTENER) + _compact_text(host) + _int(CONTROLLER_PORT, 2) + _NO_TAGS
+    body = _compact_text(CLUSTER_ID) + _int(_TIMEOUT_MS) + _int(node_id) + directory_id.bytes + _compact(1) + listener
+    return _call(server, _ADD_VOTER, 0, body + _NO_TAGS, is_flexible=True).integer(2)
+
+
+def remove_voter(server: Connect, node_id: int, directory_id: uuid.UUID) -> int:
+    body = _compact_text(CLUSTER_ID) + _int(node_id) + directory_id.bytes + _NO_TAGS
+    return _call(server, _REMOVE_VOTER, 0, body, is_flexible=True).integer(2)
+
+
+def delete_controller_znode(zookeeper: Connect) -> int:
+    """Returns ZooKeeper's error code. The layouts are those of zookeeper.jute."""
+    delete, close_session, any_version = 2, -11, -1
+    with closing(zookeeper(_TIMEOUT_MS / 1000)) as connection:
+        _exchange(connection, _int(0) + _int(0, 8) + _int(OPERATOR_TIMEOUT_MS) + _int(0, 8) + _int(16) + bytes(16))
+        response = _exchange(connection, _int(1) + _int(delete) + _text("/controller", 4) + _int(any_version))
+        _exchange(connection, _int(2) + _int(close_session))
+    response.take(4 + 8)
+    return response.integer(4)

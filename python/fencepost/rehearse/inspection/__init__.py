@@ -1,0 +1,1 @@
+"""Collects the facts of a virtual play that the invariants need."""

@@ -1,0 +1,236 @@
+"""Turns the metadata log of KRaft into facts. The layouts are those of the schemas in Kafka's metadata module."""
+
+from __future__ import annotations
+
+import errno
+from collections.abc import Iterator, Mapping, Sequence
+from pathlib import Path
+
+from fencepost.rehearse.errors import RehearsalError
+from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.kafka_files.binary import Reader
+from fencepost.rehearse.kafka_files.record_batches import Batch, LogTail
+
+METADATA_LOG = "__cluster_metadata-0"
+
+_LEADER_CHANGE, _KRAFT_VOTERS = 2, 6  # types of control records
+_REGISTER_BROKER, _UNREGISTER_BROKER, _TOPIC, _PARTITION, _PARTITION_CHANGE = 0, 1, 2, 3, 5
+_FENCE_BROKER, _UNFENCE_BROKER, _BROKER_CHANGE = 7, 8, 17
+# The newest version of each record whose layout is known to begin as this module reads it.
+_NEWEST = {
+    _REGISTER_BROKER: 4,
+    _UNREGISTER_BROKER: 0,
+    _TOPIC: 0,
+    _PARTITION: 2,
+    _PARTITION_CHANGE: 2,
+    _FENCE_BROKER: 0,
+    _UNFENCE_BROKER: 0,
+    _BROKER_CHANGE: 3,
+}
+_UUID = 16
+_NO_LEADER_CHANGE = -2
+
+
+def _registration(body: Reader, version: int) -> Fact:
+    broker = body.integer(4)
+    body.take(_UUID + (1 if version >= 2 else 0))  # the incarnation, and whether it migrates from ZooKeeper
+    broker_epoch = body.integer(8)
+    for texts in (2, 1):  # endpoints, then features: each has texts and two 16-bit numbers
+        for _ in range(body.compact_count()):
+            for _ in range(texts):
+                body.compact_text()
+            body.take(4)
+            body.tagged_fields()
+    body.compact_text()  # the rack
+    return {"fact": "broker_registered", "broker": broker, "broker_epoch": broker_epoch, "fenced": body.integer(1) == 1}
+
+
+def _broker_changes(kind: int, body: Reader) -> Iterator[Fact]:
+    fact: Fact = {"fact": "broker_changed", "broker": body.integer(4), "broker_epoch": body.integer(8)}
+    if kind == _UNREGISTER_BROKER:
+        yield {**fact, "fact": "broker_unregistered"}
+    elif kind != _BROKER_CHANGE:
+        yield {**fact, "fenced": kind == _FENCE_BROKER}
+    else:
+        tags = body.tagged_fields()
+        flags = {
+            key: tags[tag].integer(1) for tag, key in enumerate(("fenced", "in_controlled_shutdown")) if tag in tags
+        }
+        changes = {key: value == 1 for key, value in flags.items() if value != 0}
+        if changes:  # other changes concern log directories
+            yield {**fact, **changes}
+
+
+def _voters(body: Reader) -> list[int]:
+    voters = []
+    for _ in range(body.compact_count()):
+        voters.append(body.integer(4))
+        body.take(_UUID)
+        for _ in range(body.compact_count()):  # endpoints
+            body.compact_text()
+            body.compact_text()
+            body.take(2)
+            body.tagged_fields()
+        body.take(4)  # the supported range of kraft.version
+        body.tagged_fields()
+        body.tagged_fields()
+    return voters
+
+
+def _control_body(batch: Batch, kind: int) -> Reader | None:
+    records = batch.records() if batch.is_control else []
+    return next((Reader(each.value) for each in records if int.from_bytes(each.key[2:4], "big") == kind), None)
+
+
+def election_in(batch: Batch) -> Fact | None:
+    """The leader and the voters that elected it, if this is the first batch of an epoch."""
+    body = _control_body(batch, _LEADER_CHANGE)
+    if body is None:
+        return None
+    version, leader = body.integer(2), body.integer(4)
+    voters: list[int] = []
+    granted: list[int] = []
+    for ids in (voters, granted):
+        for _ in range(body.compact_count()):
+            ids.append(body.integer(4))
+            body.take(_UUID if version >= 1 else 0)
+            body.tagged_fields()
+    return {"leader": leader, "granted": granted}
+
+
+class MetadataDecoder:
+    """Takes the committed batches in order, from offset 0."""
+
+    def __init__(self, shows_eligibility: bool = False) -> None:
+        """The format of recordings has no eligible leader replicas."""
+        self._shows_eligibility = shows_eligibility
+        self._topics: dict[bytes, str] = {}
+        self._partitions: dict[str, Fact] = {}
+
+    def facts_of(self, batch: Batch) -> Iterator[Fact]:
+        for record in batch.records():
+            body = Reader(record.value)
+            facts = self._control(Reader(record.key), body) if batch.is_control else self._metadata(body)
+            for fact in facts:
+                yield {"t": record.time, "offset": record.offset, "raft_epoch": batch.leader_epoch, **fact}
+
+    def _control(self, key: Reader, body: Reader) -> Iterator[Fact]:
+        key.take(2)
+        kind = key.integer(2)
+        body.take(2)
+        if kind == _LEADER_CHANGE:
+            yield {"fact": "leader_change", "leader": body.integer(4)}
+        elif kind == _KRAFT_VOTERS:
+            yield {"fact": "voters_changed", "voters": _voters(body)}
+
+    def _metadata(self, body: Reader) -> Iterator[Fact]:
+        _, kind, version = (body.unsigned_varint() for _ in range(3))
+        if kind not in _NEWEST:
+            return
+        if version > _NEWEST[kind]:
+            raise RehearsalError(f"the metadata log has version {version} of record type {kind}, which is unknown")
+        if kind == _REGISTER_BROKER:
+            yield _registration(body, version)
+        elif kind == _TOPIC:
+            name = body.compact_text()
+            self._topics[body.take(_UUID)] = name
+            yield {"fact": "topic_created", "topic": name}
+        elif kind in (_PARTITION, _PARTITION_CHANGE):
+            number = body.integer(4)
+            partition = f"{self._topics[body.take(_UUID)]}-{number}"
+            yield from self._created(partition, body) if kind == _PARTITION else self._changed(partition, body)
+        else:
+            yield from _broker_changes(kind, body)
+
+    def _created(self, partition: str, body: Reader) -> Iterator[Fact]:
+        replicas, isr, _removing, _adding = (body.compact_ids() for _ in range(4))
+        numbers = {key: body.integer(4) for key in ("leader", "leader_epoch", "partition_epoch")}
+        state = {"fact": "partition_state", "partition": partition, **numbers, "isr": isr, "replicas": replicas}
+        self._partitions[partition] = state
+        yield state
+
+    def _changed(self, partition: str, body: Reader) -> Iterator[Fact]:
+        tags = body.tagged_fields()
+        state = self._partitions[partition] = dict(self._partitions[partition])
+        state["partition_epoch"] += 1
+        if 0 in tags:
+            state["isr"] = [node for node in tags[0].compact_ids() if node >= 0]  # Kafka 4.0 can store [-1]
+        if 1 in tags and (leader := tags[1].integer(4)) != _NO_LEADER_CHANGE:
+            state.update(leader=leader, leader_epoch=state["leader_epoch"] + 1)
+        if 2 in tags:
+            state["replicas"] = tags[2].compact_ids()
+        if self._shows_eligibility:
+            state["is_recovering"] = 5 in tags and tags[5].integer(1) == 1
+            state.update(
+                {key: tags[tag].compact_ids() for tag, key in ((6, "eligible"), (7, "last_known")) if tag in tags}
+            )
+        yield state
+        if tags.keys() & {2, 3, 4}:  # the replicas, or those that are being removed or added
+            yield {"fact": "assignment_changed", "partition": partition, "replicas": state["replicas"]}
+
+
+def _newest(logs: Sequence[Sequence[Batch]]) -> Sequence[Batch]:
+    return max(logs, key=lambda log: (log[-1].leader_epoch, log[-1].end_offset) if log else (0, 0))
+
+
+def committed_batches(logs: Sequence[Sequence[Batch]], start: int) -> list[Batch]:
+    """The batches from offset `start` on that are certainly committed, given the log of each voter.
+
+    Raft commits a batch of the newest epoch once a majority has it, and with it all earlier batches."""
+    newest = _newest(logs)
+    if not newest:
+        return []
+    epoch = newest[-1].leader_epoch
+    ends = sorted((log[-1].end_offset if log and log[-1].leader_epoch == epoch else 0 for log in logs), reverse=True)
+    return [batch for batch in newest if batch.base_offset >= start and batch.end_offset <= ends[len(logs) // 2]]
+
+
+class MetadataFollower:
+    """Follows the disks of the controllers, and saves each batch when it is committed.
+
+    The saved log is complete, even if the controllers later delete segments or lose their disks."""
+
+    def __init__(self, data_folders: Mapping[int, Path], voters: Sequence[int], saved: Path) -> None:
+        self._tails = {node: LogTail(folder / METADATA_LOG) for node, folder in data_folders.items()}
+        self._voters, self._saved = voters, saved
+        self._logs: dict[int, list[Batch]] = {}
+        self._end_offset = 0
+        self._decoder = MetadataDecoder(shows_eligibility=True)
+        self.batches: list[Batch] = []  # all committed ones
+
+    def _log_of(self, node: int) -> list[Batch]:
+        try:
+            self._logs[node] = self._tails[node].read(self._end_offset)
+        except OSError as error:
+            if error.errno != errno.EIO:  # a failed disk keeps what it had
+                raise
+        return self._logs[node]
+
+    def _newly_committed(self) -> list[Batch]:
+        logs = [self._log_of(node) for node in self._voters]
+        committed = committed_batches(logs, self._end_offset)
+        # A change of the voters needs only a majority of the new voters.
+        for batch in (each for each in _newest(logs) if not committed and each.base_offset >= self._end_offset):
+            body = _control_body(batch, _KRAFT_VOTERS)
+            if body is not None:
+                body.take(2)
+                by_new_voters = committed_batches([self._log_of(node) for node in _voters(body)], self._end_offset)
+                return by_new_voters if batch in by_new_voters else []
+        return committed
+
+    def poll(self) -> list[Fact]:
+        facts: list[Fact] = []
+        for batch in self._newly_committed():
+            if batch.base_offset != self._end_offset:
+                raise RehearsalError(f"the controllers deleted offset {self._end_offset} before it could be recorded")
+            self._end_offset = batch.end_offset
+            self.batches.append(batch)
+            with self._saved.open("ab") as saved:
+                saved.write(batch.data)
+            committed = list(self._decoder.facts_of(batch))
+            facts += committed
+            changes = [fact["voters"] for fact in committed if "voters" in fact]
+            if changes:  # the new voters decide about the later batches
+                self._voters = changes[-1]
+                return facts + self.poll()
+        return facts

@@ -1,0 +1,71 @@
+"""Prepares, starts and ends the JVM of a play."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import shutil
+import sys
+import tempfile
+from collections.abc import Iterable, Iterator, Sequence
+from functools import partial
+from pathlib import Path
+
+from fencepost.rehearse.errors import UnavailableError
+from fencepost.rehearse.machines.virtual.driver import Driver
+from fencepost.rehearse.machines.virtual.jdk import Jdk, find_jdk, installed_homes
+from fencepost.rehearse.machines.virtual.machine import VirtualMachine
+from fencepost.rehearse.machines.virtual.runtime import Program, archive_classes, program_for, runtime_for
+from fencepost.rehearse.releases.distribution import Kafka, is_cached
+from fencepost.rehearse.releases.java import CLIENTS_SOURCE, PROPERTY_OPTIONS, client_jars, compile_clients
+
+_LOADED_CLASSES = Path("loaded-classes.txt")
+_OPTIONS = [
+    *PROPERTY_OPTIONS,
+    f"-XX:DumpLoadedClassList={_LOADED_CLASSES}",
+    "-Dlog4j2.shutdownHookEnabled=false",  # all processes share the logger, so the first exit must not stop it
+]
+
+
+def require_tools(versions: Iterable[str]) -> None:
+    """Raises UnavailableError unless there is a JDK, and a way to get these versions of Kafka."""
+    jdk = find_jdk(installed_homes())
+    if jdk.passed_over:
+        print(f"--virtual does not support {jdk.passed_over[0]}, and uses {jdk.home} instead", file=sys.stderr)
+    if not all(map(is_cached, versions)) and shutil.which("mvn") is None:
+        raise UnavailableError(
+            "this machine lacks mvn, which fetches Kafka; on Debian or Ubuntu, run: sudo apt-get install maven; "
+            "or download Kafka, and name its folder with --kafka-home"
+        )
+
+
+@contextlib.contextmanager
+def _temporary_working_directory() -> Iterator[None]:
+    before = Path.cwd()
+    with tempfile.TemporaryDirectory(prefix="fencepost-") as folder:
+        os.chdir(folder)
+        try:
+            yield
+        finally:
+            os.chdir(before)
+
+
+@contextlib.contextmanager
+def launched(jdk: Jdk, servers: Kafka, hosts: Sequence[str], seed: int, log: Path) -> Iterator[VirtualMachine]:
+    """Changes to an empty working directory for the time of the play."""
+    # Java takes the encoding of file names, and the language of the system's errors, from the locale.
+    os.environ["LC_ALL"] = "en_US.UTF-8" if sys.platform == "darwin" else "C.UTF-8"
+    runtime = runtime_for(jdk)
+
+    def program_of(kafka: Kafka) -> Program:
+        entries, sources = [*kafka.own_classes, *kafka.jars], [CLIENTS_SOURCE, *client_jars(servers)]
+        compile_into = partial(compile_clients, jdk.tool("javac"), servers)
+        return program_for(runtime, f"Kafka {kafka.release}", entries, sources, compile_into)
+
+    program = program_of(servers)
+    with _temporary_working_directory(), contextlib.closing(Driver(program, seed, log, _OPTIONS)) as driver:
+        yield VirtualMachine(
+            driver, seed, hosts, lambda kafka: "" if kafka == servers else program_of(kafka).class_path
+        )
+        driver.finish()
+        archive_classes(program, _LOADED_CLASSES)

@@ -1,0 +1,1 @@
+"""Finds the jars of Kafka, and says how Java runs them."""

@@ -1,0 +1,1 @@
+"""Runs the clients, and reads their output."""

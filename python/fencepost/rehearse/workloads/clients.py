@@ -1,0 +1,130 @@
+"""Runs the producers and consumers. Clients that no fault separates share one host and one process."""
+
+from __future__ import annotations
+
+import json
+import signal
+import sys
+from collections.abc import Callable, Mapping
+from functools import partial
+from pathlib import Path
+
+from fencepost.rehearse.cluster.settings import BROKER_PORT
+from fencepost.rehearse.machines.contract import Machine, Process
+from fencepost.rehearse.releases.distribution import Kafka, confluent_kafka_folder
+from fencepost.rehearse.releases.java import properties_text
+from fencepost.rehearse.script import Consumer, Producer, Script, Target
+
+
+def client_id(script: Script, name: str) -> str:
+    """A name that is safe in file names and log lines: "client-1" for the first producer, and so on."""
+    return f"client-{[client.name for client in script.clients].index(name) + 1}"
+
+
+def hosts_of_clients(script: Script) -> dict[str, str]:
+    """The host of each client, by the client's name."""
+    sides = [side for step in script.steps for side in (step.sources, step.to)]
+    hosts: dict[object, str] = {}
+
+    def host_of(client: Producer | Consumer) -> str:
+        distances = (
+            (row.destination, row.by_us, row.jitter_us) for row in script.latencies if row.source == client.name
+        )
+        is_hit = any(Target(node=client.name) in step.who for step in script.steps)
+        key = (
+            is_hit and client.name,
+            client.library,
+            client.version,
+            *(Target(node=client.name) in side for side in sides),
+            *distances,
+        )
+        return hosts.setdefault(key, f"clients-{len(hosts) + 1}")
+
+    return {client.name: host_of(client) for client in script.clients}
+
+
+def _task_of(script: Script, client: Producer | Consumer) -> dict[str, object]:
+    task: dict[str, object] = {"topic": client.topic, "start_ms": client.start_ms}
+    if isinstance(client, Consumer):
+        count = next(len(topic.assignment) for topic in script.topics if topic.name == client.topic)
+        seek = {} if client.seek is None else {"seek": client.seek}
+        return {**task, "partitions": ",".join(map(str, range(count))), "subscribes": int(client.subscribes), **seek}
+    return {
+        **task,
+        "number": script.producers.index(client),
+        "count": client.count,
+        "burst": client.burst,
+        "interval_us": client.interval_us,
+        "value_bytes": client.value_bytes,
+        "partitions": ",".join(map(str, client.partitions)),
+    }
+
+
+class Clients:
+    def __init__(self, script: Script, releases: Mapping[str | None, Kafka], machine: Machine, logs: Path) -> None:
+        """Starts the JVMs, which then wait for `begin`. `releases` has the jars by a client's version."""
+        self._processes: dict[str, Process] = {}  # by host
+        self._hosts, self._logs, self._zero = hosts_of_clients(script), logs, 0.0
+        self._starts: dict[str, Callable[[Path], Process]] = {}
+        self._outputs = [logs / f"{client_id(script, client.name)}.txt" for client in script.clients]
+        brokers = ",".join(f"{machine.network.addresses[s.name]}:{BROKER_PORT}" for s in script.servers if s.is_broker)
+        for client, output in zip(script.clients, self._outputs):
+            name = client_id(script, client.name)
+            settings = {**client.config, "bootstrap.servers": brokers, "client.id": name}
+            task = {**_task_of(script, client), "output": str(output)}
+            if client.library == "java":
+                Path(f"{name}.properties").write_text(properties_text(settings))
+                Path(f"{name}.task").write_text(properties_text(task))
+            else:
+                Path(f"{name}.json").write_text(json.dumps({"settings": settings, **task}))
+        for host in dict.fromkeys(self._hosts.values()):
+            there = [client for client in script.clients if self._hosts[client.name] == host]
+            names = [client_id(script, client.name) for client in there]
+            if there[0].library == "java":
+                self._starts[host] = partial(machine.start_java, host, releases[there[0].version], "Clients", names)
+            else:
+                program = str(Path(__file__).absolute().with_name("librdkafka_clients.py"))
+                command = [sys.executable, "-I", "-B", program, str(confluent_kafka_folder()), *names]
+                self._starts[host] = partial(machine.start_program, host, command)
+            self._launch(host)
+
+    def _launch(self, host: str) -> None:
+        self._processes[host] = self._starts[host](self._logs / f"{host}.log")
+
+    def _release(self, process: Process) -> None:
+        process.give_input(f"{round(self._zero * 1000)}\n".encode())
+
+    def are_ready(self) -> bool:
+        return all(output.exists() for output in self._outputs)
+
+    def have_failed(self) -> bool:
+        return any(process.poll() not in (None, 0) for process in self._processes.values())
+
+    def begin(self, zero: float) -> None:
+        """`zero` is the wall-clock time of the scenario's 0, in seconds."""
+        self._zero = zero
+        for process in self._processes.values():
+            self._release(process)
+
+    def inject(self, what: str, consumers: list[str]) -> list[str]:
+        """Crashes, starts, pauses or resumes consumers, and returns those that it has changed."""
+        hit = []
+        for name in consumers:
+            process = self._processes[self._hosts[name]]
+            is_running = process.has_input
+            if what == "crash" and is_running:
+                process.send_signal(signal.SIGKILL)
+                process.wait()
+                self._launch(self._hosts[name])  # the next process waits, so that its start takes no time
+                hit.append(name)
+            elif what == "start" and not is_running:
+                self._release(process)
+                hit.append(name)
+            elif what in ("pause", "resume") and is_running:
+                process.send_signal(signal.SIGSTOP if what == "pause" else signal.SIGCONT)
+                hit.append(name)
+        return hit
+
+    def end(self) -> None:
+        for process in self._processes.values():
+            process.send_signal(signal.SIGKILL)
