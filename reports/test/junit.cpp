@@ -75,11 +75,15 @@ JunitCase case_of_failed(const TestedScenario& scenario) {
 // What the text says of it: how much was judged, and which losses nobody expected.
 std::string output_of(const TestedScenario& scenario) {
   std::string text = fmt::format("{}  {}", word_of(scenario), figures_of(scenario));
-  if (!scenario.is_bad()) text += " · " + scenario.assumptions;  // later lines are warnings to pytest
+  // The pytest plugin warns of every later line, and a scenario's own settings are no reason to fail `-W error`.
+  if (!scenario.is_bad()) text += " · " + scenario.assumptions;
+  for (const std::string& note : scenario.notes) text += " · " + note;
   if (const std::string loss = loss_text(scenario); !loss.empty()) {
     text += "\n" + loss + (scenario.why_lost.empty() ? "" : "\nwhy: " + scenario.why_lost);
   }
-  for (const std::string& caveat : scenario.summary.caveats) text += "\n" + caveat;
+  for (const std::string& caveat : scenario.summary.caveats) {
+    if (std::ranges::count(scenario.notes, caveat) == 0) text += "\n" + caveat;
+  }
   for (const FileProblem& problem : scenario.problems) {
     if (problem.is_warning) text += "\n" + problem.text;
   }

@@ -148,7 +148,7 @@ void add_summary(TestedScenario& scenario, const sim::Plan& plan, sim::Summary s
     scenario.harm_text = joined(harms_in_brief(plan, summary.worst, lost_with_reason(summary.worst)), " · ");
   // A test of Kafka has its own notes about races.
   for (const std::string& line : scenario.kafka ? note_lines(plan) : answer_notes(plan, worst_harms_of(summary)))
-    summary.caveats.insert("note: " + line);
+    summary.caveats.insert(scenario.notes.emplace_back("note: " + line));
   // Entries may share a line, and the plan has them in the order of the file.
   std::map<Subject, std::multimap<std::int32_t, std::int32_t>> unused;
   unused[Subject::expectation].insert(places.expectations.begin(), places.expectations.end());

@@ -42,6 +42,7 @@ struct TestedScenario {
   sim::Summary summary{};
   std::vector<std::int32_t> columns{};  // by Summary::checks, from 1; 0 or missing: unknown
   std::string title{}, assumptions{};
+  std::vector<std::string> notes{};                 // those caveats of the summary that follow from the settings alone
   std::vector<std::string> dropped_expectations{};  // by --mode
   std::string harm_text{};                          // of the worst run
   bool expects_harms = false;                       // only then does the text show the spread
