@@ -160,7 +160,8 @@ std::string comparison_notes(const Comparison& comparison) {
             fmt::format("note: {} has weaker durability settings than {}, so other failures can lose more records",
                         name_of_column(comparison, weak), name_of_column(comparison, strong)));
     }
-    for (const std::string& line : note_lines(*mode.plan)) caveats.insert("note: " + one_line(line));
+    for (const std::string& line : answer_notes(*mode.plan, worst_harms_of(mode.shown)))
+      caveats.insert("note: " + one_line(line));
     if (const std::string unplaced = unplaced_text(*mode.plan); !unplaced.empty()) caveats.insert("note: " + unplaced);
     caveats.insert(mode.shown.caveats.begin(), mode.shown.caveats.end());
   }

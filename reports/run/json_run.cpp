@@ -1,5 +1,7 @@
 #include "reports/run/json_run.h"
 
+#include <algorithm>
+#include <iterator>
 #include "model/text.h"
 #include "reports/run/assumptions.h"
 #include "reports/run/client_summary.h"
@@ -9,6 +11,7 @@
 #include "reports/run/invariants.h"
 #include "reports/run/limits.h"
 #include "reports/run/session_words.h"
+#include "reports/run/settings.h"
 #include "reports/story/fault_words.h"
 #include "reports/story/outage_words.h"
 #include "reports/text/json_writer.h"
@@ -137,8 +140,8 @@ void write_run(JsonWriter& json, const JsonRun& run) {
   write_expectations(json, plan, outcome);
   json.list("dropped_expectations", plan.notes.dropped_expectations);
   json.member("assumptions", assumptions_sentence(plan));
-  std::vector<std::string> notes = permitted_harm_notes(plan, outcome.impact.harms);
-  notes.insert(notes.begin(), plan.notes.sentences.begin(), plan.notes.sentences.end());
+  std::vector<std::string> notes = setting_notes(plan);
+  std::ranges::move(permitted_harm_notes(plan, outcome.impact.harms), std::back_inserter(notes));
   json.list("notes", notes);
   json.list("not_understood", plan.origins.not_understood);
   write_invariants(json, plan, outcome);

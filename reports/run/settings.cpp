@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <concepts>
+#include <iterator>
 #include <map>
 #include <type_traits>
 #include <utility>
@@ -284,6 +285,16 @@ std::string consumer_text(const sim::Plan& plan, const model::ConsumerConfig& co
   return text;
 }
 
+std::vector<std::string> setting_notes(const sim::Plan& plan) {
+  std::vector<std::string> lines = plan.notes.sentences;
+  if (const auto& quorum = plan.config.quorum;
+      plan.config.is_kraft() && quorum.broker_heartbeat_interval >= quorum.broker_session_timeout)
+    lines.push_back(fmt::format(
+        "broker.heartbeat.interval.ms={} is not below broker.session.timeout.ms={}, so healthy brokers are fenced",
+        quorum.broker_heartbeat_interval.us / 1'000, quorum.broker_session_timeout.us / 1'000));
+  return lines;
+}
+
 std::vector<std::string> note_lines(const sim::Plan& plan) {
   std::vector<std::string> lines;
   lines.reserve(plan.origins.not_understood.size());
@@ -291,12 +302,7 @@ std::vector<std::string> note_lines(const sim::Plan& plan) {
   // The title of a sample says which partitions have no clients, or do not exist. An answer has no title.
   if (plan.origins.samples_clients && !plan.title.empty() && !plan.title.ends_with("every topic"))
     lines.push_back(plan.title);
-  lines.insert(lines.end(), plan.notes.sentences.begin(), plan.notes.sentences.end());
-  if (const auto& quorum = plan.config.quorum;
-      plan.config.is_kraft() && quorum.broker_heartbeat_interval >= quorum.broker_session_timeout)
-    lines.push_back(fmt::format(
-        "broker.heartbeat.interval.ms={} is not below broker.session.timeout.ms={}, so healthy brokers are fenced",
-        quorum.broker_heartbeat_interval.us / 1'000, quorum.broker_session_timeout.us / 1'000));
+  std::ranges::move(setting_notes(plan), std::back_inserter(lines));
   if (const auto& dropped = plan.notes.dropped_expectations; !dropped.empty())
     lines.push_back(fmt::format("{} dropped in {} mode: {}", counted(std::ssize(dropped), "expectation"), plan.mode,
                                 joined(dropped, "; ")));

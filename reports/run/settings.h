@@ -38,7 +38,9 @@ std::vector<std::string> data_texts(const sim::Plan& plan);
 // "t", "t-3", "t by 100 keys"
 std::string destination_text(const model::ClusterConfig& config, const model::ProducerConfig& producer);
 
-// Returns a line for each of Plan::notes, and one line that names the dropped expectations.
+// Returns the sentences of Plan::notes, and a warning of settings that contradict each other.
+std::vector<std::string> setting_notes(const sim::Plan& plan);
+// Returns those notes, the inputs that were not understood, and one line that names the dropped expectations.
 std::vector<std::string> note_lines(const sim::Plan& plan);
 // Says which controllers, or ZooKeeper, are in no rack although the brokers are. May be empty.
 std::string unplaced_text(const sim::Plan& plan);

@@ -40,6 +40,10 @@ def test_notes():
         has(ask(PLACE, f"{command} {question}"), "the default cluster has min.insync.replicas=1 instead of 2")
     ask(PLACE, f"test {question} --summary summary.md")
     has(PLACE.read("summary.md"), "instead of 2")
+    question = "--rate 2/s --set broker.heartbeat.interval.ms=10000 --fault 'crash b1 at 10s'"
+    for command in ("run", "run --format json"):
+        has(ask(PLACE, f"{command} {question}"), "so healthy brokers are fenced")
+    has(ask(PLACE, "compare --rate 1/s --acks 1 --fault 'crash b1 at 10.5s' --seeds 1:2"), "with acks=1")
 
 
 def test_permitted_harms():
