@@ -105,6 +105,7 @@ reports_sources = with_nodes + with_rules + files(
   'search/coverage.cpp',
   'search/search_report.cpp',
   'state/page_columns.cpp',
+  'story/change_words.cpp',
   'story/fault_words.cpp',
   'story/folding.cpp',
   'story/narrate.cpp',

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "reports/story/change_words.h"
 #include "reports/story/fault_words.h"
 #include "reports/story/plain_faults.h"
 #include "reports/story/start_words.h"
@@ -238,7 +239,7 @@ void Narrator::tell_first_controller(sim::Time at) {
                         "<who> is the first to create /controller in ZooKeeper, so *<who> is the controller*."}};
   if (config_.is_kraft()) {
     const bool is_alone = config_.voters.size() == 1;
-    draft.what = fmt::format("leads the metadata quorum, epoch {}{}", epoch_, following());
+    draft.what = fmt::format("{}, epoch {}{}", kLeadsQuorum, epoch_, following());
     draft.why = is_alone ? "it is the only voter" : "became a candidate because the new quorum had no leader";
     draft.plain = {"<who> is the active controller",
                    is_alone ? "<who> is the only voter, so it elects itself and *becomes the active controller*."

@@ -324,9 +324,6 @@ class Narrator {
   std::string reason(model::PartitionId partition, const model::PartitionState& before,
                      const model::PartitionState& after) const;
   std::string needlessness(const sim::Fault& fault) const;
-  std::string isr_change(const model::Replicas& before, const model::Replicas& after) const;
-  std::string change_in_common(const std::optional<model::PartitionState>& before, const model::PartitionState& after,
-                               bool is_unclean) const;
   std::string lag_text(const model::Replicas& lagging, model::NodeId leader) const;
   bool was_wiped(model::NodeId node, sim::Time since) const;  // from then until now
   bool was_controller(model::NodeId node) const;

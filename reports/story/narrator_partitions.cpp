@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/rules/rules.h"
+#include "reports/story/change_words.h"
 #include "reports/story/narrator.h"
 #include "reports/text/words.h"
 
@@ -235,36 +236,6 @@ void Narrator::word_change(Draft& draft, PartitionId partition, const model::Par
   draft.plain_alike = Wording("the ISR changes", "*The ISR<of> changes*.");
 }
 
-// "isr without b1": only the difference. Empty: there is none.
-std::string Narrator::isr_change(const model::Replicas& before, const model::Replicas& after) const {
-  model::Replicas gone, come;
-  for (const NodeId node : before) {
-    if (!after.contains(node)) gone.push_back(node);
-  }
-  for (const NodeId node : after) {
-    if (!before.contains(node)) come.push_back(node);
-  }
-  std::vector<std::string> parts;
-  if (!gone.empty()) parts.push_back("isr without " + names(gone));
-  if (!come.empty()) parts.push_back("isr with " + names(come));
-  return joined(parts, ", ");
-}
-
-// What many partitions with the same change have in common. Draft::nodes are their leaders.
-std::string Narrator::change_in_common(const std::optional<model::PartitionState>& before,
-                                       const model::PartitionState& after, bool is_unclean) const {
-  std::vector<std::string> parts;
-  const bool only_isr = before && before->leader == after.leader && before->leader_epoch == after.leader_epoch;
-  if (after.leader == model::kNoNode) {
-    parts.push_back("no leader");
-  } else if (!only_isr) {
-    parts.push_back(fmt::format("{}leader {}", is_unclean ? "UNCLEAN " : "", kNodes));
-  }
-  const std::string isr = before ? isr_change(before->isr, after.isr) : "";
-  if (!isr.empty()) parts.push_back(isr);
-  return joined(parts, " · ");
-}
-
 void Narrator::operator()(const model::PartitionStateChanged& f) {
   std::optional<model::PartitionState>& known = partitions_[model::index(f.partition)].state;
   const std::optional<model::PartitionState> before = std::exchange(known, f.state);
@@ -274,11 +245,8 @@ void Narrator::operator()(const model::PartitionStateChanged& f) {
   }
   if (config_.is_kraft() && before) tell_causes(*before, f.state);
   if (before && *before == f.state) return;  // the new state only says where a log is
-  const bool only_isr = before && before->leader == f.state.leader && before->leader_epoch == f.state.leader_epoch;
-  const std::string leader = f.state.leader == model::kNoNode ? "no leader" : "leader " + name(f.state.leader);
-  std::string what =
-      only_isr ? "isr " + names(f.state.isr)
-               : fmt::format("{} · leader epoch {} · isr {}", leader, f.state.leader_epoch, names(f.state.isr));
+  const bool only_isr = changes_only_isr(before, f.state);
+  std::string what = partition_change_text(before, f.state, config_);
   // One record may change both, which are told one after the other.
   const auto* elr = index_ + 1 < facts_.size() ? std::get_if<model::ElrChanged>(&facts_[index_ + 1].fact) : nullptr;
   if (elr != nullptr && elr->partition == f.partition) {
@@ -295,7 +263,7 @@ void Narrator::operator()(const model::PartitionStateChanged& f) {
               .nodes = only_isr || !is_led ? std::vector<std::string>{} : std::vector{name(f.state.leader)},
               .what = what,
               .why = why,
-              .alike = change_in_common(before, f.state, is_unclean),
+              .alike = change_in_common(before, f.state, is_unclean, config_),
               .ink = is_unclean || !is_led ? Ink::red : Ink::plain,
               .plain = is_led ? Wording("<nodes> [n:is|are] elected",
                                         "The controller *chooses <nodes> as the first [n:leader|leaders]*<of>.")

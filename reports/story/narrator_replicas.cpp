@@ -7,6 +7,7 @@
 
 #include "model/rules/gaps.h"
 #include "model/rules/rules.h"
+#include "reports/story/change_words.h"
 #include "reports/story/lost_disks.h"
 #include "reports/story/narrator.h"
 #include "reports/text/words.h"
@@ -261,7 +262,7 @@ void Narrator::proposal(PartitionId partition, const model::Replicas& isr, const
   tell_again({.subjects = {config_.name_of(partition)},
               .what = fmt::format("proposes isr {}, which is not stored", names(to)),
               .why = shrinks ? lag_text(moved, now_->node) : names(moved) + " caught up",
-              .alike = fmt::format("proposes {}, which is not stored", isr_change(isr, to)),
+              .alike = fmt::format("proposes {}, which is not stored", isr_change(isr, to, config_)),
               .plain = {shrinks ? "<who> [wants|want] a smaller ISR" : "<who> [wants|want] a larger ISR",
                         fmt::format("<who> *[tries|try] to {}*<of>.", change),
                         fmt::format("In [its|their] view, {} {} {}.", group(moved), moved.size() == 1 ? "has" : "have",

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "reports/story/change_words.h"
 #include "reports/story/narrator.h"
 #include "reports/text/words.h"
 
@@ -57,7 +58,7 @@ void Narrator::operator()(const model::QuorumRoleChanged& f) {
     case QuorumRole::candidate:
       return becomes_candidate(member, before, f);
     case QuorumRole::leader:
-      leads_text_ = fmt::format("leads the metadata quorum, epoch {}{}", f.epoch, predecessor_of(node, f.epoch));
+      leads_text_ = fmt::format("{}, epoch {}{}", kLeadsQuorum, f.epoch, predecessor_of(node, f.epoch));
       leads_line_ = say_for_now(leads_text_,
                                 {"<who> leads the quorum",
                                  fmt::format("<who> {} and *leads the quorum* in epoch {}.",
