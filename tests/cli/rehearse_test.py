@@ -12,7 +12,7 @@ from xml.etree import ElementTree
 import junit_schema
 import tap
 from place import Place
-from rehearsing import as_rehearsal, calls_in, environment, library, rehearse, skipped_epoch, stored
+from rehearsing import as_rehearsal, calls_in, environment, library, rehearse, simulated_play, skipped_epoch, stored
 from tap import has, same
 
 PLACE = Place(sys.argv[1])
@@ -75,6 +75,23 @@ def test_idle_fault():
     same((play["exit"], play["reasons"]), (12, ['"start b2" at 50 s had no effect; correct or remove that fault']))
     has(play["expectations"][0]["detail"], "it was b2 from 22.")  # later changes of the ISR keep the leader
     same(played(scenario, with_larger_loss(), *AS_RECORDED)["exit"], 10)
+
+
+def test_idle_fault_before_another():
+    """A fault without any effect does not take the row of a later step of its kind for its own"""
+    faults = [{"at": "4s", "pause": "b2"}, {"at": "5s", "resume": "b2"}]
+    rows = [{"t": 4, "what": "pause", "who": ["b2"]}, {"t": 5, "what": "resume", "who": ["b2"]}]
+    scenario, recording = simulated_play(PLACE, faults, rows)
+    same(played(scenario, recording, "--as-written")["exit"], 0)
+    for written, at, target in [
+        (faults, "4.5", "b1"),
+        (faults, "5", "b1"),
+        ([{**faults[0], "for": "1s"}], "4.5", "leader(t-0)"),
+    ]:
+        idle = {**scenario, "faults": [*written, {"at": f"{at}s", "resume": target}]}
+        play = played(idle, recording, "--as-written")
+        same((play["exit"], len(play["reasons"])), (12, 1))
+        has(play["reasons"][0], f'"resume {target}" at {at} s had no effect')
 
 
 def test_differs():

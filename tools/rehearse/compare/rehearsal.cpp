@@ -39,6 +39,26 @@ std::vector<Episode> episodes_of_run(Plan plan, const Simulated& simulated) {
   return run(plan, {.keep_figures = true}).impact.episodes;
 }
 
+// A role may be any node.
+bool may_include(const std::vector<Target>& written, const std::vector<Target>& recorded) {
+  return written.empty() || recorded.empty() || std::ranges::any_of(written, [&](const Target& target) {
+           return target.form != Target::Form::node || std::ranges::count(recorded, target.node, &Target::node) > 0;
+         });
+}
+
+// A row does not name its step. It proves that the fault had an effect only if it is about the fault's nodes, and no
+// later step, nor the end of one, can have written it.
+bool is_row_of(const Fault& recorded, const Fault& fault, const Plan& played) {
+  const Millis due = millis_of(fault.at), noted = millis_of(recorded.at);
+  if (recorded.kind != fault.kind || noted < due || noted > due + kLatestStep) return false;
+  if (!may_include(fault.who, recorded.who) || !may_include(fault.from, recorded.from)) return false;
+  const auto is_between = [&](Time at) { return due < millis_of(at) && millis_of(at) <= noted; };
+  return std::ranges::none_of(played.faults, [&](const Fault& other) {
+    if (has_trigger(other)) return false;
+    return (other.kind == fault.kind && is_between(other.at)) || (other.lasts && is_between(other.at + *other.lasts));
+  });
+}
+
 // The player records only the steps that changed something. A step can still matter without a row, as when a second
 // crash keeps a server down for longer, so the model must agree.
 std::vector<Fault> idle_faults_of(const Recording& recording, const Plan& played) {
@@ -46,10 +66,7 @@ std::vector<Fault> idle_faults_of(const Recording& recording, const Plan& played
   std::optional<Outcome> simulated;
   for (std::size_t row = 0; row < played.faults.size(); ++row) {
     const Fault& fault = played.faults[row];
-    const auto is_its_row = [&](const Fault& recorded) {
-      const Millis delay = millis_of(recorded.at) - millis_of(fault.at);
-      return recorded.kind == fault.kind && delay >= 0 && delay <= kLatestStep;
-    };
+    const auto is_its_row = [&](const Fault& recorded) { return is_row_of(recorded, fault, played); };
     if (fault.is_old_topic || has_trigger(fault) || std::ranges::any_of(recording.setup.faults, is_its_row)) continue;
     if (!simulated) simulated = run(played, {});
     const auto has_effect = [&](const RecordedFault& one) { return one.applied.row == row && one.effect.any(); };
