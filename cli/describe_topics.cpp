@@ -14,6 +14,7 @@
 #include "scenarios/json/suggest.h"
 #include "scenarios/plan/fact_patterns.h"
 #include "scenarios/plan/faults.h"
+#include "scenarios/plan/kafka_only.h"
 #include "scenarios/plan/key_tables.h"
 #include "scenarios/plan/settings.h"
 #include "tools/remedies/catalogue.h"
@@ -64,6 +65,16 @@ reports::Table settings_table() {
   add_settings(table, "consumer", newest.consumer);
   add_settings(table, "librdkafka producer", model::librdkafka::producer_defaults());
   add_settings(table, "librdkafka consumer", model::librdkafka::consumer_defaults());
+  return table;
+}
+
+reports::Table kafka_keys_table() {
+  reports::Table table{
+      "on_kafka", "The members of a scenario's \"on_kafka\". The model refuses a file that has one.", {}};
+  for (const scenarios::KafkaKey& key : scenarios::kafka_keys()) {
+    table.rows.push_back({std::string(key.name), std::string(key.meaning),
+                          fmt::format("{}, default {}; only with --on-kafka", type_of(key), key.by_default)});
+  }
   return table;
 }
 
@@ -140,6 +151,7 @@ constexpr auto kTopics = std::to_array<DescribeTopic>({
      reports::json_of_invariants},
     {"defects", "The protocol bugs that --defect can plant.", reports::defects_table},
     {"settings", "Settings of Kafka with an effect, and their defaults.", settings_table},
+    {"on_kafka", "The keys of a scenario that only Kafka's own code has.", kafka_keys_table},
     {"errors", "The errors of Kafka and of its clients.", reports::errors_table},
     {"remedies", "The changes that \"fencepost why\" tries, and their prices.", remedies_table},
     {"words", "The verdicts, and the kinds of phases and reasons.", reports::words_table},

@@ -156,8 +156,8 @@ bool set(const RunArguments& arguments, sim::Plan& plan) {
 }
 
 // Expectations that stand in no file.
-bool add_expectation(const std::string& option, const std::string& words, sim::Plan& plan) {
-  scenarios::Result<sim::Expectation> row = scenarios::spoken_expectation(words, plan);
+bool add_expectation(const std::string& option, const std::string& words, bool is_on_kafka, sim::Plan& plan) {
+  scenarios::Result<sim::Expectation> row = scenarios::spoken_expectation(words, plan, is_on_kafka);
   if (row.value) plan.expectations.push_back(*row.value);
   if (!row.value)
     print_error("fencepost: " + option + ": " + scenarios::sentences_of(row.errors) + " (" + plan.file + ")\n");
@@ -166,9 +166,11 @@ bool add_expectation(const std::string& option, const std::string& words, sim::P
 
 bool add_typed_expectations(const RunArguments& arguments, sim::Plan& plan) {
   return std::ranges::all_of(arguments.expect,
-                             [&](const std::string& words) { return add_expectation("--expect", words, plan); }) &&
+                             [&](const std::string& words) {
+                               return add_expectation("--expect", words, arguments.is_on_kafka, plan);
+                             }) &&
          std::ranges::all_of(arguments.never, [&](const std::string& words) {
-           return add_expectation("--never", "never " + words, plan);
+           return add_expectation("--never", "never " + words, arguments.is_on_kafka, plan);
          });
 }
 
@@ -360,8 +362,8 @@ std::string shell_word(const std::string& word) {
 }
 
 scenarios::LoadOptions load_options(const RunArguments& arguments) {
-  return {arguments.mode, arguments.version, arguments.without, false, arguments.settings, arguments.edits,
-          false,          arguments.served};
+  return {arguments.mode, arguments.version, arguments.without,    false, arguments.settings, arguments.edits,
+          false,          arguments.served,  arguments.is_on_kafka};
 }
 
 LoadedPlans load_plans(const RunArguments& arguments, Notes notes, bool without_expectations) {

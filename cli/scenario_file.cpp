@@ -41,7 +41,7 @@ ScenarioFile load_file(const std::string& path, const RunArguments& arguments) {
 ScenarioFile load_file_and_lesson(const std::string& path) {
   const std::string lesson = lesson_of_translation(path);
   RunArguments unchanged;
-  unchanged.replays = true;
+  unchanged.replays = unchanged.is_on_kafka = true;  // a file is valid if any command can take it
   ScenarioFile file = load_file(lesson.empty() ? path : lesson, unchanged);
   if (!file.plan && holds_translation(file.path)) {
     scenarios::Problem orphan;

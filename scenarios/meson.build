@@ -46,6 +46,7 @@ scenarios_sources = with_rules + files(
   'plan/faults.cpp',
   'plan/harm_expectations.cpp',
   'plan/ignored_settings.cpp',
+  'plan/kafka_only.cpp',
   'plan/key_homes.cpp',
   'plan/layout.cpp',
   'plan/layout_edits.cpp',

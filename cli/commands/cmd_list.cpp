@@ -31,7 +31,9 @@ int list_command(const ListArguments& arguments) {
   if (!found.left_out.empty()) print_error("fencepost list: " + found.left_out + "\n");
 
   std::vector<ScenarioFile> files;
-  for (const std::string& path : found.files) files.push_back(load_file(path));
+  RunArguments unchanged;
+  unchanged.is_on_kafka = true;  // a scenario that only Kafka's code can play is listed too
+  for (const std::string& path : found.files) files.push_back(load_file(path, unchanged));
   const bool is_missing =
       files.size() == 1 && files[0].path == folder && !files[0].plan && files[0].problems.front().code == "no-file";
   if (is_missing) print_problems(load_plan(folder, {}).errors);

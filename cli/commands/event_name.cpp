@@ -13,6 +13,7 @@
 #include "model/text.h"
 #include "reports/text/words.h"
 #include "scenarios/json/quantities.h"
+#include "scenarios/plan/kafka_only.h"
 #include "scenarios/plan/spoken.h"
 #include "scenarios/plan/state_words.h"
 
@@ -108,6 +109,7 @@ NamedEvent by_state(const sim::Plan& plan, const sim::CausalRun& run, std::strin
 }
 
 std::string unknown(const std::string& name) {
+  if (std::string refusal = scenarios::refusal_of_kafka_invariant(name); !refusal.empty()) return refusal;
   std::vector<std::string> known{"violation"};
   for (const model::FactRow& row : model::fact_rows()) known.emplace_back(row.name);
   for (const model::Invariant& row : model::invariants()) known.emplace_back(row.name);

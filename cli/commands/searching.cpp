@@ -11,6 +11,7 @@
 #include "cli/standard_input.h"
 #include "reports/search/search_report.h"
 #include "reports/text/escape.h"
+#include "scenarios/plan/kafka_only.h"
 #include "scenarios/plan/release.h"
 #include "scenarios/plan/settings.h"
 #include "scenarios/plan/spoken.h"
@@ -145,6 +146,10 @@ std::optional<sim::Goal> goal_of_breaking(const std::string& name, const sim::Pl
   for (const sim::Expectation& row : plan.expectations) {
     if (row.name == name) return sim::Goal{.own_invariant = name};
     if (row.is_invariant()) known.push_back(row.name);
+  }
+  if (const std::string refusal = scenarios::refusal_of_kafka_invariant(name); !refusal.empty()) {
+    print_error("fencepost: --breaks: " + refusal + "\n");
+    return std::nullopt;
   }
   print_error("fencepost: --breaks: \"" + name + R"(" is not in "fencepost describe invariants")" +
               suggestion(name, known) + "\n");

@@ -14,6 +14,7 @@
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
+#include "sim/kernel/kafka_invariants.h"
 
 namespace reports {
 namespace {
@@ -50,8 +51,8 @@ std::string defaults_text(const model::Profile& profile) {
   return text.empty() ? "" : "other defaults: " + text;
 }
 
-std::string_view kind_of(const model::Invariant& row) {
-  return row.kind == model::InvariantKind::safety ? "safety" : "liveness";
+std::string_view kind_of(model::InvariantKind kind) {
+  return kind == model::InvariantKind::safety ? "safety" : "liveness";
 }
 
 std::string_view only_mode(const model::Defect& defect) {
@@ -132,8 +133,12 @@ Table invariants_table() {
   for (const model::Invariant& row : model::invariants()) {
     table.rows.push_back(
         {std::string(row.name), std::string(row.statement),
-         fmt::format("{}{}; exercised when {}; broken by {}", kind_of(row), row.is_absolute ? ", absolute" : "",
+         fmt::format("{}{}; exercised when {}; broken by {}", kind_of(row.kind), row.is_absolute ? ", absolute" : "",
                      row.precondition, joined(breakers_of(row), ", "))});
+  }
+  for (const sim::InvariantWords& row : sim::kKafkaInvariants) {
+    table.rows.push_back({std::string(row.name), std::string(row.statement),
+                          fmt::format("{}; only for Kafka's own code, with --on-kafka", kind_of(row.kind))});
   }
   return table;
 }
@@ -171,17 +176,17 @@ std::string json_of_invariants() {
   json.member("version", 1);
   json.key("invariants");
   json.begin_array();
-  for (const model::Invariant& row : model::invariants()) {
+  for (std::size_t i = 0; i < model::invariants().size() + sim::kKafkaInvariants.size(); ++i) {
+    const sim::InvariantWords words = sim::invariant_words(i);
+    const model::Invariant* row = model::find_invariant(words.name);
     json.begin_object();
-    json.member("name", row.name);
-    json.member("promise", row.statement);
-    json.member("kind", kind_of(row));
-    json.member("absolute", row.is_absolute);
-    json.member("precondition", row.precondition);
-    json.key("broken_by");
-    json.begin_array();
-    for (const std::string& defect : breakers_of(row)) json.value(defect);
-    json.end_array();
+    json.member("name", words.name);
+    json.member("promise", words.statement);
+    json.member("kind", kind_of(words.kind));
+    json.member("absolute", row != nullptr && row->is_absolute);
+    json.member("precondition", row != nullptr ? row->precondition : "Kafka's own code is played with --on-kafka");
+    json.list("broken_by", row != nullptr ? breakers_of(*row) : std::vector<std::string>());
+    json.member("only_on_kafka", row == nullptr);
     json.end_object();
   }
   json.end_array();

@@ -10,6 +10,7 @@
 #include "scenarios/json/suggest.h"
 #include "scenarios/plan/expectations.h"
 #include "scenarios/plan/faults.h"
+#include "scenarios/plan/kafka_only.h"
 #include "scenarios/plan/late_topics.h"
 #include "scenarios/plan/names.h"
 #include "scenarios/plan/pins.h"
@@ -23,24 +24,8 @@ namespace scenarios {
 namespace {
 
 constexpr auto kScenarioKeys = std::to_array<std::string_view>({
-    "$schema",
-    "check_timeouts",
-    "clients",
-    "cluster",
-    "defects",
-    "expect",
-    "exposes",
-    "faults",
-    "finding",
-    "lesson",
-    "note",
-    "origins",
-    "pins",
-    "seed",
-    "session",
-    "story",
-    "title",
-    "until",
+    "$schema", "check_timeouts", "clients", "cluster", "defects", "expect",  "exposes", "faults", "finding", "lesson",
+    "note",    "on_kafka",       "origins", "pins",    "seed",    "session", "story",   "title",  "until",
 });
 constexpr auto kClusterKeys = std::to_array<std::string_view>({
     "boot",    "boots_first", "bootstrap_servers", "brokers",           "config",       "controllers",
@@ -83,6 +68,7 @@ std::string home_of(const std::string& key, std::optional<KeyOwner> owner) {
     return "it is an expectation: write \"expect\": [{\"" + key + "\": ...}]";
   }
   if (is_in(kScenarioKeys, key)) return "write it beside \"cluster\"";
+  if (std::ranges::count(kafka_keys(), key, &KafkaKey::name) > 0) return "write it in \"on_kafka\"";
   if (is_in(kClusterKeys, key)) return "write it in \"cluster\"";
   if (is_in(kTopicKeys, key)) return "write it in a topic";
   if (is_in(kProducerKeys, key) || is_in(kConsumerKeys, key)) return "write it in one of the \"clients\"";
@@ -145,6 +131,7 @@ void read_header(const Value& root, sim::Plan& plan, Problems& problems) {
   if (const Value* story = root.find("story")) plan.story = read_text(*story, "\"story\"", problems).value_or("");
   if (const Value* finding = root.find("finding")) read_finding(*finding, plan.finding, problems);
   if (const Value* origins = root.find("origins")) read_plan_origins(*origins, plan.origins, problems);
+  if (const Value* own = root.find(kOnKafka)) check_kafka_keys(*own, problems);
   if (const Value* schema = root.find("$schema")) read_text(*schema, "\"$schema\"", problems);
   if (const Value* until = root.find("until")) {
     const auto end = read_duration(*until, "\"until\"", {model::milliseconds(1), kUntilMax}, problems);
@@ -384,6 +371,7 @@ sim::Plan read_plan(const Value& root, std::string_view file_name, Problems& pro
   sim::Plan plan;
   plan.file = last_component(file_name);
   read_scenario(root, options, plan, problems);
+  if (options.is_for_kafka) problems.drop(kNeedsKafka);
   return plan;
 }
 

@@ -11,6 +11,7 @@
 #include "scenarios/plan/expectations.h"
 #include "scenarios/plan/fact_patterns.h"
 #include "scenarios/plan/faults.h"
+#include "scenarios/plan/kafka_only.h"
 #include "scenarios/plan/spoken_parts.h"
 #include "scenarios/plan/vacuous_expectations.h"
 
@@ -91,10 +92,11 @@ Result<sim::FactPattern> spoken_fact(std::string_view words, const sim::Plan& pl
                                         });
 }
 
-Result<sim::Expectation> spoken_expectation(std::string_view words, const sim::Plan& plan) {
+Result<sim::Expectation> spoken_expectation(std::string_view words, const sim::Plan& plan, bool is_for_kafka) {
   const auto read = [&](const Value& list, Problems& problems) -> std::optional<sim::Expectation> {
     sim::Plan alone = plan;
     read_expectations(list, Names(plan), alone, problems);
+    if (is_for_kafka) problems.drop(kNeedsKafka);
     if (problems.has_errors()) return std::nullopt;
     mark_vacuous_expectations(alone);
     return alone.expectations.front();

@@ -30,7 +30,7 @@ Result<std::string> spoken_fault(std::string_view words, sim::Time at, const sim
 // condition with "always" or a time, or an entry of "expect" in JSON. The first function does not check the names of
 // nodes and partitions.
 Result<std::string> json_of_expectation(std::string_view words);
-Result<sim::Expectation> spoken_expectation(std::string_view words, const sim::Plan& plan);
+Result<sim::Expectation> spoken_expectation(std::string_view words, const sim::Plan& plan, bool is_for_kafka = false);
 
 // A scenario with one more fault, its comments and its layout as they were. The text is one that loads.
 std::string with_fault(std::string_view scenario, std::string_view fault);

@@ -22,6 +22,8 @@ BAD = sorted(pathlib.Path("tests/scenarios/bad").glob("*.json"))
 # What no schema can see, and why. The names are those of files in tests/scenarios/bad.
 UNSEEN = {
     "which patch releases of Kafka and Confluent Platform there are would be a long list": ["unknown-version"],
+    "the file is valid for --on-kafka, and only the model refuses it": [
+        "expect-invariant-of-kafka", "on-kafka-for-model"],
     "a JSON parser keeps one of two equal keys before a schema sees either": [
         "duplicate-key", "duplicate-key-escaped"],
     "a name refers to another part of the file: which nodes, topics, partitions and replicas there are": [

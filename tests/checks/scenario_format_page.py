@@ -115,7 +115,7 @@ class Tables:
             quoted_numbers = [str(value) for value in node["enum"] if isinstance(value, int)]
             return ", ".join(literal(value) for value in node["enum"] if value not in quoted_numbers)
         if "anyOf" in node:
-            return " or ".join(map(self._type, node["anyOf"]))
+            return " or ".join(dict.fromkeys(map(self._type, node["anyOf"])))
         if isinstance(node.get("additionalProperties"), dict):
             return "map to " + self._type(node["additionalProperties"])
         kinds = node.get("type", "any")

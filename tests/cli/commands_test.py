@@ -274,7 +274,7 @@ def test_width():
 def test_describe():
     """Describe has JSON for every topic, and every invariant names defects that exist"""
     topics = [topic["name"] for topic in json.loads(run("describe", "--format", "json").out)["topics"]]
-    same(len(topics), 14)
+    same(len(topics), 15)
     rows = {}
     for topic in topics:
         found = json.loads(run("describe", topic, "--format", "json").out)
@@ -287,9 +287,9 @@ def test_describe():
             has(text, row["name"])
     defects = {row["name"] for row in rows["defects"]}
     for row in rows["invariants"]:
-        same(sorted(row), ["absolute", "broken_by", "kind", "name", "precondition", "promise"])
+        same(sorted(row), ["absolute", "broken_by", "kind", "name", "only_on_kafka", "precondition", "promise"])
         has(["safety", "liveness"], row["kind"])
-        if not row["broken_by"] or not set(row["broken_by"]) <= defects:
+        if bool(row["broken_by"]) == row["only_on_kafka"] or not set(row["broken_by"]) <= defects:
             raise AssertionError(row)
 
 

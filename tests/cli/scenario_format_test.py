@@ -19,7 +19,7 @@ PAGE = source("docs/reference/scenario-format.md")
 SCHEMA = json.loads(source("scenarios/scenario.schema.json"))
 STATES = set(SCHEMA["definitions"]["state_words"])
 # The page leaves facts and settings to `describe`, and what only the program writes to the schema.
-ELSEWHERE = re.compile(r"/generated/|pins\b|/pinned_start|/finding$")
+ELSEWHERE = re.compile(r"/generated/(?!on_kafka$)|pins\b|/pinned_start|/finding$")
 ROW = re.compile(r"^\| `([^`(]+)(.*)\n", re.M)
 
 

@@ -13,10 +13,12 @@
 #include "scenarios/loader.h"
 #include "scenarios/plan/fact_patterns.h"
 #include "scenarios/plan/faults.h"
+#include "scenarios/plan/kafka_only.h"
 #include "scenarios/plan/settings.h"
 #include "scenarios/plan/state_words.h"
 #include "scenarios/schema.h"
 #include "sim/kernel/harm_measures.h"
+#include "sim/kernel/kafka_invariants.h"
 #include "tests/support/json.h"
 
 namespace schema_test {
@@ -132,6 +134,25 @@ Json config_of(KeyOwner whose, std::span<const Setting<Owner>> modelled, std::sp
       {"type", "object"}, {"additionalProperties", false}, {"patternProperties", families}, {"properties", properties}};
 }
 
+Json on_kafka() {
+  Json properties = Json::object();
+  for (const KafkaKey& key : kafka_keys()) {
+    Json property = {
+        {"type", type_of(key)}, {"default", Json::parse(std::string(key.by_default))}, {"description", key.meaning}};
+    if (key.kind == Value::Kind::integer) property.set("minimum", 0);
+    properties.set(key.name, property);
+  }
+  properties.set("note", reference("note"));
+  return {{"type", "object"}, {"additionalProperties", false}, {"properties", properties}};
+}
+
+Json kafka_invariant_names() {
+  Json::Items names;
+  for (const sim::InvariantWords& row : sim::kKafkaInvariants)
+    names.push_back(described(row.name, std::string(row.statement) + " Only with --on-kafka."));
+  return {{"type", "string"}, {"oneOf", names}};
+}
+
 Json generated() {
   Json::Items errors, invariants, facts, versions;
   std::set<std::string> seen;
@@ -163,6 +184,8 @@ Json generated() {
   return {{"version", {{"anyOf", {Json{{"enum", versions}}, number}}}},
           {"fact_name", {{"type", "string"}, {"oneOf", facts}}},
           {"invariant_name", {{"type", "string"}, {"oneOf", invariants}}},
+          {"kafka_invariant_name", kafka_invariant_names()},
+          {"on_kafka", on_kafka()},
           {"harm_name", {{"enum", harms}}},
           {"gap_name", {{"enum", gaps}}},
           {"error_name", {{"enum", errors}}},

@@ -1,0 +1,33 @@
+// The parts of a scenario that only Kafka's own code understands. The model refuses a scenario that has any.
+#pragma once
+
+#include <span>
+#include <string>
+#include <string_view>
+
+#include "scenarios/json/json_value.h"
+
+namespace scenarios {
+
+// The code of the model's refusal. A reader always reports it, and a caller that plays the scenario on Kafka drops it.
+inline constexpr std::string_view kNeedsKafka = "needs-kafka";
+
+inline constexpr std::string_view kOnKafka = "on_kafka";
+
+// A member of a scenario's "on_kafka". The player gets the members as they are written, and applies the defaults.
+struct KafkaKey {
+  std::string_view name;
+  Value::Kind kind{};           // boolean, integer (not negative) or string
+  std::string_view by_default;  // as JSON
+  std::string_view meaning;
+};
+std::span<const KafkaKey> kafka_keys();
+std::string_view type_of(const KafkaKey& key);  // as JSON Schema calls it
+
+// `object` is the value of "on_kafka".
+void check_kafka_keys(const Value& object, Problems& problems);
+
+// Returns a message with its cure if `name` is in sim::kKafkaInvariants, and else an empty text.
+std::string refusal_of_kafka_invariant(std::string_view name);
+
+}  // namespace scenarios

@@ -1,0 +1,45 @@
+// The invariants that only a play of Kafka's code checks. The model has no predicate for them; the player
+// (python/fencepost/rehearse/invariants) reports them by name. Their ids follow those of model::invariants().
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <optional>
+#include <string_view>
+
+#include "model/invariants/invariant.h"
+
+namespace sim {
+
+struct InvariantWords {
+  std::string_view name;
+  model::InvariantKind kind{};
+  std::string_view statement;
+};
+
+inline constexpr auto kKafkaInvariants = std::to_array<InvariantWords>({
+    {"no-fatal-fault", model::InvariantKind::safety, "No server logs a fatal fault."},
+    {"controller-knows-cluster", model::InvariantKind::liveness,
+     "The active controller accepts the heartbeats of every running, connected broker, and a validate-only request "
+     "for each topic."},
+    {"only-assigned-replicas", model::InvariantKind::liveness,
+     "No broker keeps a replica that is not assigned to it, apart from folders that end with -delete or -stray."},
+    {"clients-survive", model::InvariantKind::liveness,
+     "No client is in a fatal state that Kafka's documentation does not foresee."},
+});
+
+inline std::optional<model::InvariantId> find_kafka_invariant(std::string_view name) {
+  for (std::size_t i = 0; i < kKafkaInvariants.size(); ++i) {
+    if (kKafkaInvariants.at(i).name == name) return static_cast<model::InvariantId>(model::invariants().size() + i);
+  }
+  return std::nullopt;
+}
+
+// `row` is the id of an invariant of either table.
+inline InvariantWords invariant_words(std::size_t row) {
+  if (row >= model::invariants().size()) return kKafkaInvariants.at(row - model::invariants().size());
+  const model::Invariant& invariant = model::invariants()[row];
+  return {invariant.name, invariant.kind, invariant.statement};
+}
+
+}  // namespace sim
