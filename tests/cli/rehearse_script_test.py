@@ -140,6 +140,19 @@ def test_kafka_home():
     )
 
 
+def test_feature_level():
+    """Every server gets the cluster's metadata.version, but only in KRaft mode, and never that of one broker"""
+    level = {"metadata.version": "3.6"}
+    for scenario, options, expected in [
+        (with_cluster(mode="kraft", config=level), [], {"3.6"}),
+        (with_cluster(mode="kraft", config=level), ["--set", "metadata.version=3.5-IV2"], {"3.5-IV2"}),
+        (with_cluster(mode="kraft", per_broker={"b1": level}), [], {None}),
+        (with_cluster(config=level), [], {None}),
+    ]:
+        script = json.loads(dry_run(scenario, "--as-written", *options)[1])
+        same({server["config"].get("metadata.version") for server in script["servers"]}, expected)
+
+
 def test_refusals():
     """What a script cannot express is refused by its key, and leaves no folder"""
     throttled = "leader.replication.throttled.replicas"
@@ -149,7 +162,6 @@ def test_refusals():
         ("other_partitions", with_cluster(other_partitions=1000)),
         ("without", with_cluster(without=["KIP-320"])),
         ("boot", with_cluster(boot="together")),
-        ("metadata.version", with_cluster(mode="kraft", config={"metadata.version": "3.5"})),
         ("isr", with_topic(isr={"0": [1]})),
         ("holds", with_topic(holds="1MB")),
         (throttled, with_topic(config={throttled: "*"})),

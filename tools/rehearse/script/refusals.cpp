@@ -50,10 +50,6 @@ void refuse_in_cluster(const sim::Plan& plan, const Value& cluster, RefusalList&
   if (const Value* boot = cluster.find("boot"); boot != nullptr && boot->text == "together") {
     refusals.add("boot", "play the boot itself, because it begins with a cluster that is up");
   }
-  const Value* config = cluster.find("config");
-  if (plan.config.is_kraft() && config != nullptr && config->find(kMetadataVersion) != nullptr) {
-    refusals.add(kMetadataVersion, "format a cluster with an older feature level");
-  }
   for (const model::TopicConfig& topic : plan.config.topics) {
     if (const Value* written = cluster.find("topics")->find(topic.name);
         written != nullptr && written->find("isr") != nullptr) {

@@ -6,8 +6,11 @@
 #include <set>
 #include <string_view>
 
+#include "scenarios/json/decode.h"
 #include "scenarios/json/quantities.h"
 #include "scenarios/json/value_tree.h"
+#include "scenarios/plan/kafka_only.h"
+#include "scenarios/plan/settings.h"
 #include "scenarios/plan/state_words.h"
 #include "scenarios/write/cuts.h"
 #include "scenarios/write/writer.h"
@@ -71,6 +74,7 @@ class ScriptWriter {
     member_in(script, "until_ms") = millis_value(plan_.until);
     member_in(script, "settling_ms") = integer_value(sim::kSettling);
     write_latencies(new_list(script, "latencies"));
+    write_kafka_keys(script);
     for (const std::string_view key : {"cluster", "clients", "faults", "until", "seed"}) {
       if (const Value* part = scenario_.find(key)) member_in(member_in(script, "scenario"), key) = *part;
     }
@@ -90,10 +94,26 @@ class ScriptWriter {
       if (is_played_key(member.key)) {
         member_in(config, member.key) =
             string_value(member.value.is_string() ? member.value.text : json_of(member.value));
-      } else if (member.key != "kraft.version" && member.key != "eligible.leader.replicas.version") {
+      } else if (member.key != "kraft.version" && member.key != kMetadataVersion &&
+                 member.key != "eligible.leader.replicas.version") {
         left_out_.insert(member.key);
       }
     }
+  }
+
+  void write_kafka_keys(Value& script) const {
+    const Value* written = scenario_.find(kOnKafka);
+    if (written == nullptr) return;
+    for (const Member& member : written->members) {
+      if (member.key != kNoteKey) member_in(member_in(script, kOnKafka), member.key) = member.value;
+    }
+  }
+
+  // Only the cluster has a feature level. The player formats each disk with it.
+  void copy_feature_level(Value& server) const {
+    const Value* config = cluster_.find("config");
+    const Value* level = config != nullptr && config_.is_kraft() ? config->find(kMetadataVersion) : nullptr;
+    if (level != nullptr) member_in(member_in(server, "config"), kMetadataVersion) = string_value(level->text);
   }
 
   void write_latencies(Value& rows) const {
@@ -145,6 +165,7 @@ class ScriptWriter {
       member_in(server, "down") = truth_value(std::ranges::binary_search(plan_.down, node));
       member_in(server, "ephemeral") = truth_value(std::ranges::binary_search(plan_.ephemeral, node));
       copy_config(cluster_.find("config"), server);
+      copy_feature_level(server);
       if (const Value* own = cluster_.find("per_broker")) copy_config(own->find(config_.name_of(node)), server);
       if (config_.is_broker(node) && config_.rack_of(node) != model::kNoRack) {
         member_in(member_in(server, "config"), "broker.rack") =

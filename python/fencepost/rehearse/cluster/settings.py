@@ -9,6 +9,7 @@ from fencepost.rehearse.script import OFFSETS_TOPIC, ZOOKEEPER, Script, Server
 
 BROKER_PORT, CONTROLLER_PORT, ZOOKEEPER_PORT = 9092, 9093, 2181
 CONTROLLER_LISTENER = "CONTROLLER"
+METADATA_VERSION = "metadata.version"  # is stored when a disk is formatted, so no configuration file has it
 
 # Keeps a small machine quiet. None of these settings affects replication, and a scenario may override them.
 _SMALL = {
@@ -56,7 +57,7 @@ def server_settings(script: Script, server: Server, addresses: Mapping[str, str]
         listeners.append(f"{CONTROLLER_LISTENER}://{address}:{CONTROLLER_PORT}")
     settings: dict[str, object] = {
         **_SMALL,
-        **{key: value for key, value in server.config.items() if key not in _FOREIGN},
+        **{key: value for key, value in server.config.items() if key not in _FOREIGN and key != METADATA_VERSION},
         "listeners": ",".join(listeners),
         "log.dirs": data_folder(server.name),
         "auto.create.topics.enable": "false",  # the model creates no topic that the scenario does not list

@@ -11,7 +11,7 @@ import shutil
 import uuid
 from pathlib import Path
 
-from fencepost.rehearse.cluster.settings import CONTROLLER_PORT, data_folder, server_settings
+from fencepost.rehearse.cluster.settings import CONTROLLER_PORT, METADATA_VERSION, data_folder, server_settings
 from fencepost.rehearse.machines.contract import Machine
 from fencepost.rehearse.releases.distribution import Kafka, numbers_of
 from fencepost.rehearse.releases.java import properties_text
@@ -47,6 +47,8 @@ class Storage:
         settings = {**server_settings(self._script, server, self._addresses), "log.dirs": template}
         Path(f"{template}.properties").write_text(properties_text(settings))
         arguments = ["format", "--cluster-id", CLUSTER_ID, "--config", f"{template}.properties"]
+        if METADATA_VERSION in server.config:
+            arguments += ["--release-version", server.config[METADATA_VERSION]]
         if _ELR in self._script.features and numbers_of(self._kafka.release) >= (4, 0):
             arguments += ["--feature", f"{_ELR}={self._script.features[_ELR]}"]
         if template == "voter-template":
