@@ -50,7 +50,7 @@ std::string kafka_figures(const TestedScenario& scenario, const KafkaTest& kafka
   return joined(parts, " · ");
 }
 
-std::string text_of_kafka_totals(const std::vector<TestedScenario>& scenarios, std::size_t columns) {
+std::string text_of_unobserved(const std::vector<TestedScenario>& scenarios, std::size_t columns) {
   std::map<std::string, bool> is_observed;
   for (const TestedScenario& scenario : scenarios) {
     for (const sim::Check& check : scenario.summary.checks) {
@@ -62,12 +62,14 @@ std::string text_of_kafka_totals(const std::vector<TestedScenario>& scenarios, s
   for (const auto& [name, was_seen] : is_observed) {
     if (!was_seen) names.push_back(name);
   }
+  if (names.empty()) return "";
+  return with_broken_lines("not observed, because no play had the situation: " + joined(names, ", ") + "\n", columns);
+}
+
+std::string text_of_kafka_totals(const std::vector<TestedScenario>& scenarios, std::size_t columns) {
   const std::optional<KafkaTest>& first = scenarios.front().kafka;
-  std::string text = first && first->is_in_suite ? "The suite ran on Kafka " + first->version + ".\n" : "";
-  if (!names.empty())
-    text +=
-        with_broken_lines("not observed, because no play had the situation: " + joined(names, ", ") + "\n", columns);
-  return text + text_of_totals(scenarios) + "\n";
+  const std::string text = first && first->is_in_suite ? "The suite ran on Kafka " + first->version + ".\n" : "";
+  return text + text_of_unobserved(scenarios, columns) + text_of_totals(scenarios) + "\n";
 }
 
 }  // namespace reports

@@ -5,7 +5,6 @@
 #include <algorithm>
 #include <map>
 
-#include "model/invariants/invariant.h"
 #include "reports/run/assumptions.h"
 #include "reports/run/check_words.h"
 #include "reports/run/harm_table.h"
@@ -17,6 +16,7 @@
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
+#include "sim/kernel/kafka_invariants.h"
 #include "sim/run/exit_codes.h"
 
 namespace reports {
@@ -66,7 +66,7 @@ void write_check(JsonWriter& json, const TestedScenario& scenario, const sim::Wo
   json.begin_object();
   if (check.subject == Subject::invariant) {
     json.member("name", check.name);
-    json.member("kind", model::invariants()[check.row].kind == model::InvariantKind::safety ? "safety" : "liveness");
+    json.member("kind", sim::invariant_words(check.row).kind == model::InvariantKind::safety ? "safety" : "liveness");
     json.member("held", !is_decided || !prevents_pass(check));
     json.member("exposed", is_decided);
     json.member("suspended", check.is_suspended);
@@ -102,9 +102,10 @@ void write_kafka(JsonWriter& json, const KafkaTest& kafka, const sim::Summary& s
   json.end_object();
 }
 
-void write_scenario(JsonWriter& json, const TestedScenario& scenario) {
+}  // namespace
+
+void write_scenario_members(JsonWriter& json, const TestedScenario& scenario) {
   const sim::Summary& summary = scenario.summary;
-  json.begin_object();
   json.member("name", scenario.name);
   json.member("file", scenario.file);
   json.member("title", scenario.title);
@@ -133,10 +134,7 @@ void write_scenario(JsonWriter& json, const TestedScenario& scenario) {
   }
   if (scenario.kafka) write_kafka(json, *scenario.kafka, summary);
   write_problems(json, scenario.problems);
-  json.end_object();
 }
-
-}  // namespace
 
 void add_summary(TestedScenario& scenario, const sim::Plan& plan, sim::Summary summary, const EntryPlaces& places) {
   scenario.title = plan.title;
@@ -278,7 +276,11 @@ std::string json_of_test(const std::vector<TestedScenario>& scenarios) {
   json.member("version", 1);
   json.key("scenarios");
   json.begin_array();
-  for (const TestedScenario& scenario : scenarios) write_scenario(json, scenario);
+  for (const TestedScenario& scenario : scenarios) {
+    json.begin_object();
+    write_scenario_members(json, scenario);
+    json.end_object();
+  }
   json.end_array();
   json.member("passed", count_passed(scenarios));
   json.member("failed", count_failed(scenarios));

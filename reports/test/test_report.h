@@ -92,5 +92,7 @@ std::string text_of_test(const std::vector<TestedScenario>& scenarios, bool colo
 //  "hint"}], "repeat"}], "passed", "failed"}; "lost" are acknowledged records that no invariant covers, of the seed
 //  that lost most.
 std::string json_of_test(const std::vector<TestedScenario>& scenarios);
+// Adds the members of one of those "scenarios" to the open object.
+void write_scenario_members(JsonWriter& json, const TestedScenario& scenario);
 
 }  // namespace reports

@@ -28,11 +28,15 @@ struct CheckedExpectation {
 
 // --- shown_facts.cpp ---
 
+// Returns a sentence if no recording of this mode can decide the expectation, and else an empty text.
+std::string why_never_shown(const Expectation& expectation, bool is_kraft);
+
 // For the forms `fact`, `never` and `violates`.
 CheckedExpectation check_fact(const Expectation& expectation, const Recording& recording);
 
 // --- shown_states.cpp ---
 
+bool is_shown_state(Condition::Word word);
 CheckedExpectation check_state(const Expectation& expectation, const Recording& recording);
 
 // The time of the last recorded fault before the expectation's window. What happened earlier has another cause.

@@ -155,16 +155,24 @@ std::string first_time(const OccurrenceCount& count) {
 
 }  // namespace
 
+std::string why_never_shown(const Expectation& expectation, bool is_kraft) {
+  using Form = Expectation::Form;
+  if (expectation.form == Form::state)
+    return is_shown_state(expectation.condition.word) ? "" : lacking("this state").detail;
+  if (expectation.form == Form::catches) return lacking("a planted defect").detail;
+  if (expectation.form == Form::harm) return lacking("this harm").detail;
+  if (expectation.form == Form::violates || expectation.is_relation())
+    return lacking("whether an invariant held").detail;
+  if (std::ranges::any_of(expectation.pattern.fields, [](const auto& field) { return is_comparison(field.second); }))
+    return lacking("a comparison of fields").detail;
+  return is_shown(model::fact_rows()[expectation.pattern.fact].name, is_kraft) ? "" : lacking("this fact").detail;
+}
+
 CheckedExpectation check_fact(const Expectation& expectation, const Recording& recording) {
   if (!expectation.why_vacuous.empty()) return {Shown::not_comparable, expectation.why_vacuous};
-  if (expectation.form == Expectation::Form::catches) return lacking("a planted defect");
-  if (expectation.form == Expectation::Form::harm) return lacking("this harm");
-  if (expectation.form == Expectation::Form::violates || expectation.is_relation())
-    return lacking("whether an invariant held");
-  if (std::ranges::any_of(expectation.pattern.fields, [](const auto& field) { return is_comparison(field.second); }))
-    return lacking("a comparison of fields");
+  if (std::string lack = why_never_shown(expectation, recording.setup.config.is_kraft()); !lack.empty())
+    return {Shown::not_shown, std::move(lack)};
   const std::string_view fact = model::fact_rows()[expectation.pattern.fact].name;
-  if (!is_shown(fact, recording.setup.config.is_kraft())) return lacking("this fact");
   const std::vector<Occurrence> all = occurrences_of(fact, recording);
   const bool is_final = is_about_final_logs(fact);
   FactFields wanted = expectation.pattern.fields;

@@ -180,32 +180,27 @@ Millis cause_of_window(const Expectation& expectation, const RecordingSetup& set
   return cause;
 }
 
+bool is_shown_state(Condition::Word word) {
+  using enum Condition::Word;
+  return word == isr || word == leader || word == controller || word == registered || word == running ||
+         word == acknowledged || word == consumed;
+}
+
 CheckedExpectation check_state(const Expectation& expectation, const Recording& recording) {
+  using Word = Condition::Word;
   const Condition& condition = expectation.condition;
   const RecordingSetup& setup = recording.setup;
-  const std::string truth = condition.yes ? "true" : "false";
-  switch (condition.word) {
-    case Condition::Word::isr:
-    case Condition::Word::leader:
-      return check_values(expectation, partition_values(condition, recording), set_text(condition.nodes, setup.config),
-                          setup);
-    case Condition::Word::controller:
-      return check_values(expectation, controller_values(recording), set_text(condition.nodes, setup.config), setup);
-    case Condition::Word::registered:
-      return check_values(expectation, registered_values(condition.broker, recording), truth, setup);
-    case Condition::Word::running:
-      return check_values(expectation, running_values(condition.broker, recording), truth, setup);
-    case Condition::Word::acknowledged:
-    case Condition::Word::consumed:
-      return check_count(expectation, recording);
-    case Condition::Word::high_watermark:
-    case Condition::Word::log_end_offset:
-    case Condition::Word::role:
-    case Condition::Word::in_sync:
-    case Condition::Word::believes_controller:
-      break;
+  if (!is_shown_state(condition.word)) return {Shown::not_shown, why_never_shown(expectation, setup.config.is_kraft())};
+  if (condition.word == Word::acknowledged || condition.word == Word::consumed)
+    return check_count(expectation, recording);
+  if (condition.word == Word::registered || condition.word == Word::running) {
+    const StateValues values = condition.word == Word::running ? running_values(condition.broker, recording)
+                                                               : registered_values(condition.broker, recording);
+    return check_values(expectation, values, condition.yes ? "true" : "false", setup);
   }
-  return {Shown::not_shown, "a recording does not show this state"};
+  const StateValues values =
+      condition.word == Word::controller ? controller_values(recording) : partition_values(condition, recording);
+  return check_values(expectation, values, set_text(condition.nodes, setup.config), setup);
 }
 
 }  // namespace sim

@@ -24,7 +24,6 @@ sim::ExpectationResult undecided_on_kafka(std::string_view reason, std::string_v
 
 sim::ExpectationResult limit_on_kafka(const sim::Expectation& row, const sim::Impact& impact) {
   const sim::Doubt doubt = impact.harms[row.harm].doubt;
-  if (doubt == sim::Doubt::no_figures) return undecided_on_kafka("a play does not measure this harm", kUseModel);
   if (doubt != sim::Doubt::unseen_waits) return judge_limit(row, impact, words_of(doubt));
   return judge_limit(row, impact, {"some records were served during the wait", "limit the slow time instead"});
 }
@@ -48,9 +47,6 @@ sim::ExpectationResult shown_on_kafka(sim::Expectation row, const sim::Plan& pla
   // What happens while the cluster recovers after the end counts only for the fate of the records.
   if (!harm) row.to = std::min(row.to, plan.until);
   if (is_state) row.from = std::max(row.from, sim::Time{0});
-  if (row.needs_calm || !row.once_per.empty())
-    return undecided_on_kafka("a play cannot apply this condition", kUseModel);
-  if (row.from > plan.until) return undecided_on_kafka("the scenario ends before that time", "choose a later --until");
   const sim::CheckedExpectation shown = is_state ? check_state(row, recording) : check_fact(row, recording);
   if (shown.result == sim::Shown::not_met || shown.result == sim::Shown::met_at_another_time)
     return decided_on_kafka(false, shown.detail);
@@ -62,15 +58,21 @@ sim::ExpectationResult shown_on_kafka(sim::Expectation row, const sim::Plan& pla
   return undecided_on_kafka(words_of(doubt).reason, words_of(doubt).cure);
 }
 
+sim::ExpectationResult judged_on_kafka(const sim::Expectation& row, const sim::Plan& plan,
+                                       const sim::Recording& recording, const KafkaFindings& findings,
+                                       const sim::Impact& impact) {
+  if (const std::optional<Unobservable> why = why_unobservable(plan, row))
+    return undecided_on_kafka(why->reason, why->cure);
+  if (row.form == sim::Expectation::Form::harm) return limit_on_kafka(row, impact);
+  if (row.form == sim::Expectation::Form::violates) return violation_on_kafka(row, findings);
+  return shown_on_kafka(row, plan, recording, impact.harms);
+}
+
 void add_played_expectations(const sim::Plan& plan, const sim::Recording& recording, const KafkaFindings& findings,
                              sim::Outcome& outcome) {
   using Form = sim::Expectation::Form;
   for (const sim::Expectation& row : plan.expectations) {
-    outcome.expectations.push_back(!row.why_vacuous.empty() ? undecided_on_kafka(row.why_vacuous, "")
-                                   : row.form == Form::harm ? limit_on_kafka(row, outcome.impact)
-                                   : row.form == Form::violates
-                                       ? violation_on_kafka(row, findings)
-                                       : shown_on_kafka(row, plan, recording, outcome.impact.harms));
+    outcome.expectations.push_back(judged_on_kafka(row, plan, recording, findings, outcome.impact));
     outcome.losses_are_expected |= row.form == Form::fact && row.pattern.fact == model::kFactIndex<model::RecordLost>;
   }
   doubt_blind_limits(plan, outcome);
@@ -99,11 +101,17 @@ void doubt_play(std::string name, std::string reason, std::string cure, sim::Out
       {sim::Check::Subject::run, 0, std::move(name), sim::CheckState::undecided, std::move(reason), std::move(cure)});
 }
 
-void add_departures(const sim::Recording& recording, sim::Outcome& outcome) {
-  for (const std::string& deviation : recording.deviations) {
-    if (!deviation.ends_with("was never triggered"))  // the fault's own check says that
-      doubt_play("the play follows the scenario", deviation, "change the faults or the end", outcome);
+// A summary merges the checks that have the same row and name, so each doubt gets its own row.
+void add_doubts(const KafkaFindings& findings, sim::Outcome& outcome) {
+  for (std::size_t i = 0; i < findings.undecided.size(); ++i) {
+    const PlayDoubt& doubt = findings.undecided[i];
+    if (doubt.code == "never-triggered") continue;  // the fault's own check says that
+    doubt_play("the play can be judged (" + doubt.code + ")", doubt.what, doubt.cure, outcome);
+    outcome.checks.back().row = i;
   }
+}
+
+void add_idle_producers(const sim::Recording& recording, sim::Outcome& outcome) {
   for (std::size_t i = 0; i < recording.observed.clients.size(); ++i) {
     const sim::ClientResult& result = recording.observed.clients[i];
     const std::string& name = recording.setup.config.producers[i].name;
@@ -125,6 +133,20 @@ void add_played_invariants(const sim::Plan& plan, const KafkaFindings& findings,
 
 }  // namespace
 
+std::optional<Unobservable> why_unobservable(const sim::Plan& plan, const sim::Expectation& row) {
+  if (!row.why_vacuous.empty()) return Unobservable{row.why_vacuous, ""};
+  if (row.form == sim::Expectation::Form::violates) return std::nullopt;
+  if (row.form == sim::Expectation::Form::harm) {
+    if (is_measured_by_play(plan, row.harm)) return std::nullopt;
+    return Unobservable{"a play does not measure this harm", kUseModel};
+  }
+  if (row.needs_calm || !row.once_per.empty()) return Unobservable{"a play cannot apply this condition", kUseModel};
+  if (row.from > plan.until) return Unobservable{"the scenario ends before that time", "choose a later --until"};
+  std::string lack = sim::why_never_shown(row, plan.config.is_kraft());
+  if (lack.empty()) return std::nullopt;
+  return Unobservable{std::move(lack), kUseModel};
+}
+
 sim::Verdict add_play(sim::Summary& summary, const sim::Plan& plan, const sim::Moment& moment,
                       const PlayEvidence& evidence) {
   sim::Outcome outcome;
@@ -132,13 +154,14 @@ sim::Verdict add_play(sim::Summary& summary, const sim::Plan& plan, const sim::M
   if (evidence.recording && evidence.findings) {
     outcome.faults = evidence.findings->faults;
     outcome.impact.harms = recorded_harms(plan, *evidence.recording, *evidence.findings);
-    add_departures(*evidence.recording, outcome);
+    add_idle_producers(*evidence.recording, outcome);
     add_played_expectations(plan, *evidence.recording, *evidence.findings, outcome);
     add_played_faults(plan, outcome);
   } else {
     doubt_play("the play reaches its end", "the play ended early: " + evidence.failure, "", outcome);
   }
   if (evidence.findings) {
+    add_doubts(*evidence.findings, outcome);
     add_played_invariants(plan, *evidence.findings, outcome);
     for (const std::string& report : evidence.findings->reports)
       summary.caveats.insert(fmt::format("reported (seed {}): {}", moment.seed, report));

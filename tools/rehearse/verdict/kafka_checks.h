@@ -3,6 +3,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/replay/recording.h"
@@ -17,6 +18,13 @@ struct PlayEvidence {
   std::optional<KafkaFindings> findings;
   std::string failure;  // why one of the two is missing
 };
+
+struct Unobservable {
+  std::string reason;
+  std::string_view cure;
+};
+// Says why no play of the plan can decide the expectation, whatever Kafka does. add_play() leaves it undecided.
+std::optional<Unobservable> why_unobservable(const sim::Plan& plan, const sim::Expectation& row);
 
 // Adds the play as one run, and returns its verdict. Plan::origins lists only the ignored settings that Kafka has not
 // got either.

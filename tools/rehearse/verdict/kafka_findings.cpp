@@ -5,6 +5,7 @@
 #include "model/invariants/invariant.h"
 #include "scenarios/json/json_edits.h"
 #include "scenarios/json/json_value.h"
+#include "sim/kernel/kafka_invariants.h"
 #include "sim/kernel/number_words.h"
 #include "sim/replay/recording.h"
 
@@ -13,9 +14,23 @@ namespace {
 
 sim::Time found_time(const Value& row) { return sim::time_of(part_or_null(row, "at_ms").integer); }
 
-sim::Check found_invariant(const model::Invariant& invariant, const Value& row, const std::string& logs) {
-  sim::Check check{sim::Check::Subject::invariant, static_cast<std::size_t>(id_of(invariant)),
-                   std::string(invariant.name)};
+std::optional<model::InvariantId> invariant_named(const std::string& name) {
+  const model::Invariant* of_model = model::find_invariant(name);
+  return of_model != nullptr ? id_of(*of_model) : sim::find_kafka_invariant(name);
+}
+
+PlayDoubt doubt_of_unknown(const Value& row) {
+  const std::string& what = part_or_null(row, "what").text;
+  return {"unknown-invariant",
+          fmt::format("this program does not know the invariant \"{}\", which the player reports as {}{}",
+                      part_or_null(row, "name").text, part_or_null(row, "state").text,
+                      what.empty() ? "" : " (" + what + ")"),
+          "install the Python package that belongs to this program"};
+}
+
+sim::Check found_invariant(model::InvariantId id, const Value& row, const std::string& logs) {
+  const sim::InvariantWords invariant = sim::invariant_words(static_cast<std::size_t>(id));
+  sim::Check check{sim::Check::Subject::invariant, static_cast<std::size_t>(id), std::string(invariant.name)};
   const std::string& state = part_or_null(row, "state").text;
   if (invariant.kind == model::InvariantKind::safety) check.if_broken = sim::Verdict::safety_violated;
   check.is_suspended = state == "excused";
@@ -59,9 +74,15 @@ std::optional<KafkaFindings> read_kafka_findings(const std::string& text, const 
   if (!root || part_or_null(*root, "invariants").items.empty()) return std::nullopt;
   KafkaFindings findings;
   for (const Value& row : part_or_null(*root, "invariants").items) {
-    const model::Invariant* invariant = model::find_invariant(part_or_null(row, "name").text);
-    if (invariant == nullptr) return std::nullopt;
-    findings.invariants.push_back(found_invariant(*invariant, row, logs));
+    if (const auto id = invariant_named(part_or_null(row, "name").text)) {
+      findings.invariants.push_back(found_invariant(*id, row, logs));
+    } else {
+      findings.undecided.push_back(doubt_of_unknown(row));
+    }
+  }
+  for (const Value& row : part_or_null(*root, "undecided").items) {
+    findings.undecided.push_back(
+        {part_or_null(row, "code").text, part_or_null(row, "what").text, part_or_null(row, "cure").text});
   }
   for (const Value& row : part_or_null(*root, "reports").items)
     findings.reports.push_back("at " + sim::seconds_text(found_time(row).us) + " s, " + part_or_null(row, "what").text);

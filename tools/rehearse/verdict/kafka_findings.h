@@ -1,4 +1,4 @@
-// What the player has found while it watched a play of Kafka's code. python/fencepost/rehearse/inspection.py writes
+// What the player has found while it watched a play of Kafka's code. python/fencepost/rehearse/inspection writes
 // these values to findings.json.
 #pragma once
 
@@ -14,9 +14,16 @@ namespace scenarios {
 // After "until", a play goes on for at most this long, until the nodes have recovered and the clients have finished.
 inline constexpr model::Duration kRecoveryMax = model::seconds(120);
 
+// A reason why the play cannot decide the test, such as a departure from the script.
+struct PlayDoubt {
+  std::string code;  // "never-triggered"
+  std::string what, cure;
+};
+
 struct KafkaFindings {
   // One for each invariant that a play of this mode can show. A broken one names the log file and its clock time.
   std::vector<sim::Check> invariants;
+  std::vector<PlayDoubt> undecided;        // an invariant that this program does not know is one of them
   std::vector<std::string> reports;        // sentences about harms and exits that break no invariant
   std::vector<sim::RecordedFault> faults;  // that struck, each at its first time
   bool writes_wait = false;                // at the end, a record had no answer

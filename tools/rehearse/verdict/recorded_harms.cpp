@@ -1,6 +1,7 @@
 #include "tools/rehearse/verdict/recorded_harms.h"
 
 #include <algorithm>
+#include <array>
 
 #include "sim/replay/outcome.h"
 #include "sim/run/impact/client_reach.h"
@@ -11,6 +12,13 @@ namespace scenarios {
 namespace {
 
 using sim::Doubt, sim::harm_index;
+
+constexpr std::array kPlayedHarms{
+    harm_index("records_lost"),       harm_index("records_skipped"),        harm_index("records_failed"),
+    harm_index("records_duplicated"), harm_index("records_read_again"),     harm_index("records_reordered"),
+    harm_index("writes_stopped_us"),  harm_index("reads_stopped_us"),       harm_index("writes_slow_us"),
+    harm_index("reads_slow_us"),      harm_index("no_leader_us"),           harm_index("below_min_isr_us"),
+    harm_index("no_controller_us"),   harm_index("records_read_then_lost"), harm_index("longest_wait_us")};
 
 // The waits of all producers, or of all consumers, in microseconds.
 struct RecordedWaits {
@@ -30,6 +38,9 @@ class RecordedHarms {
     const sim::Measure of_writes = measure_writes(), of_reads = measure_reads();
     harms_[harm_index("longest_wait_us")] = of_reads.is_measured() ? sim::worst_of({of_writes, of_reads}) : of_writes;
     measure_cluster();
+    for (std::size_t i = 0; i < harms_.size(); ++i) {
+      if (!is_measured_by_play(plan_, i)) harms_[i] = {};
+    }
     if (plan_.origins.samples_clients) limit_to_sample();
     return harms_;
   }
@@ -155,9 +166,6 @@ class RecordedHarms {
       harms_[static_cast<std::size_t>(kind)] =
           lacks_topic ? sim::Measure{0, Doubt::no_topic} : sim::lasting_if(times.count(), lasts);
     }
-    // The episodes know only the first min.insync.replicas.
-    if (model::has_any(plan_.faults, [](const auto& one) { return one.alteration.min_insync_replicas.has_value(); }))
-      harms_[harm_index("below_min_isr_us")] = {};
   }
 
   void limit_to_sample() {
@@ -179,6 +187,13 @@ class RecordedHarms {
 };
 
 }  // namespace
+
+bool is_measured_by_play(const sim::Plan& plan, std::size_t harm) {
+  // The episodes know only the first min.insync.replicas.
+  const auto alters_minimum = [](const sim::Fault& one) { return one.alteration.min_insync_replicas.has_value(); };
+  if (harm == harm_index("below_min_isr_us") && model::has_any(plan.faults, alters_minimum)) return false;
+  return model::is_among(kPlayedHarms, harm);
+}
 
 sim::Harms recorded_harms(const sim::Plan& plan, const sim::Recording& recording, const KafkaFindings& findings) {
   return RecordedHarms(plan, recording, findings).measure();
