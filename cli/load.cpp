@@ -145,7 +145,7 @@ bool set(const RunArguments& arguments, sim::Plan& plan) {
     const bool is_shared = i < arguments.shared_settings;
     for (scenarios::Problem& problem : problems[i]) {
       const bool is_warning = problem.severity == scenarios::Problem::Severity::warning;
-      if (is_warning && arguments.is_on_kafka && problem.code == "not-modelled") continue;
+      if (is_warning && arguments.is_on_kafka) continue;  // the caller knows which settings reach Kafka
       if (!is_shared) problem.file += arguments.suffix;
       if (!is_warning || !is_shared) print_error(scenarios::text_of(problem) + "\n");
       is_good = is_good && is_warning;

@@ -78,6 +78,8 @@ cli_sources = with_nodes + with_rules + files(
   'rehearse/folders.cpp',
   'rehearse/kafka_case.cpp',
   'rehearse/kafka_options.cpp',
+  'rehearse/kafka_plays.cpp',
+  'rehearse/kafka_run.cpp',
   'rehearse/kafka_test.cpp',
   'rehearse/play_queue.cpp',
   'rehearse/player.cpp',

@@ -108,6 +108,7 @@ class Finder {
 
 constexpr std::string_view kScenarios = "scenarios/", kLibrary = "scenarios/library", kLessons = "scenarios/lessons",
                            kRecordings = "tests/recordings", kShare = "share/fencepost";
+constexpr std::string_view kKafkaSuite = "scenarios/kafka", kFixedBugs = "scenarios/kafka/fixed";
 
 #ifdef __APPLE__
 fs::path program_file() {
@@ -211,8 +212,10 @@ std::string python_folder() {
 }
 
 std::string scenario_named(const std::string& word) {
-  const std::string in_library = file_named(word, kScenarios, kLibrary);
-  return in_library != word ? in_library : file_named(word, kScenarios, "scenarios/kafka");
+  for (const std::string_view folder : {kLibrary, kKafkaSuite, kFixedBugs}) {
+    if (std::string file = file_named(word, kScenarios, folder); file != word) return file;
+  }
+  return word;
 }
 
 std::string recording_named(const std::string& word) {

@@ -41,8 +41,8 @@ std::string program_folder();  // that holds the program's file
 std::string python_folder();
 
 // What a scenario's name on the command line means: a file or folder of that name, the same with .json, else the one of
-// the library or of scenarios/kafka, whose folders need not be named, or what stands under "scenarios/..." with the
-// program. A name that is nowhere stays as it is.
+// the library, scenarios/kafka or scenarios/kafka/fixed, whose folders need not be named, or what stands under
+// "scenarios/..." with the program. A name that is nowhere stays as it is.
 std::string scenario_named(const std::string& word);
 // The same for the name of a recording. "recordings" means all that came with the program.
 std::string recording_named(const std::string& word);

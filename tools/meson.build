@@ -94,6 +94,8 @@ tools_sources = with_rules + files(
   'rehearse/report/play_junit.cpp',
   'rehearse/report/play_text.cpp',
   'rehearse/report/play_words.cpp',
+  'rehearse/report/played_run.cpp',
+  'rehearse/report/played_timeline.cpp',
   'rehearse/script/played_scenario.cpp',
   'rehearse/script/refusals.cpp',
   'rehearse/script/scaling.cpp',

@@ -11,6 +11,8 @@
 #include "cli/meter.h"
 #include "cli/output.h"
 #include "cli/question.h"
+#include "cli/rehearse/kafka_options.h"
+#include "cli/rehearse/kafka_run.h"
 #include "cli/targets.h"
 #include "model/rules/defect.h"
 #include "reports/export/trace_jsonl.h"
@@ -32,6 +34,11 @@
 
 namespace cli {
 namespace {
+
+struct RunCommandArguments {
+  RunArguments run;
+  RehearseArguments kafka;  // of --on-kafka
+};
 
 struct Runs {
   const RunArguments& arguments;
@@ -244,7 +251,7 @@ void run_to_json(Runs& runs, Question& question, JsonRuns& kept) {
   runs.print_text(take(summary.worst_moment, summary.worst));
 }
 
-int run_command(const RunArguments& arguments) {
+int run_on_model(const RunArguments& arguments) {
   if (!may_write("run", arguments.trace, arguments)) return kUsage;
   LoadedPlans loaded = load_plans(arguments, Notes::left_to_caller);
   if (loaded.exit != kGood) return loaded.exit;
@@ -272,6 +279,10 @@ int run_command(const RunArguments& arguments) {
   return exit;
 }
 
+int run_command(const RunCommandArguments& arguments) {
+  return arguments.run.is_on_kafka ? run_on_kafka(arguments.kafka) : run_on_model(arguments.run);
+}
+
 constexpr const char* kRunHelp = R"(
 Runs each scenario and prints its setup, one line for each change in the cluster, what the clients
 suffered and why, and the verdict. docs/guide/reading-a-run.md explains each line. LOST means
@@ -296,6 +307,10 @@ The scenario options change FILE, or the cluster of --from. Without either, they
 cluster: Kafka 3.9 with KRaft, 3 brokers, a topic t with 3 partitions, a producer p1 and a consumer
 app. `fencepost new` saves the result as a file.
 
+--on-kafka plays the scenario on Kafka's own code, with a virtual clock. It has the checks, the
+verdicts and the needs of "fencepost test --on-kafka", and prints only what the play showed. Each
+play keeps Kafka's logs and disks in a folder below rehearsals/. A window gets three plays.
+
 Examples:
   fencepost run --fault 'cut b2 from b1 for 60s'
   fencepost run zombie-controller
@@ -303,6 +318,7 @@ Examples:
   fencepost run --fault 'restart b1 at 10s' --expect 'writes_stopped <= 2s' --seeds 1:10
   fencepost run zombie-controller --seeds 1:100 --jobs 2
   fencepost run zombie-controller --set replica.lag.time.max.ms=5000
+  fencepost run leader-fails-over --on-kafka --log org.apache.kafka.controller=DEBUG
   fencepost run zombie-controller --format json --trace run.jsonl
   fencepost run zombie-controller zombie-leader --seeds 1:9 --format jsonl | jq -r .verdict)";
 
@@ -311,9 +327,13 @@ const std::vector<std::string>& run_formats() {
   return kWords;
 }
 
-void add_run_options(Options& options, RunArguments& run) {
+void add_run_options(Options& options, RunCommandArguments& arguments) {
+  RunArguments& run = arguments.run;
   run.replays = true;
   add_runs(options, run, "FILE", "scenarios");
+  add_on_kafka(options, run, arguments.kafka, "play the scenario on Kafka's own code instead of the model");
+  options.add(
+      {"--out", &arguments.kafka.out, "DIR", "make the folders of the plays here (default rehearsals)", FileKind::any});
   add_expectations(options, run);
   add_invariants(options, run);
   add_format(options, run_formats(), "text for people, json or jsonl for programs");
@@ -325,9 +345,21 @@ void add_run_options(Options& options, RunArguments& run) {
                FileKind::any});
 }
 
-Wrong read_run(const Texts& texts, RunArguments& run) {
-  if (auto wrong = read_scenario_options(texts, run)) return wrong;
+Wrong read_run(const Texts& texts, RunCommandArguments& arguments) {
+  RunArguments& run = arguments.run;
+  if (run.is_on_kafka) {
+    if (!run.trace.empty()) return "--trace records the events of the model; with --on-kafka, use --log";
+    if (arguments.kafka.out.empty()) return "--out takes a folder";
+    run.jobs = 0;
+    run.replays = false;  // a saved session belongs to the model
+  } else if (arguments.kafka.out != kPlaysFolder) {
+    return "--out needs --on-kafka";
+  }
+  if (auto wrong = read_runs(texts, run)) return wrong;
+  if (auto wrong = read_on_kafka(run, arguments.kafka)) return wrong;
+  if (auto wrong = choose_scenario(run)) return wrong;
   if (auto wrong = read_format(texts, run_formats(), run.format)) return wrong;
+  if (run.is_on_kafka) arguments.kafka.run = run;
   if (run.trace.empty()) return std::nullopt;
   if (run.seeds || run.files.size() > 1) return "--trace takes one run: one FILE and one seed";
   if (run.trace == "-" && run.format != Format::text) {
@@ -338,7 +370,7 @@ Wrong read_run(const Texts& texts, RunArguments& run) {
 
 }  // namespace
 
-constexpr Command kRunCommand = make_command<RunArguments, add_run_options, read_run, run_command>(
+constexpr Command kRunCommand = make_command<RunCommandArguments, add_run_options, read_run, run_command>(
     {"run", Task::run_and_test, "run scenarios and show what happened", kRunHelp});
 
 }  // namespace cli

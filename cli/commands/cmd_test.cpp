@@ -221,8 +221,7 @@ void add_test_options(Options& options, TestArguments& test) {
   add_baseline(options, test.gate.baseline);
   options.add(
       {"--no-baseline", &test.gate.has_no_baseline, "", "do not compare --defect with this build without the defect"});
-  options.add({"--on-kafka", &test.run.is_on_kafka, "", "test Kafka's own code instead of the model"});
-  add_kafka_options(options, test.kafka);
+  add_on_kafka(options, test.run, test.kafka, "test Kafka's own code instead of the model");
   add_expectations(options, test.run);
   add_invariants(options, test.run);
   add_format(options, report_formats(), "text for people, json for programs, junit or github for CI");
@@ -238,19 +237,13 @@ void add_test_options(Options& options, TestArguments& test) {
 // The cluster of --from depends on the version, so this comes before choose_scenario().
 Wrong read_tested_kafka(TestArguments& test) {
   RunArguments& run = test.run;
-  if (!run.is_on_kafka) {
-    const bool names_kafka = !test.kafka.kafka_home.empty() || !test.kafka.classpath_text.empty();
-    return names_kafka ? Wrong("--kafka-home and --classpath need --on-kafka") : Wrong();
-  }
-  if (!run.defects.empty() || !test.gate.baseline.empty() || test.gate.has_no_baseline)
-    return "--defect and the baseline are about the model; with --on-kafka, put changed classes into --classpath";
+  if (auto wrong = read_on_kafka(run, test.kafka)) return wrong;
+  if (!run.is_on_kafka) return std::nullopt;
+  if (!test.gate.baseline.empty() || test.gate.has_no_baseline)
+    return "the baseline is about the model; with --on-kafka, put changed classes into --classpath";
   const bool adds_checks = !run.never.empty() || !run.expect.empty() || !run.invariants.empty();
   if (test.is_gate && (run.describes_scenario() || !run.settings.empty() || adds_checks))
     return "--protocol chooses its own clusters and checks; with --on-kafka, it takes a Kafka, --mode and seeds";
-  test.kafka.run = run;
-  test.kafka.is_test = test.kafka.is_virtual = true;
-  if (auto wrong = read_kafka_options(test.kafka)) return wrong;
-  run.version = test.kafka.run.version;
   if (test.is_gate && run.version.empty())
     run.version = run.mode == "zookeeper" ? "3.9" : scenarios::known_versions().back();
   return std::nullopt;

@@ -1,13 +1,18 @@
 #include "cli/rehearse/kafka_case.h"
 
+#include <fmt/format.h>
+
 #include <set>
 #include <utility>
 
 #include "cli/load.h"
+#include "cli/output.h"
 #include "cli/question.h"
 #include "cli/scenario_file.h"
 #include "reports/run/check_words.h"
+#include "reports/text/escape.h"
 #include "reports/text/words.h"
+#include "scenarios/plan/settings.h"
 #include "sim/kernel/fault_moment.h"
 #include "tools/rehearse/compare/timing.h"
 #include "tools/rehearse/script/played_scenario.h"
@@ -27,8 +32,19 @@ sim::Plan plan_of_play(const KafkaCase& one, std::uint64_t nth) {
   return plan;
 }
 
-void sort_settings(KafkaCase& one) {
-  const scenarios::Value played = scenarios::played_scenario(one.plan, one.origin, one.settings);
+// `unchanged` is the plan before --set. Only the warnings that are true of Kafka too are kept or printed.
+void sort_warnings(KafkaCase& one, sim::Plan unchanged, const scenarios::Value& played) {
+  const auto is_of_model = [&](const auto& problem) {
+    return concerns_only_model(problem.code, problem.message, played);
+  };
+  std::erase_if(one.tested.problems, is_of_model);
+  for (std::vector<scenarios::Problem>& warnings : scenarios::apply_settings(unchanged, one.settings)) {
+    std::erase_if(warnings, is_of_model);
+    print_problems(warnings);
+  }
+}
+
+void sort_settings(KafkaCase& one, const scenarios::Value& played) {
   scenarios::KafkaSettings settings = scenarios::kafka_settings_of(one.plan, one.origin, played);
   refuse_case(one, scenarios::refusals_of(one.plan, played));
   refuse_case(one, settings.refusals);
@@ -39,10 +55,12 @@ void sort_settings(KafkaCase& one) {
   one.plan.origins.ignored = std::move(settings.left_out);
 }
 
-std::string kafka_command(const KafkaCase& one, const RehearseArguments& arguments, std::uint64_t seed) {
-  std::string command = repeat_command(arguments.run, "test", one.path, seed) + " --on-kafka";
+std::string kafka_command(const KafkaCase& one, const RehearseArguments& arguments, std::string_view name) {
+  std::string command = repeat_command(arguments.run, name, one.path, one.summary.worst_moment.seed) + " --on-kafka";
   if (!arguments.kafka_home.empty()) command += " --kafka-home " + shell_word(arguments.kafka_home);
   if (!arguments.classpath.empty()) command += " --classpath " + shell_word(arguments.classpath_text);
+  for (const std::string& log : arguments.logs) command += " --log " + shell_word(log);
+  if (arguments.out != kPlaysFolder) command += " --out " + shell_word(arguments.out);
   return command;
 }
 
@@ -54,18 +72,22 @@ std::optional<KafkaCase> load_kafka_case(const std::string& path, const RunArgum
     print_problems(load_plan(path, run).errors);
     return std::nullopt;
   }
-  std::erase_if(file.problems, [](const reports::FileProblem& one) { return one.code == "not-modelled"; });
   KafkaCase one{.path = path, .settings = run.settings};
   one.tested = {path.empty() ? file.name : path, file.name, file.problems};
-  if (!file.plan) return one;
-  one.plan = *std::move(file.plan);
+  if (!file.plan) {
+    std::erase_if(one.tested.problems, [](const auto& problem) { return problem.code == "not-modelled"; });
+    return one;
+  }
+  one.plan = *file.plan;
   if (!change_plan(run, one.plan)) return std::nullopt;
   note_side_effects(path, run, one.plan);
   set_seed(one.plan, run.seeds ? run.seeds->first : run.seed.value_or(one.plan.seed));
   one.origin = scenarios::edited_scenario(base_text(path, run).value.value_or(""), load_options(run));
   one.plays = seeds_of(run, one.plan).value_or(kPlayedMoments);
   one.kafka.version = one.plan.version;
-  sort_settings(one);
+  const scenarios::Value played = scenarios::played_scenario(one.plan, one.origin, one.settings);
+  sort_warnings(one, *std::move(file.plan), played);
+  sort_settings(one, played);
   return one;
 }
 
@@ -73,6 +95,18 @@ void refuse_case(KafkaCase& one, const std::vector<std::string>& reasons) {
   for (const std::string& reason : reasons) {
     one.plays = 0;
     one.tested.problems.push_back({false, 0, 0, "not-playable", reason, "", "error[not-playable]: " + reason});
+  }
+}
+
+void warn_of_unobservable(const KafkaCase& one) {
+  for (const sim::Expectation& row : one.plan.expectations) {
+    const std::optional<scenarios::Unobservable> why = scenarios::why_unobservable(one.plan, row);
+    if (!why) continue;
+    const std::string line = row.line > 0 ? ":" + std::to_string(row.line) : "";
+    print_error(
+        reports::one_line(fmt::format("{}{}: warning[unobservable]: no play can decide \"{}\": {}{}{}", one.tested.file,
+                                      line, row.text, why->reason, why->cure.empty() ? "" : "; ", why->cure)) +
+        "\n");
   }
 }
 
@@ -87,23 +121,22 @@ bool judge_kafka_play(KafkaCase& one, const scenarios::PlayEvidence& evidence, c
   const sim::Plan plan = plan_of_play(one, one.summary.runs.size());
   const sim::Verdict verdict = add_play(one.summary, sim::stopped_at_end(plan), moment_of(plan), evidence);
   if (evidence.recording) one.kafka.version = evidence.recording->kafka_version;
-  if (one.is_in_suite) one.kafka.bug = scenarios::standing_of_bug(one.tested.name, one.summary);
+  if (one.kafka.is_in_suite) one.kafka.bug = scenarios::standing_of_bug(one.tested.name, one.summary);
   const bool has_failed = verdict != sim::Verdict::passed && one.kafka.bug.empty();
   if (has_failed) one.kafka.folders.push_back(folder);
   return has_failed;
 }
 
-void conclude_case(KafkaCase& one, const RehearseArguments& arguments) {
+void conclude_case(KafkaCase& one, const RehearseArguments& arguments, std::string_view command) {
   if (one.plays == 0) return;
-  if (one.summary.worst.verdict == sim::Verdict::passed && !one.is_in_suite) {
+  if (one.summary.worst.verdict == sim::Verdict::passed && !one.kafka.is_in_suite) {
     for (const std::string& race : scenarios::unseen_races(one.plan, one.summary))
       one.summary.caveats.insert("note: " + race);
   }
-  if (has_windows(one.plan))
+  if (has_windows(one.plan) && one.summary.runs.size() == one.plays)
     one.summary.caveats.insert("worst play: " + reports::moment_text(one.summary.worst_moment));
-  one.kafka.is_in_suite = one.is_in_suite;
   one.tested.kafka = one.kafka;
-  one.tested.repeat = kafka_command(one, arguments, one.summary.worst_moment.seed);
+  one.tested.repeat = kafka_command(one, arguments, command);
   add_summary(one.tested, one.plan, one.summary, places_of(one.path, text_of_file(one.path)));
 }
 

@@ -1,9 +1,10 @@
-// One scenario of `test --on-kafka`, from its file to its report.
+// One scenario of --on-kafka, from its file to its report.
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "cli/rehearse/rehearsed_file.h"
@@ -18,8 +19,7 @@ struct KafkaCase {
   scenarios::Value origin{};
   std::vector<std::string> settings{};  // of --set
   std::uint64_t plays = 0;              // with consecutive seeds; 0: the scenario is bad, or cannot be played
-  bool is_in_suite = false;
-  sim::Summary summary{};  // of the plays so far
+  sim::Summary summary{};               // of the plays so far
   reports::KafkaTest kafka{};
   reports::TestedScenario tested{};
 };
@@ -29,10 +29,13 @@ std::optional<KafkaCase> load_kafka_case(const std::string& path, const RunArgum
 // Makes the scenario bad, if there is any reason.
 void refuse_case(KafkaCase& one, const std::vector<std::string>& reasons);
 
+// Names the expectations that no play can decide, on standard error.
+void warn_of_unobservable(const KafkaCase& one);
+
 std::string kafka_script(const KafkaCase& one, std::uint64_t nth_play);
 // Adds the next play. Returns whether the report refers to the play's folder.
 bool judge_kafka_play(KafkaCase& one, const scenarios::PlayEvidence& evidence, const std::string& folder);
-// Completes `tested` after the last play.
-void conclude_case(KafkaCase& one, const RehearseArguments& arguments);
+// Completes `tested` after the last play. `command` is "run" or "test".
+void conclude_case(KafkaCase& one, const RehearseArguments& arguments, std::string_view command);
 
 }  // namespace cli

@@ -1,8 +1,11 @@
 #include "cli/rehearse/kafka_options.h"
 
+#include <array>
 #include <filesystem>
+#include <string_view>
 
 #include "cli/rehearse/folders.h"
+#include "reports/text/escape.h"
 #include "scenarios/plan/release.h"
 
 namespace cli {
@@ -17,12 +20,12 @@ Wrong read_kafka_home(RehearseArguments& rehearse) {
     const bool fits = version.empty() || (release + ".").starts_with(version + ".");
     if (!fits)
       return "--kafka-home has Kafka " + release + ", not " + version +
-             (rehearse.is_test ? "" : "; --model-version names other rules to judge by");
+             (rehearse.run.is_on_kafka ? "" : "; --model-version names other rules to judge by");
     version = release;
     return std::nullopt;
   }
-  // A test needs the model only to read the scenario.
-  if (rehearse.is_test && version.empty()) version = scenarios::known_versions().back();
+  // --on-kafka needs the model only to read the scenario.
+  if (rehearse.run.is_on_kafka && version.empty()) version = scenarios::known_versions().back();
   if (rehearse.model_version.empty()) rehearse.model_version = version;
   if (version.empty()) version = rehearse.model_version;
   if (!version.empty()) return std::nullopt;
@@ -43,6 +46,19 @@ Wrong read_classpath(RehearseArguments& rehearse) {
   return std::nullopt;
 }
 
+Wrong check_log(const std::string& log) {
+  constexpr auto kLevels = std::to_array<std::string_view>({"TRACE", "DEBUG", "INFO", "WARN", "ERROR"});
+  constexpr std::string_view kOfLogger = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.$-";
+  const std::size_t equals = log.find_first_not_of(kOfLogger);
+  if (equals == 0 || equals == std::string::npos || log[equals] != '=' || log.starts_with('-')) {
+    return "--log takes LOGGER=LEVEL, such as org.apache.kafka.controller=DEBUG, not \"" + reports::one_line(log) +
+           "\"";
+  }
+  const std::string level = log.substr(equals + 1);
+  if (model::is_among(kLevels, level)) return std::nullopt;
+  return "--log: \"" + reports::one_line(level) + "\" is not a level; write TRACE, DEBUG, INFO, WARN or ERROR";
+}
+
 }  // namespace
 
 void add_kafka_options(Options& options, RehearseArguments& rehearse) {
@@ -56,6 +72,29 @@ Wrong read_kafka_options(RehearseArguments& rehearse) {
   if (auto wrong = read_kafka_home(rehearse)) return wrong;
   if (!rehearse.run.without.empty()) return "Kafka's own code cannot undo a change; use an older --kafka-version";
   return read_classpath(rehearse);
+}
+
+void add_on_kafka(Options& options, RunArguments& run, RehearseArguments& kafka, const char* about) {
+  options.add({"--on-kafka", &run.is_on_kafka, "", about});
+  add_kafka_options(options, kafka);
+  options.add({"--log", &kafka.logs, "LOGGER=LEVEL", "add this logger's lines to Kafka's logs; can be repeated"});
+}
+
+Wrong read_on_kafka(RunArguments& run, RehearseArguments& kafka) {
+  if (!run.is_on_kafka) {
+    if (!kafka.logs.empty()) return "--log needs --on-kafka";
+    const bool names_kafka = !kafka.kafka_home.empty() || !kafka.classpath_text.empty();
+    return names_kafka ? Wrong("--kafka-home and --classpath need --on-kafka") : Wrong();
+  }
+  if (!run.defects.empty()) return "--defect is about the model; with --on-kafka, put changed classes into --classpath";
+  for (const std::string& log : kafka.logs) {
+    if (auto wrong = check_log(log)) return wrong;
+  }
+  kafka.run = run;
+  kafka.is_virtual = true;
+  if (auto wrong = read_kafka_options(kafka)) return wrong;
+  run.version = kafka.run.version;
+  return std::nullopt;
 }
 
 }  // namespace cli

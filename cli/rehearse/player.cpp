@@ -135,8 +135,11 @@ int play_script(const Player& player, const std::string& folder) {
 }
 
 ProcessOptions play_call(const Player& player, const std::string& folder, std::optional<std::uint64_t> seed) {
-  std::vector<std::string> words{absolute_path(folder)};
-  if (seed) words.insert(words.begin(), {"--seed", std::to_string(*seed)});
+  std::vector<std::string> words;
+  if (seed) words = {"--seed", std::to_string(*seed)};
+  if (player.keeps_disks) words.emplace_back("--keep-disks");
+  for (const std::string& log : player.logs) words.insert(words.end(), {"--log", log});
+  words.push_back(absolute_path(folder));
   return player_call(player, "play", words, ProcessOutput::to_error);
 }
 

@@ -17,7 +17,9 @@ struct Player {
   std::string kafka_home;              // absolute; empty: the player fetches Kafka
   std::vector<std::string> classpath;  // the folders and jars that come before Kafka's
   bool is_virtual = false;
-  bool inspects = false;  // it checks the invariants, and writes findings.json
+  bool inspects = false;            // it checks the invariants, and writes findings.json
+  bool keeps_disks = false;         // a play leaves FOLDER/disks
+  std::vector<std::string> logs{};  // "LOGGER=LEVEL"
 };
 
 // FENCEPOST_PYTHON names the interpreter. Without that variable, an installed program takes the interpreter beside it.

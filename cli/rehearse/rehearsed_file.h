@@ -13,16 +13,18 @@
 
 namespace cli {
 
+inline constexpr const char* kPlaysFolder = "rehearsals";
+
 struct RehearseArguments {
   RunArguments run;           // `version` is that of the real Kafka, and `defects` change only the model
   std::string model_version;  // empty: that of the real Kafka
-  std::string kafka_home, out = "rehearsals", junit;
+  std::string kafka_home, out = kPlaysFolder, junit;
   std::string classpath_text, repeat_text;
   std::vector<std::string> classpath;
+  std::vector<std::string> logs;    // "LOGGER=LEVEL"
   std::vector<std::string> client;  // the command line of the user's application; there is at most one
   int repeat = 1;
   bool as_written = false, dry_run = false, is_virtual = false;
-  bool is_test = false;  // the command is `test --on-kafka`
 };
 
 struct RehearsedFile {

@@ -14,7 +14,7 @@ from jsonschema import Draft202012Validator
 
 import tap
 from audited import write_nodes, write_topics
-from on_kafka_test import played_bug
+from on_kafka_test import played_bug, ran
 from place import LIBRARY, ROOT, Place, commands_in, source
 from rehearsing import LATE_CUT, LOSSY_FAULTS, library, rehearse, rehearse_client, simulated_play, skipped_epoch
 from results_schema import closed, nodes_of, thinned, unproven
@@ -138,6 +138,9 @@ def documents_of(section):
     return {
         "run_seeds": lambda: each(["run", "s/good.json", "--seeds", "1:2"], ["run", "s/good.json", "s/dark.json"],
                                   ["run", "--rate", "1/s", "--fault", "pause b1 at 1s..5s", "--until", "6s"]),
+        "run_on_kafka": lambda: [json.loads(ran("leader-fails-over", "--format=json", failure=failure).out)
+                                 for failure in (None, "it hangs")],
+        "run_on_kafka_seeds": lambda: [json.loads(ran("leader-fails-over", "--format=json", "--seeds=1:2").out)],
         "run_trace": lambda: printed("run", "s/good.json", "--trace", "-"),
         "test": lambda: [*each(["test", LIBRARY, "s"]),
                          *(json.loads(played_bug(what, "--format=json").out) for what in ("--protocol", "bug-skipped-epoch"))],

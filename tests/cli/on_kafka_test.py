@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""`test --on-kafka` with a fake player that returns a saved play: `on_kafka_test.py PROGRAM`; speaks TAP."""
+"""--on-kafka with a fake player that returns a saved play: `on_kafka_test.py PROGRAM`; speaks TAP."""
 
 import json
 import os
@@ -51,7 +51,7 @@ def with_loss(count):
     return recording
 
 
-def played(*arguments, findings=(), recording=None, failure=None):
+def played(*arguments, findings=(), recording=None, failure=None, command="test"):
     for folder in ("play", "rehearsals"):
         shutil.rmtree(PLACE.path(folder), ignore_errors=True)
     PLACE.write("calls", "")
@@ -59,9 +59,13 @@ def played(*arguments, findings=(), recording=None, failure=None):
     PLACE.write(
         "play/failure.txt" if failure else "play/recording.json", failure or json.dumps(recording or saved("recording"))
     )
-    result = PLACE.run("test", "--on-kafka", *arguments)
+    result = PLACE.run(command, "--on-kafka", *arguments)
     result.text = " ".join(result.out.split())
     return result
+
+
+def ran(*arguments, **play):
+    return played(*arguments, command="run", **play)
 
 
 def changed(**members):
@@ -161,17 +165,32 @@ def test_suite():
         report = json.loads(played("--protocol", "--kafka-version", version, "--format", "json", failure="enough").out)
         names = [row["name"] for row in report["scenarios"] if not row["name"].startswith("bug-")]
         same(({name.startswith("zk-") for name in names}, {row["exit"] for row in report["scenarios"]}), (modes, {12}))
-        assert len(names) <= 15 * len(modes)
+        assert len(names) <= 18 * len(modes)
     files = [str(path) for path in SUITE.glob("*.json") if not path.name.startswith("bug-")]
     same(PLACE.run("test", *files).returncode, 0)
 
 
+def test_later_behaviour():
+    """The suite leaves out what Kafka added after the release, and names the first release that has it"""
+    later = {"isolated-controller-resigns": "3.7.0", "unclean-election-comes-last": "3.9.0"}
+    for version in ("3.6", "3.7.0", "3.8", "3.9.0"):
+        result = played("--protocol", "--mode", "kraft", "--kafka-version", version, failure="enough")
+        for name, since in later.items():
+            is_left_out = version < since
+            same(
+                (f"{name} (since {since})" in result.text, f"VACUOUS {name}" in result.text),
+                (is_left_out, not is_left_out),
+            )
+            same(PLACE.run("test", name, "--kafka-version", version).returncode, 11 if is_left_out else 0)
+    result = played("--protocol", "--kafka-version", "3.6", "--format", "json", failure="enough")
+    has(" ".join(result.err.split()), "isolated-controller-resigns (since 3.7.0)")
+
+
 def played_bug(*arguments, invariant=None, lost=0):
-    """Uses an installation whose suite has only the skipped epoch."""
+    """Uses an installation whose suite has only the skipped epoch, and which has one fixed bug."""
     program = Path(PLACE.path("own/bin/fencepost"))
-    PLACE.write(
-        "own/share/fencepost/scenarios/kafka/bug-skipped-epoch.json", (SUITE / "bug-skipped-epoch.json").read_text()
-    )
+    for name, origin in (("bug-skipped-epoch", "bug-skipped-epoch"), ("fixed/mended", NAME)):
+        PLACE.write(f"own/share/fencepost/scenarios/kafka/{name}.json", (SUITE / f"{origin}.json").read_text())
     program.parent.mkdir(exist_ok=True)
     shutil.copy(PLACE.program, program)
     struck = {"strikes": saved("findings")["strikes"] * 4}
@@ -190,6 +209,216 @@ def test_known_bug():
     ]:
         result = played_bug(what, invariant=invariant, lost=lost)
         same((result.returncode, result.out[: len(word)]), (code, word))
+
+
+def test_fixed_bugs():
+    """A fixed bug is no part of the suite, but its name finds it"""
+    assert "mended" not in played_bug("--protocol").out
+    has(played_bug("mended").text, "PASS", "kafka/fixed/mended.json")
+
+
+def test_undecided():
+    """Each doubt of the player makes the test undecided, whatever its words, and a deviation alone does not"""
+    doubts = [{"code": "late", "what": f"step {n} was never triggered", "cure": f"cure {n}"} for n in (1, 2)]
+    result = played(NAME, findings={"undecided": doubts})
+    same(result.returncode, 12)
+    has(result.text, "step 1 was never triggered; cure 1", "step 2 was never triggered; cure 2")
+    untriggered = {"undecided": [{"code": "never-triggered", "what": "it waits", "cure": "end that"}]}
+    same(played(NAME, findings=untriggered, recording=saved("recording") | {"deviations": ["it waits"]}).returncode, 0)
+    same(played(NAME, findings={"undecided": doubts} | breach("isr-complete")).returncode, 10)
+
+
+def test_unknown_invariant():
+    """An invariant that the program does not know makes the test undecided, and hides no other finding"""
+    unknown = [{"name": "of-tomorrow", "state": "held"}]
+    result = played(NAME, findings={"invariants": unknown + saved("findings")["invariants"]})
+    same(result.returncode, 12)
+    has(result.text, 'does not know the invariant "of-tomorrow"', "8 of 8 expectations")
+    same(played(NAME, findings={"invariants": unknown + breach("isr-complete")["invariants"]}).returncode, 10)
+
+
+def described_invariants():
+    return {
+        row["name"]: row for row in json.loads(PLACE.run("describe", "invariants", "--format=json").out)["invariants"]
+    }
+
+
+def test_names_of_player():
+    """The program knows every invariant that the player can report"""
+    sys.path.insert(0, f"{ROOT}/python")
+    from fencepost.rehearse.invariants.judge import names_for
+
+    names = {*names_for(True), *names_for(False)}
+    same(names - described_invariants().keys(), set())
+    result = played(NAME, findings={"invariants": [{"name": name, "state": "held"} for name in sorted(names)]})
+    has(result.text, "PASS", f"{len(names)} invariants held")
+
+
+def test_invariants_of_kafka():
+    """An invariant that only Kafka has is judged like the others, and the model refuses its name"""
+    own = {name: row for name, row in described_invariants().items() if row["only_on_kafka"]}
+    same(list(own), ["no-fatal-fault", "controller-knows-cluster", "only-assigned-replicas", "clients-survive"])
+    for name, row in own.items():
+        result = played(NAME, "--out", "r.json", "--format", "json", findings=breach(name))
+        same(result.returncode, 10 if row["kind"] == "safety" else 11)
+        has(result.text, name, row["promise"])
+        same(json.loads(PLACE.read("r.json"))["scenarios"][0]["invariants"][0]["kind"], row["kind"])
+        has(PLACE.run("describe", name).out, "--on-kafka")
+    name = "no-fatal-fault"
+    typed = ["--expect", json.dumps({"violates": name})]
+    same(played(NAME, *typed, findings=breach(name)).returncode, 0)
+    same(played(changed(expect=[{"violates": name}]), findings=breach(name)).returncode, 0)
+    PLACE.write("exposing.json", json.dumps({"cluster": {}, "exposes": [name]}))
+    for code, words in [
+        (65, ["run", "mine.json"]),
+        (65, ["run", "exposing.json"]),
+        (64, ["run", NAME, *typed]),
+        (64, ["find", NAME, "--breaks", name]),
+        (64, ["why", NAME, name]),
+    ]:
+        result = PLACE.run(*words)
+        same((words, result.returncode), (words, code))
+        has(" ".join(result.err.split()), "only on Kafka's own code", "--on-kafka")
+
+
+def test_keys_of_kafka():
+    """The members of "on_kafka" reach the player as they are, and every command of the model refuses them"""
+    same(played(changed(on_kafka={"note": "none"})).returncode, 0)
+    assert "on_kafka" not in json.loads(PLACE.read("script.json"))
+    same(PLACE.run("run", "mine.json").returncode, 0)
+    file = changed(on_kafka={"torn_writes": False, "note": "whole"})
+    same((played(file).returncode, ran(file).returncode), (0, 0))
+    same(json.loads(PLACE.read("script.json"))["on_kafka"], {"torn_writes": False})
+    same([PLACE.run(command, file).returncode for command in ("validate", "list")], [0, 0])
+    for command in ("run", "test", "why", "find", "report", "rehearse"):
+        result = PLACE.run(command, file)
+        same((command, result.returncode), (command, 65))
+        has(
+            " ".join((result.out + result.err).split()),
+            "mine.json:1:",
+            "exists only for Kafka's own code",
+            "--on-kafka",
+        )
+    has(PLACE.run("describe", "torn_writes").out, "default true; only with --on-kafka")
+    for members, words in [
+        ({"on_kafka": {"torn_write": False}}, 'did you mean "torn_writes"'),
+        ({"on_kafka": {"torn_writes": "never"}}, "wrong-type"),
+        ({"on_kafka": True}, "is an object"),
+        ({"torn_writes": False}, 'write it in "on_kafka"'),
+    ]:
+        result = played(changed(**members))
+        same(result.returncode, 65)
+        has(result.text, words)
+
+
+def test_unobservable():
+    """What no play can decide is named before the first play, which still decides the rest"""
+    blind = [
+        {"at": "9s", "role(t-0, b3)": "follower"},
+        {"at": "9s", "high_watermark(t-0, b2)": {"at_least": 1}},
+        {"fact": "replica_deleted"},
+        {"harm": "write_p99", "at_most": "1h"},
+    ]
+    result = played(changed(expect=[*blind, {"at": "12s", "leader(t-0)": "b2"}]))
+    before = result.err.split("starting 1 play")[0]
+    same((result.returncode, before.count("mine.json:1: warning[unobservable]")), (12, len(blind)))
+    has(before, "role(t-0, b3)", "replica_deleted", "a play does not measure this harm")
+    has(result.text, "1 of 5 expectations")
+    same(played(changed(expect=[*blind, {"at": "12s", "leader(t-0)": "b3"}])).returncode, 11)
+    assert "unobservable" not in played(NAME).err
+
+
+def test_every_harm():
+    """The warning about a harm comes exactly if the play then has no figure for it"""
+    harms = [row["name"] for row in json.loads(PLACE.run("describe", "harms", "--format=json").out)["harms"]]
+    result = played(changed(expect=[{"harm": harm, "at_least": 0} for harm in harms]), "--format=json")
+    for row in json.loads(result.out)["scenarios"][0]["expectations"]:
+        same((row["text"], f'"{row["text"]}"' in result.err), (row["text"], not row["decided"]))
+
+
+def test_warnings():
+    """A setting that reaches Kafka gets no warning about the model, and any other setting keeps its warning"""
+    cluster = json.loads((SUITE / f"{NAME}.json").read_text())["cluster"]
+    cluster["config"] |= {"inter.broker.protocol.version": "3.6", "metadata.version": "3.6"}
+    result = played(changed(cluster=cluster))
+    same((result.returncode, "no effect" in result.text, "does not get" in result.text), (0, False, False))
+    same(played(NAME, "--set", "inter.broker.protocol.version=3.6", "-q").err, "")
+    has(played(changed(cluster=cluster | {"zookeeper_tick_ms": 500})).text, '"zookeeper_tick_ms" has no effect')
+    has(played("zk-leader-fails-over", "--set", "metadata.version=3.6", failure="enough").err, "has no effect")
+
+
+def test_run():
+    """`run` prints the answer and the timeline of the play, and keeps the folder of a pass"""
+    result = ran(NAME, "--out", "my plays", "--log", "kafka.log=DEBUG", "--log", "state.change.logger=TRACE")
+    same((result.returncode, PLACE.exists(f"my plays/{NAME}-1/recording.json")), (0, True))
+    has(PLACE.read("calls"), "--inspect", "--keep-disks --log kafka.log=DEBUG --log state.change.logger=TRACE")
+    answer, timeline, verdict = (" ".join(part.split()) for part in result.out.split("\n\n"))
+    has(answer, "Kafka 4.4.0, KRaft", "Writes and reads stopped for 8.6 s from 3.0 s on.", "None of 129 acknowledged")
+    has(timeline, "3.000 FAULT crash b1 c1 4.617 c3 leads the metadata quorum", "19.000 ACT start b1 c1")
+    has(timeline, "10.626 c3 t-0 leader b2 · leader epoch 1 · isr b2 b3", "11.613 p1 writes and reads resume")
+    assert not any(word in answer + timeline for word in ("because", "heartbeat")), "a play shows no reasons"
+    has(verdict, "PASS Kafka 4.4.0 · seed 1 · 8 of 8 expectations", f"logs and disks: my plays/{NAME}-1")
+    again = shlex.split(result.out.split("again: ")[1])
+    same(PLACE.run(*again[1:]).out, result.out.replace(f"{NAME}-1", f"{NAME}-2"))
+    same(len({call.split(" /")[0] for call in PLACE.read("calls").splitlines()}), 1)
+    assert "FAULT" not in ran(NAME, "-q").out
+    has(ran(NAME, "-v").text, "not observed")
+
+
+def test_run_verdicts():
+    """`run` has the verdicts of `test`, also for a play that ends early"""
+    for code, words, play in [
+        (10, "isr-complete violated at 7.250 s", {"findings": breach("isr-complete")}),
+        (11, "1 acknowledged record of p1 was lost", {"recording": with_loss(1)}),
+        (12, "The play left no recording", {"failure": "b1 ended during the boot"}),
+    ]:
+        same(played(NAME, **play).returncode, code)
+        result = ran(NAME, **play)
+        same(result.returncode, code)
+        has(result.text, words, f"rehearsals/{NAME}-1")
+    result = ran(NAME, "--set", "cleanup.policy=compact")
+    same((result.returncode, result.out, PLACE.read("calls")), (65, "", ""))
+    has(result.err, f"{NAME}.json: error[not-playable]")
+    same(ran("missing.json").returncode, 65)
+
+
+def test_run_several():
+    """`run` gives each seed a line and a folder, the worst seed in full, and one JSON object for each play"""
+    result = ran(NAME, "--seeds", "4:5")
+    has(result.text, f"seed 4 PASS rehearsals/{NAME}-1 seed 5 PASS rehearsals/{NAME}-2 2 seeds: 2 passed")
+    same(result.out.count("FAULT"), 1)
+    plays = [json.loads(line) for line in ran(NAME, NAME, "--seeds", "4:5", "--format=jsonl").out.splitlines()]
+    same([(play["seed"], play["verdict"]) for play in plays], [(4, "passed"), (5, "passed")] * 2)
+    same(json.loads(ran(NAME, NAME, "--seeds", "4:5", "--format=json").out)["runs"], plays)
+    has(plays[0]["timeline"], {"at_us": 3_000_000, "who": "FAULT", "what": "crash b1 c1"})
+    has(ran(changed(faults=[], expect=[]), "--fault", "crash b1 at 3s..9s").text, "3 seeds: 3 passed")
+
+
+def test_run_usage():
+    """`run` refuses what belongs to the other engine, and a wrong --log, before any play"""
+    for words, reason in [
+        ("--trace t.jsonl", "use --log"),
+        ("--defect votes-twice", "--classpath"),
+        ("--without KIP-101", "cannot undo"),
+        ("--log DEBUG", "LOGGER=LEVEL"),
+        ("--log =DEBUG", "LOGGER=LEVEL"),
+        ("--log=--seed=DEBUG", "LOGGER=LEVEL"),
+        ("--log kafka=LOUD", "not a level"),
+    ]:
+        result = ran(NAME, *words.split())
+        same((words, result.returncode, PLACE.read("calls")), (words, 64, ""))
+        has(result.err, reason)
+    for words in ("--log kafka=DEBUG", "--out plays", "--classpath ."):
+        result = PLACE.run("run", NAME, *words.split())
+        same(result.returncode, 64)
+        has(result.err, "--on-kafka")
+
+
+def test_log():
+    """`test` passes --log on and repeats it, but asks for no disks"""
+    result = played(NAME, "--log", "kafka.Kafka$=DEBUG", findings=breach("isr-complete"))
+    has(result.out.split("again: ")[1], "--log 'kafka.Kafka$=DEBUG'")
+    same(("--log kafka.Kafka$=DEBUG" in PLACE.read("calls"), "--keep-disks" in PLACE.read("calls")), (True, False))
 
 
 def test_python():

@@ -155,8 +155,8 @@ std::string conclusion_of(const Play& play) {
                      judge, play.kafka_version, play.has_own_classes ? " with your classes" : "", share);
 }
 
-std::vector<std::string> outcome_lines(const sim::ObservedOutcome& outcome, const std::vector<sim::Episode>& episodes,
-                                       const model::ClusterConfig& config, bool is_verbose) {
+std::vector<std::string> client_lines(const sim::ObservedOutcome& outcome, const model::ClusterConfig& config,
+                                      bool is_verbose) {
   constexpr std::int64_t kConsumersShown = 6;
   std::vector<std::string> lines;
   std::int64_t consumers = 0;
@@ -166,6 +166,12 @@ std::vector<std::string> outcome_lines(const sim::ObservedOutcome& outcome, cons
       lines.push_back(reads_line(client, config));
   }
   if (consumers > kConsumersShown) lines.push_back("and " + counted(consumers - kConsumersShown, "more consumer"));
+  return lines;
+}
+
+std::vector<std::string> outcome_lines(const sim::ObservedOutcome& outcome, const std::vector<sim::Episode>& episodes,
+                                       const model::ClusterConfig& config, bool is_verbose) {
+  std::vector<std::string> lines = client_lines(outcome, config, is_verbose);
   for (std::string& line : harm_lines(config, episodes)) lines.push_back(std::move(line));
   if (outcome.controllers.size() > 1) lines.push_back(controllers_line(outcome.controllers, config));
   add_partition_lines(outcome, config, is_verbose ? SIZE_MAX : 2, lines);

@@ -16,6 +16,10 @@ bool has_key_below(const Value* tree, std::string_view key) {
                         [&](const Member& one) { return one.key == key || has_key_below(&one.value, key); });
 }
 
+bool is_written_key(const Value& played, std::string_view key) {
+  return has_key_below(played.find("cluster"), key) || has_key_below(played.find("clients"), key);
+}
+
 void refuse_alterations(const Value& fault, std::vector<std::string>& refusals) {
   const Value* config = fault.find("config");
   if (config == nullptr) return;
@@ -31,8 +35,7 @@ KafkaSettings kafka_settings_of(sim::Plan plan, const Value& origin, const Value
   KafkaSettings settings;
   std::vector<sim::IgnoredSetting> written;
   for (const sim::IgnoredSetting& setting : plan.origins.ignored) {
-    const bool is_written =
-        has_key_below(played.find("cluster"), setting.key) || has_key_below(played.find("clients"), setting.key);
+    const bool is_written = is_written_key(played, setting.key);
     if (is_written) written.push_back(setting);
     if (!is_written || !is_played_key(setting.key)) settings.left_out.push_back(setting);
   }
@@ -44,6 +47,14 @@ KafkaSettings kafka_settings_of(sim::Plan plan, const Value& origin, const Value
   if (faults == nullptr) return settings;
   for (const Value& fault : faults->items) refuse_alterations(fault, settings.refusals);
   return settings;
+}
+
+bool concerns_only_model(const std::string& code, const std::string& message, const Value& played) {
+  if (code == "not-modelled") return true;  // KafkaSettings::left_out has those that Kafka does not get either
+  if (code != "no-effect" || !message.starts_with('"')) return false;
+  const std::string key = message.substr(1, message.find('"', 1) - 1);
+  const bool is_setting = key.find('.') != std::string::npos;
+  return is_setting && is_played_key(key) && is_written_key(played, key);
 }
 
 }  // namespace scenarios

@@ -16,4 +16,7 @@ struct KafkaSettings {
 // `origin` is the plan's scenario, and `played` is what played_scenario() returns for it.
 KafkaSettings kafka_settings_of(sim::Plan plan, const Value& origin, const Value& played);
 
+// Whether a warning of the loader says only what the model does with a setting.
+bool concerns_only_model(const std::string& code, const std::string& message, const Value& played);
+
 }  // namespace scenarios

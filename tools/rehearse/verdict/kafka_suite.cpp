@@ -24,17 +24,23 @@ constexpr auto kSuiteRows = std::to_array<SuiteRow>({
     {"bug-removed-leader", "3.9.0", {"quorum-led"}},
     {"bug-skipped-epoch", "3.3.0", {"isr-complete", "acked-record-not-lost"}},
     {"eligible-replica-leads", "4.1.0"},
+    {"isolated-controller-resigns", "3.7.0"},  // KAFKA-15489
     {"returning-voter-waits", "4.0.0"},
+    {"unclean-election-comes-last", "3.9.0"},  // KAFKA-12670
     {"voters-change", "3.9.0"},
 });
 
 }  // namespace
 
-bool is_in_kafka_suite(std::string_view name, const std::string& version, std::string_view mode) {
+bool has_mode_of_scenario(std::string_view name, const std::string& version, std::string_view mode) {
   const auto release = model::release_of(version);
   if (name.starts_with("zk-")) return mode != "kraft" && release < model::release_of("4.0.0");
+  return mode != "zookeeper" && release >= model::release_of("3.3.0");
+}
+
+std::string_view later_release_for(std::string_view name, const std::string& version) {
   const auto* const row = std::ranges::find(kSuiteRows, name, &SuiteRow::name);
-  return mode != "zookeeper" && release >= model::release_of(row == kSuiteRows.end() ? "3.3.0" : row->since);
+  return row != kSuiteRows.end() && model::release_of(version) < model::release_of(row->since) ? row->since : "";
 }
 
 std::string_view standing_of_bug(std::string_view name, const sim::Summary& summary) {
