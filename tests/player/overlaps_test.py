@@ -16,6 +16,7 @@ from parts_test import SCRIPT  # noqa: E402
 import drawn  # noqa: E402
 import tap  # noqa: E402
 from fencepost.rehearse import player  # noqa: E402
+from fencepost.rehearse.facts import Timed, TopicCreated  # noqa: E402
 from fencepost.rehearse.refusals import refusals_of  # noqa: E402
 from fencepost.rehearse.script import FactPattern, Step, Target  # noqa: E402
 from place import Place  # noqa: E402
@@ -90,7 +91,7 @@ def test_against_simulator():
 
 def test_triggered_too_late():
     """A "when" fault that becomes due after the end is not played, which is a deviation"""
-    fact = {"t": Machine().now + 1, "fact": "topic_created"}
+    fact = Timed(Machine().now + 1, TopicCreated("t"))
     for after_ms, rows, deviations in [(5_000, 1, []), (50_000, 0, ['"crash b1" became due only after "until"'])]:
         step = Step("crash", "crash b1", when=FactPattern("topic_created", {}), after_ms=after_ms)
         played = play(dataclasses.replace(script_of([]), steps=[step]), [fact])

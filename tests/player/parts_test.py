@@ -18,6 +18,7 @@ import tap  # noqa: E402
 from fencepost.rehearse.cluster.settings import server_settings  # noqa: E402
 from fencepost.rehearse.cluster.state import State  # noqa: E402
 from fencepost.rehearse.errors import RehearsalError  # noqa: E402
+from fencepost.rehearse.facts import AssignmentChanged, PartitionState, QuorumRole, Timed  # noqa: E402
 from fencepost.rehearse.faults.cuts import Cuts, directions_of  # noqa: E402
 from fencepost.rehearse.faults.triggers import Trigger  # noqa: E402
 from fencepost.rehearse.kafka_files.metadata_log import committed_batches  # noqa: E402
@@ -59,7 +60,7 @@ SCRIPT = Script(
 
 
 def partition_state(t, leader, isr):
-    return {"t": t, "fact": "partition_state", "partition": "t-0", "leader": leader, "leader_epoch": 1, "isr": isr}
+    return Timed(t, PartitionState("t-0", leader, 1, 1, isr))
 
 
 def error_of(function, *arguments):
@@ -89,16 +90,16 @@ def test_roles():
         return state.resolve([Target(role=role, partition="t-0", rank=rank)])
 
     same((resolve("leader"), resolve("controller"), resolve("replica", 1)), ([], [], ["b1"]))
-    state.apply(partition_state(0, 2, [2, 3]))
+    state.apply(partition_state(0, 2, [2, 3]).fact)
     same((resolve("leader"), resolve("follower"), resolve("isr")), (["b2"], ["b3"], ["b2", "b3"]))
-    state.apply({"fact": "assignment_changed", "partition": "t-0", "replicas": [2, 3]})
+    state.apply(AssignmentChanged("t-0", [2, 3]))
     same((resolve("replica", 1), resolve("replica", 2)), (["b3"], []))
-    state.apply({"node": "c2", "fact": "raft", "role": "leader", "epoch": 2})
-    state.apply({"node": "c1", "fact": "raft", "role": "leader", "epoch": 1})
+    state.apply(QuorumRole("c2", 102, "leader", 2))
+    state.apply(QuorumRole("c1", 101, "leader", 1))
     same(resolve("controller"), ["c2"])
     state.set_running({"c1", "c3"})
     same(resolve("controller"), ["c1"])
-    state.apply({"node": "c1", "fact": "raft", "role": "resigned", "epoch": 1})
+    state.apply(QuorumRole("c1", 101, "resigned", 1))
     same(resolve("controller"), [])
 
 
@@ -118,7 +119,7 @@ def test_trigger_by_state():
     trigger = Trigger(Step("crash", "", when_state=Condition("isr", "t-0", nodes=["b1", "b2", "b3"]), times=3))
     due = []
     for now, isr in enumerate([[3, 1, 2], [3, 1], [3, 1, 2], [1, 2, 3]]):
-        state.apply(partition_state(now, 3, isr))
+        state.apply(partition_state(now, 3, isr).fact)
         due += trigger.firings([], state, zero=0, now=now)
     same(due, [2])
 

@@ -123,7 +123,7 @@ def test_stop_during_start():
     """A server that cannot shut down while it starts has not failed to start"""
     line = "[2026-01-01 00:00:53,280] ERROR Fatal error during KafkaServer {}. (kafka.server.KafkaServer)"
     facts = node_facts("b3", [line.format("shutdown"), line.format("startup")])
-    same([fact["fact"] for fact in facts], ["start_failed"])
+    same([each.fact.kind for each in facts], ["start_failed"])
 
 
 def test_changed_wording():

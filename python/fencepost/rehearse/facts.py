@@ -1,8 +1,224 @@
-"""A fact is a row of a recording's "metadata_facts" or "node_facts"."""
+"""What the metadata says, and what the nodes have logged.
+
+A fact becomes a row of a recording's "metadata_facts" or "node_facts". Its `kind` and the names of its members are
+therefore a part of that format. A number names a node by its node.id, and a text by its name in the scenario.
+"""
 
 from __future__ import annotations
 
-from typing import Any
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Any, ClassVar
 
-# The member "fact" is its kind, and "t" its time. "t" is in wall-clock seconds until recording.py writes it.
-Fact = dict[str, Any]
+Row = dict[str, Any]  # an object of a JSON file
+
+
+@dataclass(frozen=True)
+class Fact:
+    kind: ClassVar[str]
+
+    def row(self) -> Row:
+        """Leaves out the members that are None."""
+        members = {key: value for key, value in vars(self).items() if value is not None}
+        return {**({"node": members["node"]} if "node" in members else {}), "fact": self.kind, **members}
+
+
+@dataclass(frozen=True)
+class Timed:
+    t: float  # wall-clock seconds
+    fact: Fact
+    position: Mapping[str, int] = field(default_factory=dict)  # in the metadata log, or in ZooKeeper's log
+
+    def row(self) -> Row:
+        return {"t": self.t, **self.position, **self.fact.row()}
+
+
+@dataclass(frozen=True)
+class BrokerRegistered(Fact):
+    kind = "broker_registered"
+    broker: int
+    broker_epoch: int | None = None  # KRaft
+    fenced: bool | None = None  # KRaft
+    session: str | None = None  # ZooKeeper
+
+
+@dataclass(frozen=True)
+class BrokerUnregistered(Fact):
+    kind = "broker_unregistered"
+    broker: int
+    broker_epoch: int | None = None
+
+
+@dataclass(frozen=True)
+class BrokerChanged(Fact):
+    """None: unchanged."""
+
+    kind = "broker_changed"
+    broker: int
+    broker_epoch: int
+    fenced: bool | None = None
+    in_controlled_shutdown: bool | None = None
+
+
+@dataclass(frozen=True)
+class TopicCreated(Fact):
+    kind = "topic_created"
+    topic: str
+    assignment: dict[str, list[int]] | None = None  # ZooKeeper
+
+
+@dataclass(frozen=True)
+class PartitionState(Fact):
+    kind = "partition_state"
+    partition: str
+    leader: int  # -1: none
+    leader_epoch: int
+    partition_epoch: int | None  # KRaft
+    isr: list[int]
+    replicas: list[int] | None = None  # KRaft
+    controller_epoch: int | None = None  # ZooKeeper
+    zk_version: int | None = None
+    # A recording has none of the following members.
+    is_recovering: bool | None = None
+    eligible: list[int] | None = None
+    last_known: list[int] | None = None
+
+
+@dataclass(frozen=True)
+class AssignmentChanged(Fact):
+    kind = "assignment_changed"
+    partition: str
+    replicas: list[int]
+
+
+@dataclass(frozen=True)
+class LeaderChange(Fact):
+    """The first record of an epoch of the quorum is committed."""
+
+    kind = "leader_change"
+    leader: int
+    raft_epoch: int
+
+
+@dataclass(frozen=True)
+class VotersChanged(Fact):
+    kind = "voters_changed"
+    voters: list[int]
+    directories: list[str] | None = None  # the directory id of each voter, in hexadecimal; not in a recording
+
+
+@dataclass(frozen=True)
+class SessionOpened(Fact):
+    kind = "zk_session_opened"
+    session: str
+    timeout_ms: int
+
+
+@dataclass(frozen=True)
+class SessionClosed(Fact):
+    kind = "zk_session_closed"
+    session: str
+    ephemerals: list[str]
+
+
+@dataclass(frozen=True)
+class ControllerElected(Fact):
+    kind = "controller_elected"
+    broker: int
+    epoch: int | None = None  # None: the transaction has not raised /controller_epoch
+
+
+@dataclass(frozen=True)
+class ControllerEpoch(Fact):
+    kind = "controller_epoch"
+    epoch: int
+    broker: int | None = None
+
+
+@dataclass(frozen=True)
+class ControllerVacated(Fact):
+    kind = "controller_vacated"
+    broker: int | None = None
+
+
+@dataclass(frozen=True)
+class NodeFact(Fact):
+    node: str
+
+
+@dataclass(frozen=True)
+class Role(NodeFact):
+    partition: str
+    leader_epoch: int
+
+
+class BecameLeader(Role):
+    kind = "became_leader"
+
+
+class BecameFollower(Role):
+    kind = "became_follower"
+
+
+@dataclass(frozen=True)
+class Truncates(NodeFact):
+    kind = "truncates"
+    partition: str
+    to: int
+
+
+@dataclass(frozen=True)
+class IsrShrinkProposed(NodeFact):
+    kind = "isr_shrink_proposed"
+    partition: str
+    isr: list[int]
+    to: list[int]
+
+
+@dataclass(frozen=True)
+class QuorumRole(NodeFact):
+    kind = "raft"
+    id: int
+    role: str
+    epoch: int
+
+
+@dataclass(frozen=True)
+class BelievesController(NodeFact):
+    kind = "believes_controller"
+    broker: int
+    epoch: int
+
+
+@dataclass(frozen=True)
+class ControllerResigned(NodeFact):
+    kind = "controller_resigned"
+    broker: int
+
+
+class SessionEstablished(NodeFact):
+    kind = "session_established"
+
+
+class IsrCheckStarts(NodeFact):
+    kind = "isr_check_starts"
+
+
+class StartFailed(NodeFact):
+    kind = "start_failed"
+
+
+class Started(NodeFact):
+    kind = "started"
+
+
+class Stopped(NodeFact):
+    """The process has ended after SIGTERM."""
+
+    kind = "stopped"
+
+
+class Halted(NodeFact):
+    """The process has ended while its disk had failed."""
+
+    kind = "halted"

@@ -10,7 +10,7 @@ from functools import partial
 from typing import Any
 
 from fencepost.rehearse.cluster.cluster import Cluster
-from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.facts import ControllerElected, Halted, LeaderChange, PartitionState, Row, Stopped, Timed
 from fencepost.rehearse.faults import operator_requests
 from fencepost.rehearse.faults.cuts import Cuts, directions_of
 from fencepost.rehearse.faults.holds import KILLING, Hold, Holds
@@ -32,7 +32,7 @@ class Play:
     zero: float
     end: float = 0
     faults: list[dict[str, Any]] = field(default_factory=list)  # rows of a recording's "faults"
-    stops: list[Fact] = field(default_factory=list)  # processes that stopped or halted, in wall-clock seconds
+    stops: list[Row] = field(default_factory=list)  # processes that stopped or halted, in wall-clock seconds
     deviations: list[str] = field(default_factory=list)  # how the play departed from the script
     virtual: dict[str, object] | None = None  # the seed, the JDK and the fingerprint of a play on a virtual clock
 
@@ -161,16 +161,16 @@ class Player:
         for disk in self._servers.disks.values():
             disk.write_back(self._now())
 
-    def _show(self, fact: Fact) -> None:
-        t, name_of = fact["t"] - self._play.zero, self._script.name_of
-        if t >= 0 and fact["fact"] == "partition_state":
+    def _show(self, timed: Timed) -> None:
+        t, fact, name_of = timed.t - self._play.zero, timed.fact, self._script.name_of
+        if t >= 0 and isinstance(fact, PartitionState):
             # The default 50 partitions of commits would bury the other lines.
-            if fact["partition"].startswith(OFFSETS_TOPIC + "-"):
+            if fact.partition.startswith(OFFSETS_TOPIC + "-"):
                 return
-            isr = " ".join(map(name_of, fact["isr"])) or "empty"
-            self._progress.event(t, f"  {fact['partition']}: leader {name_of(fact['leader'])}, isr {isr}")
-        elif t >= 0 and fact["fact"] in ("controller_elected", "leader_change"):
-            controller = fact["leader" if self._script.is_kraft else "broker"]
+            isr = " ".join(map(name_of, fact.isr)) or "empty"
+            self._progress.event(t, f"  {fact.partition}: leader {name_of(fact.leader)}, isr {isr}")
+        elif t >= 0 and isinstance(fact, (ControllerElected, LeaderChange)):
+            controller = fact.leader if isinstance(fact, LeaderChange) else fact.broker
             self._progress.event(t, f"  {name_of(controller)} is the controller")
 
     def _apply(self, step: Step) -> None:
@@ -362,7 +362,7 @@ class Player:
             self._servers.repair_disk(name)
         self._progress.clear()
         play.end = until
-        play.stops = [fact for fact in observer.facts if fact["fact"] in ("stopped", "halted")]
+        play.stops = [each.row() for each in observer.facts if isinstance(each.fact, (Stopped, Halted))]
         for request in self._requests:
             if request.sent_at is not None:
                 self._note(request.row, request.sent_at - play.zero)

@@ -12,6 +12,7 @@ from fencepost.rehearse.cluster.observer import Observer
 from fencepost.rehearse.cluster.servers import Servers
 from fencepost.rehearse.cluster.settings import BROKER_PORT, CONTROLLER_PORT, ZOOKEEPER_PORT
 from fencepost.rehearse.errors import RehearsalError
+from fencepost.rehearse.facts import LeaderChange
 from fencepost.rehearse.machines.contract import Machine
 from fencepost.rehearse.releases.distribution import Kafka
 from fencepost.rehearse.script import ZOOKEEPER, Latency, Script, Topic
@@ -119,7 +120,7 @@ class Cluster:
             self._depose(leader)
 
     def _has_settled_leader(self) -> bool:
-        changes = [fact["leader"] for fact in self.observer.facts if fact["fact"] == "leader_change"]
+        changes = [each.fact.leader for each in self.observer.facts if isinstance(each.fact, LeaderChange)]
         return bool(changes) and list(self.state.controllers) == [self.script.name_of(changes[-1])]
 
     def _depose(self, leader: str) -> None:

@@ -8,7 +8,7 @@ from pathlib import Path
 from fencepost.rehearse.cluster.servers import Exit, Servers
 from fencepost.rehearse.cluster.settings import data_folder
 from fencepost.rehearse.cluster.state import State
-from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.facts import Halted, Stopped, Timed
 from fencepost.rehearse.kafka_files.metadata_log import MetadataFollower
 from fencepost.rehearse.kafka_files.node_log import node_facts
 from fencepost.rehearse.kafka_files.record_batches import Batch
@@ -23,9 +23,9 @@ SAVED_METADATA = "metadata.bin"  # what the quorum or ZooKeeper has committed, i
 class Observer:
     def __init__(self, script: Script, servers: Servers, clock: Clock, logs: Path) -> None:
         self.state = State(script)
-        self.facts: list[Fact] = []  # all so far
+        self.facts: list[Timed] = []  # all so far
         self.exits: list[Exit] = []
-        self.on_poll: Callable[[list[Fact]], None] | None = None  # gets the new facts, and wants to see every write
+        self.on_poll: Callable[[list[Timed]], None] | None = None  # gets the new facts, and wants to see every write
         self._servers, self._clock = servers, clock
         self._nodes = {server.name: GrowingFile(logs / f"{server.name}.log") for server in script.servers}
         self._metadata: MetadataFollower | TransactionFollower
@@ -45,10 +45,10 @@ class Observer:
         facts = self._metadata.poll()
         for name, log in self._nodes.items():
             facts += node_facts(name, log.new_lines())
-        facts += [{"t": now, "node": each.name, "fact": "stopped"} for each in exits if each.was_told_to]
-        facts += [{"t": now, "node": each.name, "fact": "halted"} for each in exits if each.has_halted]
-        for fact in facts:
-            self.state.apply(fact)
+        facts += [Timed(now, Stopped(each.name)) for each in exits if each.was_told_to]
+        facts += [Timed(now, Halted(each.name)) for each in exits if each.has_halted]
+        for each in facts:
+            self.state.apply(each.fact)
         self.state.set_running({name for name in self._nodes if self._servers.is_running(name)})
         self.facts += facts
         self.exits += exits

@@ -6,7 +6,23 @@ import math
 from dataclasses import dataclass, field
 
 from fencepost.rehearse.cluster.settings import data_folder
-from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.facts import (
+    AssignmentChanged,
+    BecameLeader,
+    BelievesController,
+    BrokerChanged,
+    BrokerRegistered,
+    BrokerUnregistered,
+    ControllerElected,
+    ControllerResigned,
+    ControllerVacated,
+    Fact,
+    NodeFact,
+    PartitionState,
+    QuorumRole,
+    Role,
+    Started,
+)
 from fencepost.rehearse.kafka_files.record_batches import LogTail
 from fencepost.rehearse.script import Script, Target
 
@@ -56,34 +72,32 @@ class State:
         return log[-1].end_offset if log else 0
 
     def apply(self, fact: Fact) -> None:
-        if "node" in fact:
-            self._apply_belief(fact["node"], fact)
-            return
-        kind, broker = fact["fact"], self.script.name_of(fact.get("broker", -1))
-        if kind == "partition_state":
-            leader = None if fact["leader"] < 0 else self.script.name_of(fact["leader"])
-            self.partitions[fact["partition"]] = Partition(leader, self._names(fact["isr"]))
-        elif kind == "assignment_changed":
-            self.assignments[fact["partition"]] = self._names(fact["replicas"])
-        elif kind in ("controller_elected", "controller_vacated"):
-            self.holder = broker if kind == "controller_elected" else None
-        elif kind == "broker_unregistered" or fact.get("fenced"):
-            self.registered.discard(broker)
-        elif kind == "broker_registered" or "fenced" in fact:
-            self.registered.add(broker)
+        name_of = self.script.name_of
+        if isinstance(fact, NodeFact):
+            self._apply_belief(fact)
+        elif isinstance(fact, PartitionState):
+            leader = None if fact.leader < 0 else name_of(fact.leader)
+            self.partitions[fact.partition] = Partition(leader, self._names(fact.isr))
+        elif isinstance(fact, AssignmentChanged):
+            self.assignments[fact.partition] = self._names(fact.replicas)
+        elif isinstance(fact, (ControllerElected, ControllerVacated)):
+            self.holder = name_of(fact.broker) if isinstance(fact, ControllerElected) else None
+        elif isinstance(fact, BrokerUnregistered):
+            self.registered.discard(name_of(fact.broker))
+        elif isinstance(fact, BrokerRegistered) or (isinstance(fact, BrokerChanged) and fact.fenced is not None):
+            (self.registered.discard if fact.fenced else self.registered.add)(name_of(fact.broker))
 
-    def _apply_belief(self, node: str, fact: Fact) -> None:
-        kind = fact["fact"]
-        if kind == "started":
-            self.started.add(node)
-        elif kind in ("became_leader", "became_follower"):
-            self.roles[node, fact["partition"]] = kind.removeprefix("became_")
-        elif kind == "believes_controller" or fact.get("role") == "leader":
-            self.controllers[node] = fact["epoch"]
-        elif kind in ("controller_resigned", "raft"):
-            self.controllers.pop(node, None)
-        if kind == "raft":
-            self.quorum_members.add(node)
+    def _apply_belief(self, fact: NodeFact) -> None:
+        if isinstance(fact, Started):
+            self.started.add(fact.node)
+        elif isinstance(fact, Role):
+            self.roles[fact.node, fact.partition] = "leader" if isinstance(fact, BecameLeader) else "follower"
+        elif isinstance(fact, BelievesController) or (isinstance(fact, QuorumRole) and fact.role == "leader"):
+            self.controllers[fact.node] = fact.epoch
+        elif isinstance(fact, (ControllerResigned, QuorumRole)):
+            self.controllers.pop(fact.node, None)
+        if isinstance(fact, QuorumRole):
+            self.quorum_members.add(fact.node)
 
     def set_running(self, running: set[str]) -> None:
         """What the other processes believed ended with them."""

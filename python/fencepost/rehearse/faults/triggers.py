@@ -6,7 +6,7 @@ import math
 from dataclasses import dataclass
 
 from fencepost.rehearse.cluster.state import Partition, State
-from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.facts import Fact, QuorumRole, Timed
 from fencepost.rehearse.script import Condition, FactPattern, Script, Step
 
 # The facts that a real cluster shows while it runs, with the fields that it shows.
@@ -45,9 +45,9 @@ def _agrees(script: Script, key: str, value: object, wanted: str) -> bool:
 
 
 def matches(script: Script, pattern: FactPattern, fact: Fact) -> bool:
-    kind = "quorum_role" if fact["fact"] == "raft" else fact["fact"]
+    kind = "quorum_role" if isinstance(fact, QuorumRole) else fact.kind
     return kind == pattern.fact and all(
-        _agrees(script, key, fact.get(key), text) for key, text in pattern.fields.items()
+        _agrees(script, key, getattr(fact, key, None), text) for key, text in pattern.fields.items()
     )
 
 
@@ -84,13 +84,13 @@ class Trigger:
     fired: int = 0
     held_before: bool = True  # a state that holds at 0 must become false before it can come true
 
-    def firings(self, facts: list[Fact], state: State, zero: float, now: float) -> list[float]:
+    def firings(self, facts: list[Timed], state: State, zero: float, now: float) -> list[float]:
         """When the step has become due, in seconds from `zero`. `facts` are those since the last call."""
         step = self.step
         if self.fired >= step.times:
             return []
         if step.when is not None:
-            times = [fact["t"] - zero for fact in facts if matches(state.script, step.when, fact)]
+            times = [each.t - zero for each in facts if matches(state.script, step.when, each.fact)]
         else:
             assert step.when_state is not None
             holds_now = holds(step.when_state, state)

@@ -9,7 +9,7 @@ from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from fencepost.rehearse.cluster.settings import data_folder
-from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.facts import Row
 from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG, election_in
 from fencepost.rehearse.kafka_files.record_batches import Batch, batches_of
 from fencepost.rehearse.script import OFFSETS_TOPIC, Script
@@ -69,7 +69,7 @@ class _Log:
         except FileNotFoundError:
             return []
 
-    def changes(self) -> Iterator[Fact]:
+    def changes(self) -> Iterator[Row]:
         files = self._files()
         removed, appended = [], []
         for name in sorted(self._segments.keys() - files):
@@ -93,11 +93,12 @@ class _Log:
             }
         yield from self._elections(appended if self._name == METADATA_LOG else [])
 
-    def _elections(self, batches: Iterable[Batch]) -> Iterator[Fact]:
+    def _elections(self, batches: Iterable[Batch]) -> Iterator[Row]:
         for batch in batches:
             election = election_in(batch)
             if election is not None:
-                yield {"fact": "election_record", "node": self._node, "epoch": batch.leader_epoch, **election}
+                members = {"epoch": batch.leader_epoch, "leader": election[0], "granted": election[1]}
+                yield {"fact": "election_record", "node": self._node, **members}
 
 
 class _SmallFile:
@@ -129,7 +130,7 @@ class DiskWatch:
         self._elections = {node: _SmallFile(data_folder(node) / METADATA_LOG / "quorum-state") for node in members}
         self._checkpoints = {node: _SmallFile(data_folder(node) / "replication-offset-checkpoint") for node in brokers}
 
-    def changes(self) -> Iterator[Fact]:
+    def changes(self) -> Iterator[Row]:
         for node, file in self._elections.items():
             text = file.new_text()
             if text:

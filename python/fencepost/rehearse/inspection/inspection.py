@@ -11,7 +11,7 @@ from typing import Any
 
 from fencepost.rehearse.cluster.cluster import Cluster
 from fencepost.rehearse.errors import RehearsalError
-from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.facts import Row, Timed
 from fencepost.rehearse.inspection.disk_watch import DiskWatch, entries_of
 from fencepost.rehearse.invariants.judge import Judge
 from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
@@ -77,24 +77,24 @@ class Inspection:
         can_finish = any(each.name in waiting and recovery.is_available(each.topic) for each in self._script.clients)
         return not can_finish and all(duty.is_done for duty in recovery.duties())
 
-    def _look(self, facts: list[Fact]) -> None:
+    def _look(self, facts: list[Timed]) -> None:
         committed = self._cluster.observer.committed_batches[self._batches_seen :]
         self._batches_seen += len(committed)
         entries = [entry for batch in committed for entry in entries_of(METADATA_LOG, batch)]
         commits = [{"fact": "metadata_committed", "entries": entries}] if entries else []
-        of_servers = [*self._faults(), *self._disks.changes(), *commits, *facts]
+        of_servers = [*self._faults(), *self._disks.changes(), *commits, *(each.row() for each in facts)]
         self._save_and_judge([*of_servers, *self._answers(), *self._processes()])
         if self._judge.has_lost_metadata:
             raise RehearsalError("the quorum has lost committed metadata, so the rest of the play cannot be judged")
 
-    def _save_and_judge(self, facts: list[Fact]) -> None:
+    def _save_and_judge(self, facts: list[Row]) -> None:
         if facts:
             now = round(self._cluster.machine.clock.time(), 4)
             with (self._logs / "looks.jsonl").open("a", encoding="utf-8") as looks:
                 looks.write(json.dumps({"t": now, "facts": facts}) + "\n")
             self._judge.look(now, facts)
 
-    def _faults(self) -> Iterator[Fact]:
+    def _faults(self) -> Iterator[Row]:
         rows = self._player.faults[self._faults_seen :] if self._player else []
         self._faults_seen += len(rows)
         for row in rows:
@@ -109,7 +109,7 @@ class Inspection:
                 if node in self._outputs:
                     (self._reading.add if what in ("start", "resume") else self._reading.discard)(node)
 
-    def _answers(self) -> Iterator[Fact]:
+    def _answers(self) -> Iterator[Row]:
         for number, client in enumerate(self._script.clients):
             for event in events_of(self._outputs[client.name].new_lines(), 0):
                 fact = {"fact": event.kind, "node": client.name}
@@ -135,7 +135,7 @@ class Inspection:
                     self._reading.discard(client.name)
                     self._judge.findings.report(client.name, f"{client.name} ends with a {event.words[0]}")
 
-    def _processes(self) -> Iterator[Fact]:
+    def _processes(self) -> Iterator[Row]:
         exits = self._cluster.observer.exits[self._exits_seen :]
         self._exits_seen += len(exits)
         for each in exits if self._player else []:  # the boot explains its own failure

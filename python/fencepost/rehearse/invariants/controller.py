@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.facts import Row
 from fencepost.rehearse.invariants.findings import Findings
 from fencepost.rehearse.releases.distribution import numbers_of
 from fencepost.rehearse.script import ZOOKEEPER, Script
@@ -20,7 +20,7 @@ class ControllerCheck:
         self._controllers: dict[int, str] = {}
         self._leader_epochs: dict[str, int] = {}
 
-    def check(self, facts: list[Fact]) -> None:
+    def check(self, facts: list[Row]) -> None:
         for fact in facts:
             if fact["fact"] == "controller_elected":
                 self._check_election(self._name_of(fact["broker"]), fact.get("epoch", self._epoch))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.facts import Row
 from fencepost.rehearse.invariants import controller, leaders, log_shape, quorum, records, recovery
 from fencepost.rehearse.invariants.findings import Findings
 from fencepost.rehearse.invariants.stored import Stored
@@ -39,7 +39,7 @@ class Judge:
         """The committed leaders and ISRs are then unknown, so no later look is judged."""
         return self._quorum.has_lost_metadata
 
-    def look(self, now: float, facts: list[Fact]) -> None:
+    def look(self, now: float, facts: list[Row]) -> None:
         if self.has_lost_metadata:
             return
         self.findings.now = now
@@ -53,7 +53,7 @@ class Judge:
         for end in (fact for fact in facts if fact["fact"] == "end"):
             self._finish(end["is_impaired"])
 
-    def _note_process(self, fact: Fact) -> None:
+    def _note_process(self, fact: Row) -> None:
         kind, node = fact["fact"], fact.get("node", "")
         if kind == "disk_fault":
             self._faulty_disks.add(node)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 
-from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.facts import Row
 from fencepost.rehearse.invariants.findings import Findings
 from fencepost.rehearse.invariants.stored import Stored
 
@@ -15,16 +15,16 @@ KRAFT_NAMES = ["broker-epochs-grow", "inactive-brokers-lead-nothing"]
 class LeaderCheck:
     def __init__(self, stored: Stored, findings: Findings) -> None:
         self._stored, self._findings, self._name_of = stored, findings, stored.script.name_of
-        self._states: dict[str, Fact] = {}
+        self._states: dict[str, Row] = {}
         self._leaders: dict[tuple[str, int], str] = {}  # by partition and leader epoch
-        self._claims: list[tuple[float, Fact]] = []
+        self._claims: list[tuple[float, Row]] = []
         self._acted_in: defaultdict[str, dict[str, int]] = defaultdict(dict)  # of each process, by partition
         self._registrations: dict[str, int] = {}
         self._restarted: set[str] = set()  # since their last registration
         self._disturbed: set[str] = set()  # brokers that the controller may have taken for unfit at some time
         self._controller = ""
 
-    def check(self, facts: list[Fact]) -> None:
+    def check(self, facts: list[Row]) -> None:
         self._disturbed |= {self._name_of(f["broker"]) for f in facts if f["fact"] == "broker_unregistered"}
         for fact in facts:
             kind = fact["fact"]
@@ -44,7 +44,7 @@ class LeaderCheck:
         if self._stored.script.is_kraft and any(f["fact"] in ("partition_state", "broker_changed") for f in facts):
             self._check_inactive()
 
-    def _check_state(self, partition: str, state: Fact) -> None:
+    def _check_state(self, partition: str, state: Row) -> None:
         before, leader, epoch = self._states.get(partition), self._name_of(state["leader"]), state["leader_epoch"]
         self._states[partition] = state
         if state["leader"] < 0:
@@ -59,7 +59,7 @@ class LeaderCheck:
         if before is not None and before["leader"] != state["leader"]:
             self._check_election(partition, before, state)
 
-    def _check_election(self, partition: str, before: Fact, state: Fact) -> None:
+    def _check_election(self, partition: str, before: Row, state: Row) -> None:
         self._findings.observe("clean-election")
         fit = [*before["isr"], *before.get("eligible", [])]
         # One record of KRaft can add a replica to the ISR, complete a reassignment and elect that replica.
@@ -84,7 +84,7 @@ class LeaderCheck:
         is_asked = any(step.unclean and step.partition == partition for step in self._stored.script.steps)
         return is_asked or "true" in self._stored.values_of(partition, "unclean.leader.election.enable", "false")
 
-    def _check_role(self, node: str, partition: str, role: Fact) -> None:
+    def _check_role(self, node: str, partition: str, role: Row) -> None:
         epoch, newest = role["leader_epoch"], self._acted_in[node].get(partition, -1)
         if newest >= 0:
             self._findings.observe("leader-epochs-fenced")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.facts import Row
 from fencepost.rehearse.invariants.findings import Findings
 from fencepost.rehearse.invariants.stored import Entry, Stored
 from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
@@ -17,7 +17,7 @@ class LogShapeCheck:
         # By log, offset and epoch: the first holder, the content and the record before it.
         self._first: dict[tuple[str, int, int], tuple[str, str, Entry | None]] = {}
 
-    def check(self, facts: list[Fact]) -> None:
+    def check(self, facts: list[Row]) -> None:
         for change in (fact for fact in facts if fact["fact"] == "log"):
             for offset, epoch, content in change["appended"]:
                 self._check_record(change["node"], change["log"], offset, Entry(epoch, content))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 
-from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.facts import Row
 from fencepost.rehearse.invariants.findings import Findings
 from fencepost.rehearse.invariants.stored import Entry, Stored
 from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
@@ -30,7 +30,7 @@ class QuorumCheck:
         self._elected: set[tuple[int, int]] = set()
         self.has_lost_metadata = False
 
-    def check(self, facts: list[Fact]) -> None:
+    def check(self, facts: list[Row]) -> None:
         for fact in facts:
             kind = fact["fact"]
             if kind == "disk_fault" and fact["what"] == "wipe":
@@ -49,7 +49,7 @@ class QuorumCheck:
                 if not is_hit:
                     self._check_truncation(fact["node"])
 
-    def _check_state(self, node: str, state: Fact) -> None:
+    def _check_state(self, node: str, state: Row) -> None:
         epoch, before = state["epoch"], self._epochs.get(node, 0)
         self._findings.observe("quorum-epoch-grows")
         if epoch < before:
@@ -99,7 +99,7 @@ class QuorumCheck:
             )
             self._findings.breach("vote-needs-current-log", node, what)
 
-    def _check_election(self, node: str, record: Fact) -> None:
+    def _check_election(self, node: str, record: Row) -> None:
         epoch, leader = record["epoch"], record["leader"]
         self._note_leader(node, epoch, leader)
         if self._name_of(leader) != node:

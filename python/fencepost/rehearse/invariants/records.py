@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable
 
-from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.facts import Row
 from fencepost.rehearse.invariants.findings import Findings
 from fencepost.rehearse.invariants.stored import Stored
 from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
@@ -37,7 +37,7 @@ class RecordCheck:
         self._checkpoints: Counter[str] = Counter()
         self._fewest_replicas: dict[str, int] = {}  # by topic; Kafka can cap min.insync.replicas at this number
 
-    def check(self, facts: list[Fact]) -> None:
+    def check(self, facts: list[Row]) -> None:
         for fact in facts:
             kind = fact["fact"]
             if kind == "log" and fact["log"] != METADATA_LOG:
@@ -89,7 +89,7 @@ class RecordCheck:
             self._committed[partition].setdefault(content, False)
         self._check_holders(partition, contents)
 
-    def _check_log(self, node: str, partition: str, change: Fact) -> None:
+    def _check_log(self, node: str, partition: str, change: Row) -> None:
         removed = (entry.content for entry in self._stored.logs[node, partition].removed.values())
         self._check_holders(partition, [content for content in removed if content in self._committed[partition]])
         for offset, _, content in change["appended"]:

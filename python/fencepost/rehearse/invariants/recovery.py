@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.facts import Row
 from fencepost.rehearse.invariants.findings import Findings
 from fencepost.rehearse.invariants.stored import Stored
 from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
@@ -41,7 +41,7 @@ class Recovery:
         self._read: dict[tuple[tuple[str, ...], str], set[str]] = {}  # contents, by reader and partition
         self._committed_epoch = 0
 
-    def check(self, facts: list[Fact]) -> None:
+    def check(self, facts: list[Row]) -> None:
         for fact in facts:
             kind, node = fact["fact"], fact.get("node", "")
             if kind == "became_leader":

@@ -6,7 +6,7 @@ from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.facts import Row
 from fencepost.rehearse.script import Script, split_partition
 
 
@@ -22,7 +22,7 @@ class Log:
     contents: Counter[str] = field(default_factory=Counter)
     removed: dict[int, Entry] = field(default_factory=dict)  # by the last change
 
-    def apply(self, change: Fact) -> None:
+    def apply(self, change: Row) -> None:
         self.start = change["start"]
         self.removed = {offset: self.entries.pop(offset) for offset in change["removed"] if offset in self.entries}
         self.contents.subtract(entry.content for entry in self.removed.values())
@@ -43,8 +43,8 @@ class Stored:
 
     script: Script
     logs: defaultdict[tuple[str, str], Log] = field(default_factory=lambda: defaultdict(Log))  # by node and name
-    quorum_states: dict[str, Fact] = field(default_factory=dict)
-    partitions: dict[str, Fact] = field(default_factory=dict)  # the last committed partition_state
+    quorum_states: dict[str, Row] = field(default_factory=dict)
+    partitions: dict[str, Row] = field(default_factory=dict)  # the last committed partition_state
     assignments: dict[str, list[str]] = field(default_factory=dict)
     active: set[str] = field(default_factory=set)  # registered, and neither fenced nor shutting down
     holder: str | None = None  # of /controller
@@ -70,7 +70,7 @@ class Stored:
         values += [step.config[key] for step in self.script.steps if step.topic == name and key in step.config]
         return {value.strip().lower() for value in values}
 
-    def apply(self, fact: Fact) -> None:
+    def apply(self, fact: Row) -> None:
         kind = fact["fact"]
         if kind == "log":
             self.logs[fact["node"], fact["log"]].apply(fact)

@@ -4,10 +4,22 @@ from __future__ import annotations
 
 import errno
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from pathlib import Path
 
 from fencepost.rehearse.errors import RehearsalError
-from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.facts import (
+    AssignmentChanged,
+    BrokerChanged,
+    BrokerRegistered,
+    BrokerUnregistered,
+    Fact,
+    LeaderChange,
+    PartitionState,
+    Timed,
+    TopicCreated,
+    VotersChanged,
+)
 from fencepost.rehearse.kafka_files.binary import Reader
 from fencepost.rehearse.kafka_files.record_batches import Batch, LogTail
 
@@ -42,15 +54,15 @@ def _registration(body: Reader, version: int) -> Fact:
             body.take(4)
             body.tagged_fields()
     body.compact_text()  # the rack
-    return {"fact": "broker_registered", "broker": broker, "broker_epoch": broker_epoch, "fenced": body.integer(1) == 1}
+    return BrokerRegistered(broker, broker_epoch, fenced=body.integer(1) == 1)
 
 
 def _broker_changes(kind: int, body: Reader) -> Iterator[Fact]:
-    fact: Fact = {"fact": "broker_changed", "broker": body.integer(4), "broker_epoch": body.integer(8)}
+    broker, broker_epoch = body.integer(4), body.integer(8)
     if kind == _UNREGISTER_BROKER:
-        yield {**fact, "fact": "broker_unregistered"}
+        yield BrokerUnregistered(broker, broker_epoch)
     elif kind != _BROKER_CHANGE:
-        yield {**fact, "fenced": kind == _FENCE_BROKER}
+        yield BrokerChanged(broker, broker_epoch, fenced=kind == _FENCE_BROKER)
     else:
         tags = body.tagged_fields()
         flags = {
@@ -58,7 +70,7 @@ def _broker_changes(kind: int, body: Reader) -> Iterator[Fact]:
         }
         changes = {key: value == 1 for key, value in flags.items() if value != 0}
         if changes:  # other changes concern log directories
-            yield {**fact, **changes}
+            yield BrokerChanged(broker, broker_epoch, **changes)
 
 
 def _voters(body: Reader) -> list[int]:
@@ -82,7 +94,7 @@ def _control_body(batch: Batch, kind: int) -> Reader | None:
     return next((Reader(each.value) for each in records if int.from_bytes(each.key[2:4], "big") == kind), None)
 
 
-def election_in(batch: Batch) -> Fact | None:
+def election_in(batch: Batch) -> tuple[int, list[int]] | None:
     """The leader and the voters that elected it, if this is the first batch of an epoch."""
     body = _control_body(batch, _LEADER_CHANGE)
     if body is None:
@@ -95,7 +107,7 @@ def election_in(batch: Batch) -> Fact | None:
             ids.append(body.integer(4))
             body.take(_UUID if version >= 1 else 0)
             body.tagged_fields()
-    return {"leader": leader, "granted": granted}
+    return leader, granted
 
 
 class MetadataDecoder:
@@ -105,23 +117,23 @@ class MetadataDecoder:
         """The format of recordings has no eligible leader replicas."""
         self._shows_eligibility = shows_eligibility
         self._topics: dict[bytes, str] = {}
-        self._partitions: dict[str, Fact] = {}
+        self._partitions: dict[str, PartitionState] = {}
 
-    def facts_of(self, batch: Batch) -> Iterator[Fact]:
+    def facts_of(self, batch: Batch) -> Iterator[Timed]:
         for record in batch.records():
             body = Reader(record.value)
-            facts = self._control(Reader(record.key), body) if batch.is_control else self._metadata(body)
+            facts = self._control(Reader(record.key), body, batch) if batch.is_control else self._metadata(body)
             for fact in facts:
-                yield {"t": record.time, "offset": record.offset, "raft_epoch": batch.leader_epoch, **fact}
+                yield Timed(record.time, fact, {"offset": record.offset, "raft_epoch": batch.leader_epoch})
 
-    def _control(self, key: Reader, body: Reader) -> Iterator[Fact]:
+    def _control(self, key: Reader, body: Reader, batch: Batch) -> Iterator[Fact]:
         key.take(2)
         kind = key.integer(2)
         body.take(2)
         if kind == _LEADER_CHANGE:
-            yield {"fact": "leader_change", "leader": body.integer(4)}
+            yield LeaderChange(body.integer(4), batch.leader_epoch)
         elif kind == _KRAFT_VOTERS:
-            yield {"fact": "voters_changed", "voters": _voters(body)}
+            yield VotersChanged(_voters(body))
 
     def _metadata(self, body: Reader) -> Iterator[Fact]:
         _, kind, version = (body.unsigned_varint() for _ in range(3))
@@ -134,7 +146,7 @@ class MetadataDecoder:
         elif kind == _TOPIC:
             name = body.compact_text()
             self._topics[body.take(_UUID)] = name
-            yield {"fact": "topic_created", "topic": name}
+            yield TopicCreated(name)
         elif kind in (_PARTITION, _PARTITION_CHANGE):
             number = body.integer(4)
             partition = f"{self._topics[body.take(_UUID)]}-{number}"
@@ -144,29 +156,30 @@ class MetadataDecoder:
 
     def _created(self, partition: str, body: Reader) -> Iterator[Fact]:
         replicas, isr, _removing, _adding = (body.compact_ids() for _ in range(4))
-        numbers = {key: body.integer(4) for key in ("leader", "leader_epoch", "partition_epoch")}
-        state = {"fact": "partition_state", "partition": partition, **numbers, "isr": isr, "replicas": replicas}
-        self._partitions[partition] = state
-        yield state
+        leader, leader_epoch, partition_epoch = (body.integer(4) for _ in range(3))
+        self._partitions[partition] = PartitionState(partition, leader, leader_epoch, partition_epoch, isr, replicas)
+        yield self._partitions[partition]
 
     def _changed(self, partition: str, body: Reader) -> Iterator[Fact]:
-        tags = body.tagged_fields()
-        state = self._partitions[partition] = dict(self._partitions[partition])
-        state["partition_epoch"] += 1
-        if 0 in tags:
-            state["isr"] = [node for node in tags[0].compact_ids() if node >= 0]  # Kafka 4.0 can store [-1]
+        tags, state = body.tagged_fields(), self._partitions[partition]
+        state = replace(state, partition_epoch=(state.partition_epoch or 0) + 1)
+        if 0 in tags:  # Kafka 4.0 can store [-1]
+            state = replace(state, isr=[node for node in tags[0].compact_ids() if node >= 0])
         if 1 in tags and (leader := tags[1].integer(4)) != _NO_LEADER_CHANGE:
-            state.update(leader=leader, leader_epoch=state["leader_epoch"] + 1)
+            state = replace(state, leader=leader, leader_epoch=state.leader_epoch + 1)
         if 2 in tags:
-            state["replicas"] = tags[2].compact_ids()
+            state = replace(state, replicas=tags[2].compact_ids())
         if self._shows_eligibility:
-            state["is_recovering"] = 5 in tags and tags[5].integer(1) == 1
-            state.update(
-                {key: tags[tag].compact_ids() for tag, key in ((6, "eligible"), (7, "last_known")) if tag in tags}
+            state = replace(
+                state,
+                is_recovering=5 in tags and tags[5].integer(1) == 1,
+                eligible=tags[6].compact_ids() if 6 in tags else state.eligible,
+                last_known=tags[7].compact_ids() if 7 in tags else state.last_known,
             )
+        self._partitions[partition] = state
         yield state
         if tags.keys() & {2, 3, 4}:  # the replicas, or those that are being removed or added
-            yield {"fact": "assignment_changed", "partition": partition, "replicas": state["replicas"]}
+            yield AssignmentChanged(partition, state.replicas or [])
 
 
 def _newest(logs: Sequence[Sequence[Batch]]) -> Sequence[Batch]:
@@ -218,8 +231,8 @@ class MetadataFollower:
                 return by_new_voters if batch in by_new_voters else []
         return committed
 
-    def poll(self) -> list[Fact]:
-        facts: list[Fact] = []
+    def poll(self) -> list[Timed]:
+        facts: list[Timed] = []
         for batch in self._newly_committed():
             if batch.base_offset != self._end_offset:
                 raise RehearsalError(f"the controllers deleted offset {self._end_offset} before it could be recorded")
@@ -229,7 +242,7 @@ class MetadataFollower:
                 saved.write(batch.data)
             committed = list(self._decoder.facts_of(batch))
             facts += committed
-            changes = [fact["voters"] for fact in committed if "voters" in fact]
+            changes = [each.fact.voters for each in committed if isinstance(each.fact, VotersChanged)]
             if changes:  # the new voters decide about the later batches
                 self._voters = changes[-1]
                 return facts + self.poll()

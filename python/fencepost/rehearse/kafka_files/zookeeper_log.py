@@ -7,10 +7,23 @@ import re
 import struct
 import zlib
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
-from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.facts import (
+    AssignmentChanged,
+    BrokerRegistered,
+    BrokerUnregistered,
+    ControllerElected,
+    ControllerEpoch,
+    ControllerVacated,
+    Fact,
+    PartitionState,
+    SessionClosed,
+    SessionOpened,
+    Timed,
+    TopicCreated,
+)
 from fencepost.rehearse.kafka_files.binary import Reader
 
 OPERATOR_TIMEOUT_MS = 12_345  # marks the sessions of the rehearsal itself, which a recording leaves out
@@ -71,14 +84,15 @@ class TransactionDecoder:
         self._controller: int | None = None
         self._assignments: dict[str, list[int]] = {}
 
-    def facts_of(self, entry: bytes) -> list[Fact]:
+    def facts_of(self, entry: bytes) -> list[Timed]:
         body = Reader(entry[_ENTRY_HEADER.size :])
         session = hex(int.from_bytes(body.take(8), "big"))
         _, zxid, time, kind = (body.integer(size) for size in (4, 8, 8, 4))
-        facts = [{"t": time / 1000, "zxid": zxid, **fact} for fact in self._transaction(session, kind, body)]
+        facts = list(self._transaction(session, kind, body))
         # One transaction creates /controller and raises /controller_epoch.
-        epochs = [fact["epoch"] for fact in facts if fact["fact"] == "controller_epoch"]
-        return [{**f, "epoch": epochs[0]} if f["fact"] == "controller_elected" and epochs else f for f in facts]
+        epoch = next((fact.epoch for fact in facts if isinstance(fact, ControllerEpoch)), None)
+        facts = [replace(fact, epoch=epoch) if isinstance(fact, ControllerElected) else fact for fact in facts]
+        return [Timed(time / 1000, fact, {"zxid": zxid}) for fact in facts]
 
     def _transaction(self, session: str, kind: int, body: Reader) -> Iterator[Fact]:
         if kind == _CREATE_SESSION:
@@ -86,10 +100,10 @@ class TransactionDecoder:
             if timeout == OPERATOR_TIMEOUT_MS:
                 self._operators.add(session)
             else:
-                yield {"fact": "zk_session_opened", "session": session, "timeout_ms": timeout}
+                yield SessionOpened(session, timeout)
         elif kind == _CLOSE_SESSION and session not in self._operators:
             ephemerals = sorted(path for path, owner in self._owners.items() if owner == session)
-            yield {"fact": "zk_session_closed", "session": session, "ephemerals": ephemerals}
+            yield SessionClosed(session, ephemerals)
             for path in ephemerals:
                 yield from self._deleted(path)
         for write in _writes_of(kind, body):
@@ -98,37 +112,37 @@ class TransactionDecoder:
     def _deleted(self, path: str) -> Iterator[Fact]:
         self._owners.pop(path, None)
         if found := _BROKER.fullmatch(path):
-            yield {"fact": "broker_unregistered", "broker": int(found[1])}
+            yield BrokerUnregistered(int(found[1]))
         elif path == "/controller":
-            yield {"fact": "controller_vacated", "broker": self._controller}
+            yield ControllerVacated(self._controller)
 
     def _written(self, session: str, write: _Write) -> Iterator[Fact]:
         if write.is_ephemeral:
             self._owners[write.path] = session
         if (found := _BROKER.fullmatch(write.path)) and write.kind == _CREATE:
-            yield {"fact": "broker_registered", "broker": int(found[1]), "session": session}
+            yield BrokerRegistered(int(found[1]), session=session)
         elif write.path == "/controller":
-            self._controller = json.loads(write.data)["brokerid"]
-            yield {"fact": "controller_elected", "broker": self._controller}
+            self._controller = int(json.loads(write.data)["brokerid"])
+            yield ControllerElected(self._controller)
         elif write.path == "/controller_epoch" and write.kind == _SET_DATA:
-            yield {"fact": "controller_epoch", "epoch": int(write.data), "broker": self._controller}
+            yield ControllerEpoch(int(write.data), self._controller)
         elif found := _PARTITION.fullmatch(write.path):
             state = json.loads(write.data)
             members = {key: state[key] for key in ("leader", "leader_epoch", "isr", "controller_epoch")}
             partition = f"{found[1]}-{found[2]}"
-            yield {"fact": "partition_state", "partition": partition, **members, "zk_version": write.version}
+            yield PartitionState(partition, partition_epoch=None, zk_version=write.version, **members)
         elif found := _TOPIC.fullmatch(write.path):
             yield from self._assigned(found[1], write)
 
     def _assigned(self, topic: str, write: _Write) -> Iterator[Fact]:
         assignment = json.loads(write.data)["partitions"]
         if write.kind == _CREATE:
-            yield {"fact": "topic_created", "topic": topic, "assignment": assignment}
+            yield TopicCreated(topic, assignment)
         for number, replicas in assignment.items():
             partition = f"{topic}-{number}"
             if self._assignments.setdefault(partition, replicas) != replicas:
                 self._assignments[partition] = replicas
-                yield {"fact": "assignment_changed", "partition": partition, "replicas": replicas}
+                yield AssignmentChanged(partition, replicas)
 
 
 class TransactionFollower:
@@ -139,8 +153,8 @@ class TransactionFollower:
         self._positions: dict[Path, int] = {}
         self._decoder = TransactionDecoder()
 
-    def poll(self) -> list[Fact]:
-        facts: list[Fact] = []
+    def poll(self) -> list[Timed]:
+        facts: list[Timed] = []
         for path in sorted(self._folder.glob("log.*"), key=lambda path: int(path.suffix[1:], 16)):
             with path.open("rb") as log:
                 log.seek(self._positions.setdefault(path, _FILE_HEADER))

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 
-from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.facts import Row
 from fencepost.rehearse.script import ZOOKEEPER, Script
 
 # In seconds. On two idle cores, a JVM is up after about 1 s, and a producer has its first answer after about 0.3 s.
@@ -19,7 +19,7 @@ def _touched(faults: Faults, until: float) -> set[str]:
     return {name for row in rows for key in ("who", "from", "to") for name in row.get(key, [])}
 
 
-def _evictions(script: Script, faults: Faults, stored: Sequence[Fact]) -> Iterator[str]:
+def _evictions(script: Script, faults: Faults, stored: Sequence[Row]) -> Iterator[str]:
     keepers = {ZOOKEEPER, *(server.name for server in script.servers if server.is_controller)}
     for fact in stored:
         is_eviction = fact["fact"] == "broker_unregistered" or (fact["fact"] == "broker_changed" and fact.get("fenced"))
@@ -50,7 +50,7 @@ def _slow_producers(script: Script, faults: Faults, first_acks: Mapping[str, flo
             yield f"{producer.name} waited {first_ack - due:.1f} s for its first acknowledgement"
 
 
-def signs_of_overload(script: Script, faults: Faults, environment: Mapping[str, Any], stored: list[Fact]) -> list[str]:
+def signs_of_overload(script: Script, faults: Faults, environment: Mapping[str, Any], stored: list[Row]) -> list[str]:
     """The arguments are parts of a recording. Returns one sentence, or none."""
     signs = [
         *_evictions(script, faults, stored),

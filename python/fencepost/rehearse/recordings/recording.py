@@ -11,7 +11,7 @@ from fencepost.rehearse.cluster.observer import SAVED_METADATA
 from fencepost.rehearse.cluster.settings import data_folder
 from fencepost.rehearse.cluster.state import State
 from fencepost.rehearse.errors import RehearsalError
-from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.facts import Row, Timed
 from fencepost.rehearse.kafka_files.metadata_log import MetadataDecoder
 from fencepost.rehearse.kafka_files.node_log import node_facts
 from fencepost.rehearse.kafka_files.record_batches import Batch, batches_of, read_log
@@ -69,7 +69,7 @@ def _summary(log: Sequence[Batch]) -> dict[str, Any]:
     }
 
 
-def _metadata_facts(script: Script, logs: Path) -> list[Fact]:
+def _metadata_facts(script: Script, logs: Path) -> list[Timed]:
     data = (logs / SAVED_METADATA).read_bytes()
     if script.is_kraft:
         batches = MetadataDecoder()
@@ -78,12 +78,12 @@ def _metadata_facts(script: Script, logs: Path) -> list[Fact]:
     return [fact for entry in entries_of(data) for fact in transactions.facts_of(entry)]
 
 
-def _within_play(facts: Sequence[Fact], play: Play) -> list[Fact]:
+def _within_play(facts: Sequence[Row], play: Play) -> list[Row]:
     shifted = ({**fact, "t": round(fact["t"] - play.zero, 3)} for fact in facts)
     return [fact for fact in shifted if fact["t"] <= play.end]
 
 
-def _is_halt_at_start(fact: Fact, play: Play) -> bool:
+def _is_halt_at_start(fact: Row, play: Play) -> bool:
     """The fact "halted" stands for such a failed start."""
     return fact["fact"] == "start_failed" and any(
         row["what"] == "fail_disk"
@@ -93,11 +93,11 @@ def _is_halt_at_start(fact: Fact, play: Play) -> bool:
     )
 
 
-def _first_time(facts: Sequence[Fact], **members: object) -> float | None:
+def _first_time(facts: Sequence[Row], **members: object) -> float | None:
     return next((fact["t"] for fact in facts if members.items() <= fact.items()), None)
 
 
-def _process_starts(script: Script, play: Play, stored: list[Fact], believed: list[Fact]) -> Iterator[dict[str, Any]]:
+def _process_starts(script: Script, play: Play, stored: list[Row], believed: list[Row]) -> Iterator[dict[str, Any]]:
     """How fast each process came up. A process of the boot must have logged each of its stages."""
     for server in script.servers:
         starts = [row["t"] for row in play.faults if row["what"] == "start" and server.name in row["who"]]
@@ -121,7 +121,7 @@ def _process_starts(script: Script, play: Play, stored: list[Fact], believed: li
             yield {"node": server.name, "started": begin, **{key: t for key, t in stages.items() if t is not None}}
 
 
-def _environment(script: Script, play: Play, stored: list[Fact], believed: list[Fact]) -> dict[str, Any]:
+def _environment(script: Script, play: Play, stored: list[Row], believed: list[Row]) -> dict[str, Any]:
     kind, member, key = ("controller_elected", "broker", "controller_at_0")
     if script.is_kraft:
         kind, member, key = ("leader_change", "leader", "quorum_leader_at_0")
@@ -135,7 +135,7 @@ def _environment(script: Script, play: Play, stored: list[Fact], believed: list[
     }
 
 
-def _require_leaders(script: Script, stored: list[Fact], believed: list[Fact]) -> None:
+def _require_leaders(script: Script, stored: list[Row], believed: list[Row]) -> None:
     """If the leaders of the boot seem to have logged nothing, then Kafka has changed the wording of its log."""
     for state in stored:
         if state["fact"] == "partition_state" and state["t"] < 0 and state["leader"] >= 0:
@@ -144,10 +144,10 @@ def _require_leaders(script: Script, stored: list[Fact], believed: list[Fact]) -
                 raise RehearsalError(f"{leader}.log has no known line that says that {leader} leads {partition}")
 
 
-def _facts_of(script: Script, play: Play, logs: Path) -> tuple[list[Fact], list[Fact]]:
+def _facts_of(script: Script, play: Play, logs: Path) -> tuple[list[Row], list[Row]]:
     """Returns the facts of the metadata, and the facts that the nodes have logged."""
-    stored = _within_play(_metadata_facts(script, logs), play)
-    logged = [f for each in script.servers for f in node_facts(each.name, _lines(logs / f"{each.name}.log"))]
+    stored = _within_play([each.row() for each in _metadata_facts(script, logs)], play)
+    logged = [f.row() for each in script.servers for f in node_facts(each.name, _lines(logs / f"{each.name}.log"))]
     believed = _within_play(sorted([*logged, *play.stops], key=lambda fact: fact["t"]), play)
     return stored, [fact for fact in believed if not _is_halt_at_start(fact, play)]
 
@@ -163,8 +163,9 @@ def make_recording(script: Script, release: str, play: Play, logs: Path) -> dict
     stored, believed = _facts_of(script, play, logs)
     _require_leaders(script, stored, believed)
     state = State(script)
-    for fact in stored:
-        state.apply(fact)
+    for each in _metadata_facts(script, logs):
+        if round(each.t - play.zero, 3) <= play.end:
+            state.apply(each.fact)
     final_logs = _final_logs(script, play, state, logs)
     records = {
         p: {name: identities_in(log) for name, log in held.items()}
