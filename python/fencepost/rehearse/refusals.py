@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 from collections.abc import Iterator
 
+from fencepost.rehearse.faults.table import KINDS
 from fencepost.rehearse.faults.triggers import OBSERVABLE_FACTS, UNOBSERVABLE_STATES
 from fencepost.rehearse.machines.real.delay_line import TUN
 from fencepost.rehearse.releases.distribution import numbers_of
@@ -13,16 +14,6 @@ from fencepost.rehearse.script import ZOOKEEPER, Script, Step, Target
 OLDEST_SERVER = (2, 6)  # older brokers do not log when they become followers
 OLDEST_CLIENT = (2, 0)  # Clients.java calls poll(Duration)
 _FIRST_KRAFT, _FIRST_DYNAMIC_QUORUM, _FIRST_WITHOUT_ZOOKEEPER = (3, 3), (3, 9), (4, 0)
-
-_OF_CONSUMERS = ("crash", "start", "pause", "resume")
-_ONLY_VIRTUAL = {"reset": "reset connections", "slow_disk": "slow a disk down", "hang_disk": "make a disk hang"}
-_UNPLAYABLE = {
-    "lose": "lose a share of the packets",
-    "stall": "stall the processing of a consumer",
-    "clock_rate": "change the rate of a clock",
-    "expire_session": "end the ZooKeeper session of another process",
-    "throttle": "set replication throttles",
-}
 
 
 def _of_release(script: Script, release: str) -> Iterator[str]:
@@ -79,24 +70,23 @@ def _holds_at(script: Script, step: Step, target: Target, time_ms: int) -> bool:
 
 def _of_overlaps(script: Script, step: Step) -> Iterator[str]:
     """A recording cannot hold a repair without a start. For roles and triggers, the player reports a deviation."""
-    if step.do not in ("power_loss", "fail_disk") or step.at_ms is None or step.for_ms is None:
+    blocking = KINDS[step.do].cannot_end_during
+    if not blocking or step.at_ms is None or step.for_ms is None:
         return
     end = step.at_ms + step.for_ms
     for target in step.who if end <= script.until_ms else []:
         kinds = {other.do for other in script.steps if target.node and _holds_at(script, other, target, end)}
-        if step.do == "power_loss":
-            stays_down = "power_loss" not in kinds and bool(kinds & {"crash", "stop", "wipe"})
-        else:
-            stays_down = bool(kinds & {"crash", "stop", "power_loss", "fail_disk"})
-        if stays_down:
+        is_prolonged = step.do in kinds and step.do not in blocking  # the later fault of this kind ends both
+        if kinds.intersection(blocking) and not is_prolonged:
             yield f'"{step.do}": a rehearsal cannot end this fault while another fault keeps {target.node} down'
 
 
 def _of_step(script: Script, step: Step) -> Iterator[str]:
     named = {target.node for target in step.who}
-    if step.do in _UNPLAYABLE:
-        yield f'"{step.do}": a rehearsal cannot {_UNPLAYABLE[step.do]}'
-    elif named & {client.name for client in (script.producers if step.do in _OF_CONSUMERS else script.clients)}:
+    if step.do not in KINDS:
+        yield f'"{step.do}": a rehearsal cannot play this fault'
+        return
+    if named & {client.name for client in (script.producers if KINDS[step.do].hits_consumers else script.clients)}:
         yield f'"{step.do}": a rehearsal can cut clients off, and can crash, pause and start only consumers'
     elif step.do == "wipe" and ZOOKEEPER in named:
         yield '"wipe": the recording is made from the disk of ZooKeeper, so that disk cannot be replaced'
@@ -112,13 +102,11 @@ def _of_real_machine(script: Script, can_mount_disks: bool) -> Iterator[str]:
         yield f'"{key}": a rehearsal needs access to {TUN} to delay packets, or else --virtual'
     if any(each.library == "librdkafka" and not each.config.get("group.id") for each in script.consumers):
         yield '"library": a real consumer of librdkafka needs a group.id'
-    for step in script.steps:
-        if step.do in _ONLY_VIRTUAL:
-            yield f'"{step.do}": a rehearsal cannot {_ONLY_VIRTUAL[step.do]} without --virtual'
-        elif step.do == "power_loss" and not can_mount_disks:
-            yield '"power_loss": a rehearsal needs root and loop devices to cut the power of a disk, or else --virtual'
-        elif step.do == "fail_disk" and not can_mount_disks:
-            yield '"fail_disk": a rehearsal needs root and loop devices to fail a disk, or else --virtual'
+    for name, kind in ((step.do, KINDS[step.do]) for step in script.steps if step.do in KINDS):
+        if kind.is_only_virtual:
+            yield f'"{name}": a rehearsal cannot {kind.action} without --virtual'
+        elif kind.needs_mount and not can_mount_disks:
+            yield f'"{name}": a rehearsal needs root and loop devices to {kind.action}, or else --virtual'
 
 
 def _of_virtual_machine(script: Script) -> Iterator[str]:

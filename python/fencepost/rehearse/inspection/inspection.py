@@ -16,7 +16,7 @@ from fencepost.rehearse.inspection.disk_watch import DiskWatch, entries_of
 from fencepost.rehearse.invariants.judge import Judge
 from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
 from fencepost.rehearse.kafka_files.text_log import GrowingFile
-from fencepost.rehearse.player import Play, Player
+from fencepost.rehearse.player import Play, Player, Strike
 from fencepost.rehearse.script import Producer
 from fencepost.rehearse.workloads.client_log import events_of
 from fencepost.rehearse.workloads.clients import client_id
@@ -25,6 +25,13 @@ RECOVERY = 120  # seconds for which a play goes on after "until", at most
 _DISK_FAULTS = ("wipe", "power_loss", "fail_disk", "hang_disk")
 _ERROR = re.compile(r"^\[[^]]*\] (?:ERROR|FATAL) (.*)\n([\w.$]+(?:Exception|Error)\b.*)?", re.MULTILINE)
 _QUOTE_LENGTH = 200
+
+
+def _row_of(strike: Strike | None) -> Row | None:
+    if strike is None:
+        return None
+    nodes = {"who": strike.effect.who, "from": strike.effect.sources, "to": strike.effect.to}
+    return {"at_ms": strike.at_ms, "controller": strike.controller, **nodes}
 
 
 class Inspection:
@@ -55,8 +62,14 @@ class Inspection:
             )
         self._cluster.observer.poll()
         self._cluster.observer.on_poll = None
-        self._save_and_judge([{"fact": "end", "is_impaired": player.is_impaired() or self._is_broken()}])
+        self._save_and_judge([{"fact": "end", "is_impaired": self._is_impaired() or self._is_broken()}])
         return player.finish(round(end + 0.0005, 3) if end > self._script.end else end)
+
+    def _is_impaired(self) -> bool:
+        assert self._player is not None
+        faults, servers = self._player.faults, self._cluster.servers
+        disks = [*faults.disks.slow_servers(), *filter(servers.has_failed_disk, self._script.processes)]
+        return bool(faults.links.impaired()) or any(map(servers.is_running, disks))
 
     def _is_broken(self) -> bool:
         return any(result["state"] == "broken" for result in self._judge.findings.results.values())
@@ -71,7 +84,7 @@ class Inspection:
             return False
         self._next_check = now + 1
         waiting = {*recovery.waiting_producers(), *(self._reading & recovery.waiting_consumers().keys())}
-        if self._player.is_impaired():
+        if self._is_impaired():
             return not waiting
         # Once the nodes have done all that they can, more time does not help the client of an unavailable topic.
         can_finish = any(each.name in waiting and recovery.is_available(each.topic) for each in self._script.clients)
@@ -95,7 +108,7 @@ class Inspection:
             self._judge.look(now, facts)
 
     def _faults(self) -> Iterator[Row]:
-        rows = self._player.faults[self._faults_seen :] if self._player else []
+        rows = self._player.agenda.rows[self._faults_seen :] if self._player else []
         self._faults_seen += len(rows)
         for row in rows:
             what, who = row["what"], row.get("who", [])
@@ -159,7 +172,7 @@ class Inspection:
     def findings(self) -> dict[str, Any]:
         """tools/rehearse/verdict/kafka_findings.h describes the members."""
         found, recovery = self._judge.findings, self._judge.recovery
-        refused = self._player.refused_requests() if self._player else []
+        refused = [each for each in self._player.faults.operator.requests if each.error_code] if self._player else []
         reports = [
             (each.sent_at or 0, f'Kafka refuses "{each.text}" with error code {each.error_code}') for each in refused
         ]
@@ -173,7 +186,7 @@ class Inspection:
         return {
             "invariants": invariants,
             "reports": [{**self._place(t), "what": what} for t, what in [*reports, *found.reports.values()]],
-            "strikes": self._player.strikes() if self._player else [],
+            "strikes": [_row_of(each) for each in self._player.strikes()] if self._player else [],
             "writes_wait": bool(recovery.waiting_producers()),
             "reads_wait": bool(recovery.waiting_consumers()),
         }
