@@ -33,9 +33,11 @@ from fencepost.rehearse.releases import distribution  # noqa: E402
 from fencepost.rehearse.releases.java import java_command, properties_text  # noqa: E402
 from fencepost.rehearse.releases.own_classes import replaced_classes  # noqa: E402
 from fencepost.rehearse.script import Condition, FactPattern, Producer, Script, Server, Step, Target, Topic  # noqa: E402
-from fencepost.rehearse.workloads.client_log import Event, consumer_result, count_reordered, producer_result  # noqa: E402
+from fencepost.rehearse.workloads.client_log import Event  # noqa: E402
 from fencepost.rehearse.workloads.clients import hosts_of_clients  # noqa: E402
+from fencepost.rehearse.workloads.consumer import consumer_result  # noqa: E402
 from fencepost.rehearse.workloads.deliveries import check_reads, checked_reads, checked_writes  # noqa: E402
+from fencepost.rehearse.workloads.producer import count_reordered, producer_result  # noqa: E402
 from tap import has, same  # noqa: E402
 
 P1 = Producer("p1", "t", None, 1000, 100_000, 1, 100, 0, [], {})

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterator, Sequence
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -20,9 +21,9 @@ from fencepost.rehearse.kafka_files.zookeeper_log import TransactionDecoder, ent
 from fencepost.rehearse.player import Play
 from fencepost.rehearse.recordings.overload import signs_of_overload
 from fencepost.rehearse.script import OFFSETS_TOPIC, Script, split_partition
-from fencepost.rehearse.workloads.client_log import Identity, consumer_result, events_of, identities_in, producer_result
-from fencepost.rehearse.workloads.clients import client_id, hosts_of_clients
-from fencepost.rehearse.workloads.deliveries import checked_group, checked_writes
+from fencepost.rehearse.workloads.client_log import Identity, events_of, identities_in
+from fencepost.rehearse.workloads.clients import client_id, hosts_of_clients, workloads_of
+from fencepost.rehearse.workloads.workload import Remains
 
 _ONLY_FOR_THE_PLAYER = {"started", "session_established"}
 
@@ -174,27 +175,18 @@ def make_recording(script: Script, release: str, play: Play, logs: Path) -> dict
     }
     deciding = {p: _deciding_log(held, state.partitions[p].leader) for p, held in records.items()}
     deviations = list(play.deviations)
-    producers, consumers = {}, {}
     events = {}
     for client in script.clients:
         rows = events_of(_lines(logs / f"{client_id(script, client.name)}.txt"), play.zero)
         events[client.name] = [event for event in rows if event.t <= play.end]
         deviations += [f"{client.name} failed: {' '.join(event.words)}" for event in rows if event.kind == "died"]
-    for number, producer in enumerate(script.producers):
-        values = {
-            p: {name: [value for n, value in log.values() if n == number] for name, log in held.items()}
-            for p, held in records.items()
-        }
-        producers[producer.name] = producer_result(producer, events[producer.name], values, play.end)
-        producers[producer.name].update(checked_writes(producer, events[producer.name], play.end))
-    for consumer in script.consumers:
-        lines = _lines(logs / f"{hosts_of_clients(script)[consumer.name]}.log")
-        own = (line for line in lines if f"clientId={client_id(script, consumer.name)}," in line)
-        consumers[consumer.name] = consumer_result(events[consumer.name], own, play.zero, play.end)
-        consumers[consumer.name].update(checked_group(consumer, script, events, deciding, play.end))
+    remains = Remains(play.zero, play.end, events, partial(_client_lines, script, logs), records, deciding)
+    results: dict[str, dict[str, Row]] = {"clients": {}}
+    for name, workload in workloads_of(script).items():
+        results.setdefault(workload.member, {})[name] = workload.result(remains)
     first_acks = {
         name: min((each["first_ack"] for each in result["partitions"].values()), default=None)
-        for name, result in producers.items()
+        for name, result in results["clients"].items()
     }
     environment = {**_environment(script, play, stored, believed), "first_ack": first_acks}
     if play.virtual is None:
@@ -214,14 +206,18 @@ def make_recording(script: Script, release: str, play: Play, logs: Path) -> dict
         "environment": environment,
         "metadata_facts": stored,
         "node_facts": [fact for fact in believed if fact["fact"] not in _ONLY_FOR_THE_PLAYER],
-        "clients": producers,
-        **({"readers": consumers} if consumers else {}),
+        **results,
         "final_logs": {p: {name: _summary(log) for name, log in held.items()} for p, held in final_logs.items()},
     }
 
 
 def _lines(path: Path) -> list[str]:
     return GrowingFile(path).new_lines()
+
+
+def _client_lines(script: Script, logs: Path, name: str) -> list[str]:
+    lines = _lines(logs / f"{hosts_of_clients(script)[name]}.log")
+    return [line for line in lines if f"clientId={client_id(script, name)}," in line]
 
 
 def text_of(recording: dict[str, Any]) -> str:

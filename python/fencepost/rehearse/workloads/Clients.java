@@ -79,10 +79,10 @@ public final class Clients {
   private static void run(Client client, long start) {
     try {
       sleepUntil(start);
-      if (client.task().containsKey("count")) {
-        produce(client, start);
-      } else {
-        consume(client);
+      switch (client.task().getProperty("kind")) {
+        case "producer" -> produce(client, start);
+        case "consumer" -> consume(client);
+        default -> throw new IllegalArgumentException("the task has an unknown kind");
       }
     } catch (InterruptedException | RuntimeException e) {
       e.printStackTrace();

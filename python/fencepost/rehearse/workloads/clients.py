@@ -14,6 +14,9 @@ from fencepost.rehearse.machines.contract import Machine, Process
 from fencepost.rehearse.releases.distribution import Kafka, confluent_kafka_folder
 from fencepost.rehearse.releases.java import properties_text
 from fencepost.rehearse.script import Consumer, Producer, Script, Target
+from fencepost.rehearse.workloads.consumer import Consuming
+from fencepost.rehearse.workloads.producer import Producing
+from fencepost.rehearse.workloads.workload import Workload
 
 
 def client_id(script: Script, name: str) -> str:
@@ -43,20 +46,11 @@ def hosts_of_clients(script: Script) -> dict[str, str]:
     return {client.name: host_of(client) for client in script.clients}
 
 
-def _task_of(script: Script, client: Producer | Consumer) -> dict[str, object]:
-    task: dict[str, object] = {"topic": client.topic, "start_ms": client.start_ms}
-    if isinstance(client, Consumer):
-        count = next(len(topic.assignment) for topic in script.topics if topic.name == client.topic)
-        seek = {} if client.seek is None else {"seek": client.seek}
-        return {**task, "partitions": ",".join(map(str, range(count))), "subscribes": int(client.subscribes), **seek}
+def workloads_of(script: Script) -> dict[str, Workload]:
+    """By the client's name."""
     return {
-        **task,
-        "number": script.producers.index(client),
-        "count": client.count,
-        "burst": client.burst,
-        "interval_us": client.interval_us,
-        "value_bytes": client.value_bytes,
-        "partitions": ",".join(map(str, client.partitions)),
+        **{each.name: Producing(script, each) for each in script.producers},
+        **{each.name: Consuming(script, each) for each in script.consumers},
     }
 
 
@@ -68,10 +62,16 @@ class Clients:
         self._starts: dict[str, Callable[[Path], Process]] = {}
         self._outputs = [logs / f"{client_id(script, client.name)}.txt" for client in script.clients]
         brokers = ",".join(f"{machine.network.addresses[s.name]}:{BROKER_PORT}" for s in script.servers if s.is_broker)
+        workloads = workloads_of(script)
         for client, output in zip(script.clients, self._outputs):
             name = client_id(script, client.name)
             settings = {**client.config, "bootstrap.servers": brokers, "client.id": name}
-            task = {**_task_of(script, client), "output": str(output)}
+            task = {
+                "topic": client.topic,
+                "start_ms": client.start_ms,
+                "output": str(output),
+                **workloads[client.name].task(),
+            }
             if client.library == "java":
                 Path(f"{name}.properties").write_text(properties_text(settings))
                 Path(f"{name}.task").write_text(properties_text(task))

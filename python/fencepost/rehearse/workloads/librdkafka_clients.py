@@ -29,7 +29,7 @@ class _Client:
         start = zero + self._task["start_ms"] / 1000
         time.sleep(max(start - time.time(), 0))
         try:
-            if "count" in self._task:
+            if self._task["kind"] == "producer":
                 self._produce(start)
             else:
                 self._consume()
