@@ -108,6 +108,14 @@ class VotersChanged(Fact):
 
 
 @dataclass(frozen=True)
+class UnknownRecord(Fact):
+    """A committed metadata record is neither decoded nor known to be harmless. A recording leaves it out."""
+
+    kind = "unknown_record"
+    what: str
+
+
+@dataclass(frozen=True)
 class SessionOpened(Fact):
     kind = "zk_session_opened"
     session: str

@@ -32,7 +32,9 @@ class Observer:
         if script.is_kraft:
             folders = {server.id: data_folder(server.name) for server in script.servers if server.is_controller}
             voters = [server.id for server in script.servers if server.voter]
-            self._metadata = MetadataFollower(folders, voters, logs / SAVED_METADATA)
+            self._metadata = MetadataFollower(
+                folders, voters, lambda node_id: servers.directory_of(script.name_of(node_id)), logs / SAVED_METADATA
+            )
         else:
             self._metadata = TransactionFollower(data_folder(ZOOKEEPER), logs / SAVED_METADATA)
 

@@ -67,6 +67,10 @@ class Servers:
     def has_failed_disk(self, name: str) -> bool:
         return name in self.disks and self.disks[name].has_failed
 
+    def directory_of(self, name: str) -> str:
+        """The directory id of the server's present disk, in hexadecimal. It is empty in ZooKeeper mode."""
+        return self.storage.directory_ids[name].hex if self.storage else ""
+
     def repair_disk(self, name: str) -> None:
         """The server's process must have ended or been killed."""
         if self.has_failed_disk(name):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import errno
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
@@ -18,16 +18,18 @@ from fencepost.rehearse.facts import (
     PartitionState,
     Timed,
     TopicCreated,
+    UnknownRecord,
     VotersChanged,
 )
 from fencepost.rehearse.kafka_files.binary import Reader
 from fencepost.rehearse.kafka_files.record_batches import Batch, LogTail
 
 METADATA_LOG = "__cluster_metadata-0"
+ANY_DIRECTORY = "0" * 32  # a voter without a directory id
 
 _LEADER_CHANGE, _KRAFT_VOTERS = 2, 6  # types of control records
 _REGISTER_BROKER, _UNREGISTER_BROKER, _TOPIC, _PARTITION, _PARTITION_CHANGE = 0, 1, 2, 3, 5
-_FENCE_BROKER, _UNFENCE_BROKER, _BROKER_CHANGE = 7, 8, 17
+_FENCE_BROKER, _UNFENCE_BROKER, _BROKER_CHANGE, _CLEAR_ELR = 7, 8, 17, 28
 # The newest version of each record whose layout is known to begin as this module reads it.
 _NEWEST = {
     _REGISTER_BROKER: 4,
@@ -38,7 +40,32 @@ _NEWEST = {
     _FENCE_BROKER: 0,
     _UNFENCE_BROKER: 0,
     _BROKER_CHANGE: 3,
+    _CLEAR_ELR: 0,
 }
+_NEWEST_CONTROL = {_LEADER_CHANGE: 1, _KRAFT_VOTERS: 0}
+# In any version, these records change no broker's registration, no topic, no leader and no ISR.
+_HARMLESS = {
+    4: "ConfigRecord",
+    6: "AccessControlRecord",
+    10: "DelegationTokenRecord",
+    11: "UserScramCredentialRecord",
+    12: "FeatureLevelRecord",
+    14: "ClientQuotaRecord",
+    15: "ProducerIdsRecord",
+    18: "AccessControlEntryRecord",
+    19: "RemoveAccessControlEntryRecord",
+    20: "NoOpRecord",
+    21: "ZkMigrationStateRecord",
+    22: "RemoveUserScramCredentialRecord",
+    23: "BeginTransactionRecord",
+    24: "EndTransactionRecord",
+    26: "RemoveDelegationTokenRecord",
+    27: "RegisterControllerRecord",
+    29: "UnregisterControllerRecord",
+}
+_HARMLESS_CONTROL = {5: "KRaftVersionRecord"}
+_FRAME_VERSION = 1
+_LAST_PARTITION_TAG = 8  # the directories of the replicas
 _UUID = 16
 _NO_LEADER_CHANGE = -2
 
@@ -73,11 +100,12 @@ def _broker_changes(kind: int, body: Reader) -> Iterator[Fact]:
             yield BrokerChanged(broker, broker_epoch, **changes)
 
 
-def _voters(body: Reader) -> list[int]:
-    voters = []
+def _voters(body: Reader) -> dict[int, str]:
+    """The directory id of each voter, in hexadecimal."""
+    voters = {}
     for _ in range(body.compact_count()):
-        voters.append(body.integer(4))
-        body.take(_UUID)
+        voter = body.integer(4)
+        voters[voter] = body.take(_UUID).hex()
         for _ in range(body.compact_count()):  # endpoints
             body.compact_text()
             body.compact_text()
@@ -113,9 +141,9 @@ def election_in(batch: Batch) -> tuple[int, list[int]] | None:
 class MetadataDecoder:
     """Takes the committed batches in order, from offset 0."""
 
-    def __init__(self, shows_eligibility: bool = False) -> None:
-        """The format of recordings has no eligible leader replicas."""
-        self._shows_eligibility = shows_eligibility
+    def __init__(self, is_for_recording: bool = True) -> None:
+        """The format of recordings has no eligible leader replicas, no directory ids and no unknown records."""
+        self._is_for_recording = is_for_recording
         self._topics: dict[bytes, str] = {}
         self._partitions: dict[str, PartitionState] = {}
 
@@ -123,21 +151,39 @@ class MetadataDecoder:
         for record in batch.records():
             body = Reader(record.value)
             facts = self._control(Reader(record.key), body, batch) if batch.is_control else self._metadata(body)
-            for fact in facts:
+            for fact in self._for_recording(facts) if self._is_for_recording else facts:
                 yield Timed(record.time, fact, {"offset": record.offset, "raft_epoch": batch.leader_epoch})
+
+    @staticmethod
+    def _for_recording(facts: Iterator[Fact]) -> Iterator[Fact]:
+        for fact in facts:
+            if isinstance(fact, PartitionState):
+                yield replace(fact, is_recovering=None, eligible=None, last_known=None)
+            elif isinstance(fact, VotersChanged):
+                yield replace(fact, directories=None)
+            elif not isinstance(fact, UnknownRecord):
+                yield fact
 
     def _control(self, key: Reader, body: Reader, batch: Batch) -> Iterator[Fact]:
         key.take(2)
-        kind = key.integer(2)
-        body.take(2)
+        kind, version = key.integer(2), body.integer(2)
+        if kind in _HARMLESS_CONTROL:
+            return
+        if version > _NEWEST_CONTROL.get(kind, -1):
+            yield UnknownRecord(f"version {version} of control record type {kind}")
         if kind == _LEADER_CHANGE:
             yield LeaderChange(body.integer(4), batch.leader_epoch)
         elif kind == _KRAFT_VOTERS:
-            yield VotersChanged(_voters(body))
+            voters = _voters(body)
+            yield VotersChanged([*voters], [*voters.values()])
 
     def _metadata(self, body: Reader) -> Iterator[Fact]:
-        _, kind, version = (body.unsigned_varint() for _ in range(3))
+        frame, kind, version = (body.unsigned_varint() for _ in range(3))
+        if frame != _FRAME_VERSION:
+            yield UnknownRecord(f"a record of frame version {frame}")
+            return
         if kind not in _NEWEST:
+            yield from [] if kind in _HARMLESS else [UnknownRecord(f"a record of type {kind}")]
             return
         if version > _NEWEST[kind]:
             raise RehearsalError(f"the metadata log has version {version} of record type {kind}, which is unknown")
@@ -151,8 +197,19 @@ class MetadataDecoder:
             number = body.integer(4)
             partition = f"{self._topics[body.take(_UUID)]}-{number}"
             yield from self._created(partition, body) if kind == _PARTITION else self._changed(partition, body)
+        elif kind == _CLEAR_ELR:
+            cleared = list(self._clear_eligible(body.compact_text()))
+            yield from [] if self._is_for_recording else cleared
         else:
             yield from _broker_changes(kind, body)
+
+    def _clear_eligible(self, topic: str) -> Iterator[Fact]:
+        """An empty name means all topics."""
+        for partition, state in self._partitions.items():
+            if topic in ("", partition.rpartition("-")[0]) and (state.eligible or state.last_known):
+                epoch = (state.partition_epoch or 0) + 1
+                self._partitions[partition] = replace(state, partition_epoch=epoch, eligible=[], last_known=[])
+                yield self._partitions[partition]
 
     def _created(self, partition: str, body: Reader) -> Iterator[Fact]:
         replicas, isr, _removing, _adding = (body.compact_ids() for _ in range(4))
@@ -169,13 +226,14 @@ class MetadataDecoder:
             state = replace(state, leader=leader, leader_epoch=state.leader_epoch + 1)
         if 2 in tags:
             state = replace(state, replicas=tags[2].compact_ids())
-        if self._shows_eligibility:
-            state = replace(
-                state,
-                is_recovering=5 in tags and tags[5].integer(1) == 1,
-                eligible=tags[6].compact_ids() if 6 in tags else state.eligible,
-                last_known=tags[7].compact_ids() if 7 in tags else state.last_known,
-            )
+        state = replace(
+            state,
+            is_recovering=5 in tags and tags[5].integer(1) == 1,
+            eligible=tags[6].compact_ids() if 6 in tags else state.eligible,
+            last_known=tags[7].compact_ids() if 7 in tags else state.last_known,
+        )
+        if max(tags, default=0) > _LAST_PARTITION_TAG:
+            yield UnknownRecord(f"the tagged field {max(tags)} in a PartitionChangeRecord")
         self._partitions[partition] = state
         yield state
         if tags.keys() & {2, 3, 4}:  # the replicas, or those that are being removed or added
@@ -203,12 +261,16 @@ class MetadataFollower:
 
     The saved log is complete, even if the controllers later delete segments or lose their disks."""
 
-    def __init__(self, data_folders: Mapping[int, Path], voters: Sequence[int], saved: Path) -> None:
+    def __init__(
+        self, data_folders: Mapping[int, Path], voters: Sequence[int], directory_of: Callable[[int], str], saved: Path
+    ) -> None:
+        """`directory_of` gives the id of a controller's present disk, in hexadecimal."""
         self._tails = {node: LogTail(folder / METADATA_LOG) for node, folder in data_folders.items()}
-        self._voters, self._saved = voters, saved
+        self._voters = dict.fromkeys(voters, ANY_DIRECTORY)
+        self._directory_of, self._saved = directory_of, saved
         self._logs: dict[int, list[Batch]] = {}
         self._end_offset = 0
-        self._decoder = MetadataDecoder(shows_eligibility=True)
+        self._decoder = MetadataDecoder(is_for_recording=False)
         self.batches: list[Batch] = []  # all committed ones
 
     def _log_of(self, node: int) -> list[Batch]:
@@ -219,15 +281,22 @@ class MetadataFollower:
                 raise
         return self._logs[node]
 
+    def _logs_of(self, voters: Mapping[int, str]) -> list[list[Batch]]:
+        """With KIP-853, a voter is an id and a directory id, so the log on a new disk does not count."""
+        return [
+            self._log_of(node) if listed in (ANY_DIRECTORY, self._directory_of(node)) else []
+            for node, listed in voters.items()
+        ]
+
     def _newly_committed(self) -> list[Batch]:
-        logs = [self._log_of(node) for node in self._voters]
+        logs = self._logs_of(self._voters)
         committed = committed_batches(logs, self._end_offset)
         # A change of the voters needs only a majority of the new voters.
         for batch in (each for each in _newest(logs) if not committed and each.base_offset >= self._end_offset):
             body = _control_body(batch, _KRAFT_VOTERS)
             if body is not None:
                 body.take(2)
-                by_new_voters = committed_batches([self._log_of(node) for node in _voters(body)], self._end_offset)
+                by_new_voters = committed_batches(self._logs_of(_voters(body)), self._end_offset)
                 return by_new_voters if batch in by_new_voters else []
         return committed
 
@@ -236,14 +305,16 @@ class MetadataFollower:
         for batch in self._newly_committed():
             if batch.base_offset != self._end_offset:
                 raise RehearsalError(f"the controllers deleted offset {self._end_offset} before it could be recorded")
+            if not batch.has_valid_checksum():
+                raise RehearsalError(f"the metadata batch at offset {batch.base_offset} has a wrong checksum")
             self._end_offset = batch.end_offset
             self.batches.append(batch)
             with self._saved.open("ab") as saved:
                 saved.write(batch.data)
             committed = list(self._decoder.facts_of(batch))
             facts += committed
-            changes = [each.fact.voters for each in committed if isinstance(each.fact, VotersChanged)]
+            changes = [each.fact for each in committed if isinstance(each.fact, VotersChanged)]
             if changes:  # the new voters decide about the later batches
-                self._voters = changes[-1]
+                self._voters = dict(zip(changes[-1].voters, changes[-1].directories or []))
                 return facts + self.poll()
         return facts

@@ -16,6 +16,16 @@ from fencepost.rehearse.kafka_files.binary import Reader
 _HEADER = struct.Struct(">qiibIhiq22xi")
 _BEFORE_LENGTH_COUNTS = 12
 _COMPRESSION, _CONTROL = 0x07, 0x20
+_CHECKSUM, _ATTRIBUTES = 17, 21  # positions; the checksum covers everything from the attributes on
+
+
+def _crc32c_of_byte(value: int) -> int:
+    for _ in range(8):
+        value = (value >> 1) ^ (0x82F63B78 if value & 1 else 0)
+    return value
+
+
+_CRC32C = tuple(map(_crc32c_of_byte, range(256)))  # Python's library has only the other polynomial
 
 
 @dataclass(frozen=True)
@@ -33,6 +43,12 @@ class Batch:
     leader_epoch: int
     is_control: bool
     data: bytes
+
+    def has_valid_checksum(self) -> bool:
+        checksum = 0xFFFFFFFF
+        for byte in self.data[_ATTRIBUTES:]:
+            checksum = _CRC32C[(checksum ^ byte) & 0xFF] ^ (checksum >> 8)
+        return checksum ^ 0xFFFFFFFF == int.from_bytes(self.data[_CHECKSUM:_ATTRIBUTES], "big")
 
     def records(self) -> Iterator[Record]:
         *_, attributes, _, base_timestamp, count = _HEADER.unpack_from(self.data)
@@ -58,7 +74,11 @@ def batches_of(data: bytes) -> Iterator[Batch]:
             return
         if magic != 2:
             raise RehearsalError(f"a log has records of format {magic}, and a rehearsal can read only format 2")
-        yield Batch(base_offset, base_offset + last_delta + 1, epoch, bool(attributes & _CONTROL), data[position:end])
+        batch = Batch(base_offset, base_offset + last_delta + 1, epoch, bool(attributes & _CONTROL), data[position:end])
+        # In a preallocated segment, zeros complete a batch that a power loss has cut.
+        if data.startswith(bytes(_HEADER.size), end) and not batch.has_valid_checksum():
+            return
+        yield batch
         position = end
 
 
