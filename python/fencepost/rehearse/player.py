@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from functools import partial
 
 from fencepost.rehearse.cluster.cluster import Cluster
+from fencepost.rehearse.cluster.error_names import error_name
 from fencepost.rehearse.facts import ControllerElected, Halted, LeaderChange, PartitionState, Row, Stopped, Timed
 from fencepost.rehearse.faults.agenda import LATE, Agenda, Effect
 from fencepost.rehearse.faults.table import Faults
@@ -143,8 +144,9 @@ class Player:
             self._servers.repair_disk(name)
         self._progress.clear()
         self.faults.operator.finish()
-        for request in (each for each in self.faults.operator.requests if each.error_code):
-            self._progress.say(f'Kafka answered "{request.text}" with error code {request.error_code}')
+        for request in self.faults.operator.requests:
+            if request.error_code:
+                self._progress.say(f'Kafka answered "{request.text}" with {error_name(request.error_code)}')
         for trigger in (each for each in self._triggers if each.fired == 0):
             agenda.deviate("never-triggered", f'"{trigger.step.text}" was never triggered')
         self.faults.processes.finish()

@@ -8,6 +8,7 @@ from functools import partial
 from pathlib import Path
 
 from fencepost.rehearse.cluster import wire
+from fencepost.rehearse.cluster.error_names import error_name
 from fencepost.rehearse.cluster.observer import Observer
 from fencepost.rehearse.cluster.servers import Servers
 from fencepost.rehearse.cluster.settings import BROKER_PORT, CONTROLLER_PORT, ZOOKEEPER_PORT
@@ -133,7 +134,7 @@ class Cluster:
             controller = self.state.controller
             code = wire.create_topic(self.admin_port(controller), topic) if controller else wire.NOT_CONTROLLER
             if code not in (0, wire.NOT_CONTROLLER):
-                raise RehearsalError(f"Kafka refused to create the topic {topic.name}, with error code {code}")
+                raise RehearsalError(f"Kafka refused to create the topic {topic.name}, with {error_name(code)}")
             return code == 0
 
         self._await(f"the topic {topic.name} was not created", is_created)
@@ -156,7 +157,7 @@ class Cluster:
             if self.observer.exits:
                 raise RehearsalError(self._explain_exit(self.observer.exits[0].name))
             if self.clients.have_failed():
-                raise RehearsalError(f"the process of the clients failed; see {self._logs}/clients-*.log")
+                raise RehearsalError(f"the process of the clients failed; see their logs in {self._logs}")
             if self._clock.time() > deadline:
                 raise RehearsalError(f"{failure} within {_PATIENCE} s; see the logs in {self._logs}")
 
