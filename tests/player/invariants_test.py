@@ -1,87 +1,44 @@
 #!/usr/bin/env python3
-"""Breaks each invariant of `test --on-kafka` by editing the saved looks of a real play. Speaks TAP.
+"""Breaks each invariant of `--on-kafka` by editing the saved looks of a real play. Speaks TAP."""
 
-Each archive in inspected/ has four files from the folder of a play of that scenario. At the end of both plays, b1 leads
-t-0, and the ISR is complete."""
-
-import json
 import sys
-import tarfile
-import tempfile
-from functools import cache
-from pathlib import Path
+from dataclasses import replace
 
-ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
+from saved_looks import GROUP, KRAFT, ZOOKEEPER, broken, conditions, judge_after, judged, last, log, saved, state
 
-import tap  # noqa: E402
-from fencepost.rehearse.invariants.judge import Judge, names_for  # noqa: E402
-from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG  # noqa: E402
-from fencepost.rehearse.script import read_script  # noqa: E402
-from tap import has, same  # noqa: E402
-
-KRAFT, ZOOKEEPER = "leader-fails-over", "zk-leader-fails-over"
-
-
-@cache
-def saved(name):
-    archive = Path(__file__).with_name("inspected") / f"{name}.tar.xz"
-    with tarfile.open(archive) as files, tempfile.NamedTemporaryFile() as script:
-        Path(script.name).write_bytes(files.extractfile("script.json").read())
-        return read_script(Path(script.name)), [json.loads(line) for line in files.extractfile("logs/looks.jsonl")]
-
-
-def last(name, kind, **members):
-    facts = (each for look in saved(name)[1] for each in look["facts"])
-    return [each for each in facts if each["fact"] == kind and members.items() <= each.items()][-1]
-
-
-def judged(name, *added, without=None, is_impaired=False):
-    """Each added fact is a look of its own, just before the end."""
-    script, looks = saved(name)
-    judge = Judge(script)
-    for look in looks[:-1]:
-        judge.look(look["t"], [each for each in look["facts"] if each is not without])
-    for each in [*added, fact("end", is_impaired=is_impaired)]:
-        judge.look(looks[-1]["t"], [each])
-    return judge.findings
-
-
-def broken(*arguments, **options):
-    return {name for name, row in judged(*arguments, **options).results.items() if row["state"] == "broken"}
-
-
-def fact(kind, node=None, **members):
-    return {"fact": kind, **({"node": node} if node else {}), **members}
-
-
-def log(node, name="t-0", removed=(), appended=()):
-    return fact("log", node, log=name, start=0, removed=list(removed), appended=list(appended))
-
-
-def state(name=KRAFT, **changes):
-    before = last(name, "partition_state")
-    return {**before, "leader_epoch": before["leader_epoch"] + ("leader" in changes), **changes}
+import tap
+from fencepost.rehearse import facts
+from fencepost.rehearse.inspection.survey import coordinating_partition
+from fencepost.rehearse.invariants import deadlines, looks
+from fencepost.rehearse.invariants.duties import Duty, DutyClock
+from fencepost.rehearse.invariants.judge import names_for
+from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
+from tap import has, same
 
 
 def vote(node, epoch, voted=-1, leader=-1):
-    return fact("quorum_state", node, epoch=epoch, voted=voted, leader=leader)
+    return looks.QuorumState(node, epoch, leader, voted)
 
 
 def read(offset, content):
-    return fact("read", "r1", partition="t-0", offset=offset, content=content)
+    return looks.Read("r1", "t-0", offset, content)
 
 
-def awake(names):
-    return fact("awake", nodes=names.split())
+def view(play=KRAFT, **changes):
+    return replace(last(play, looks.BrokerView, node="b2"), **changes)
 
 
-OFFSET, EPOCH, CONTENT = last(KRAFT, "log", log="t-0", node="b1")["appended"][-1]
-COMMITTED, RAFT_EPOCH, _ = last(KRAFT, "metadata_committed")["entries"][-1]
-NEW, ACK = [OFFSET + 1, EPOCH, "0:999"], fact("ack", "p1", partition="t-0", content="0:999")
+def with_config(play, config):
+    script = saved(play)[0]
+    return replace(script, servers=[replace(each, config=each.config | config) for each in script.servers])
+
+
+OFFSET, EPOCH, CONTENT = last(KRAFT, looks.LogChanged, log="t-0", node="b1").appended[-1]
+COMMITTED, RAFT_EPOCH, _ = last(KRAFT, looks.MetadataCommitted).entries[-1]
+NEW, ACK = [OFFSET + 1, EPOCH, "0:999"], looks.Acknowledged("p1", "t-0", "0:999")
 SHORTER_C1 = log("c1", METADATA_LOG, range(COMMITTED - 5, COMMITTED + 9))
-C1_WINS = fact("election_record", "c1", epoch=50, leader=101, granted=[101, 102])
-EXIT = fact("exit", "b2", code=1, error="java.lang.IllegalStateException")
+C1_WINS = looks.ElectionRecord("c1", 50, 101, [101, 102])
+CONTROLLER = last(KRAFT, looks.ControllerView)
 KRAFT_EDITS = {
     "one-quorum-leader-per-epoch": [vote("c1", 50, leader=101), vote("c2", 50, leader=102)],
     "one-vote-per-epoch": [vote("c1", 50, 102), vote("c1", 50, 103)],
@@ -91,10 +48,10 @@ KRAFT_EDITS = {
     "quorum-leader-complete": [SHORTER_C1, C1_WINS],
     "committed-metadata-stays": [SHORTER_C1],
     "metadata-log-matching": [log("b1", METADATA_LOG, [COMMITTED], [[COMMITTED, RAFT_EPOCH, "other"]])],
-    "broker-epochs-grow": [fact("process_started", "b2"), last(KRAFT, "broker_registered", broker=2)],
-    "inactive-brokers-lead-nothing": [fact("broker_changed", broker=2, fenced=True)],
-    "one-leader-per-epoch": [{**last(KRAFT, "became_leader"), "node": "b3"}],
-    "leader-epochs-fenced": [fact("became_follower", "b3", partition="t-0", leader_epoch=0)],
+    "broker-epochs-grow": [looks.ProcessStarted("b2"), last(KRAFT, facts.BrokerRegistered, broker=2)],
+    "inactive-brokers-lead-nothing": [facts.BrokerChanged(2, 0, fenced=True)],
+    "one-leader-per-epoch": [replace(last(KRAFT, facts.BecameLeader), node="b3")],
+    "leader-epochs-fenced": [facts.BecameFollower("b3", "t-0", 0)],
     "clean-election": [state(isr=[1]), state(leader=2, isr=[2])],
     "leader-in-isr": [state(isr=[2, 3])],
     "epoch-order": [log("b1", appended=[[OFFSET + 1, EPOCH - 1, "0:999"]])],
@@ -106,34 +63,44 @@ KRAFT_EDITS = {
     "no-duplicate": [log("b1", appended=[NEW, [OFFSET + 2, EPOCH, "0:999"]]), ACK],
     "committed-reads": [log("b1", appended=[NEW]), read(OFFSET + 1, "0:999")],
     "repeatable-reads": [read(0, CONTENT)],
-    "nothing-impossible": [EXIT],
+    "nothing-impossible": [looks.Exited("b2", 1)],
+    "no-fatal-fault": [looks.ErrorLogged("c1", 0, "Encountered fatal fault", is_fatal=True)],
+    "clients-survive": [looks.ClientFailed("p1", "KafkaException", "Unexpected error in InitProducerIdResponse")],
     "quorum-led": [vote("c1", 50)],
-    "fencing-follows-life": [awake("b1 b2 c1 c2 c3 r1")],
+    "fencing-follows-life": [conditions(down="b3")],
     "partition-led": [state(leader=-1)],
     "isr-recovers": [state(isr=[1, 2])],
+    "metadata-arrives": [view(leaders={"t-0": 2})],
+    "controller-knows-cluster": [replace(CONTROLLER, topics={"t": "UNKNOWN_TOPIC_OR_PARTITION"})],
+    "only-assigned-replicas": [looks.ReplicaFolders("b1", ["t-0", "u-0"])],
 }
 ZOOKEEPER_EDITS = {
-    "controller-epoch-grows": [fact("controller_elected", broker=1, epoch=4)],
-    "one-controller-per-epoch": [fact("believes_controller", "b1", epoch=2)],
+    "controller-epoch-grows": [facts.ControllerElected(1, 4)],
+    "one-controller-per-epoch": [facts.BelievesController("b1", 1, 2)],
     "zombie-controller-writes-nothing": [state(ZOOKEEPER, controller_epoch=1)],
     "stored-epochs-grow": [state(ZOOKEEPER, leader_epoch=0)],
-    "one-controller": [fact("controller_vacated", broker=2)],
+    "one-controller": [facts.ControllerVacated(2)],
 }
-OMISSIONS = {"writes-answered": last(KRAFT, "ack"), "reads-progress": last(KRAFT, "read")}
+GROUP_EDITS = {
+    "group-settles": [looks.Owns("r2", ["t-0"]), 60],
+    "commits-progress": [looks.StoredCommits("b2", "g", {"t-0": 1, "t-1": 1})],
+}
+OMISSIONS = {"writes-answered": last(KRAFT, looks.Acknowledged), "reads-progress": last(KRAFT, looks.Read)}
 
 
 def test_unedited():
     """The saved plays break nothing, and an invariant without a situation is unobserved instead of held"""
-    for name in (KRAFT, ZOOKEEPER):
-        results = judged(name).results
-        same((broken(name), results["isr-complete"]["state"]), (set(), "held"))
-        same(results["repeatable-reads"]["state"], "unobserved")
+    for name in (KRAFT, ZOOKEEPER, GROUP):
+        states = judged(name).states
+        same((broken(name), states["isr-complete"], states["metadata-arrives"]), (set(), "held", "held"))
+        for invariant in GROUP_EDITS:
+            same(states[invariant], "held" if name == GROUP else "unobserved")
 
 
 def test_edits():
     """Each invariant has an edit that breaks it"""
-    same({*KRAFT_EDITS, *ZOOKEEPER_EDITS, *OMISSIONS}, {*names_for(True), *names_for(False)})
-    for play, edits in ((KRAFT, KRAFT_EDITS), (ZOOKEEPER, ZOOKEEPER_EDITS)):
+    same({*KRAFT_EDITS, *ZOOKEEPER_EDITS, *GROUP_EDITS, *OMISSIONS}, {*names_for(True), *names_for(False)})
+    for play, edits in ((KRAFT, KRAFT_EDITS), (ZOOKEEPER, ZOOKEEPER_EDITS), (GROUP, GROUP_EDITS)):
         same([name for name, added in edits.items() if name not in broken(play, *added)], [])
     for name, omitted in OMISSIONS.items():
         same(broken(KRAFT, without=omitted), {name})
@@ -143,42 +110,95 @@ def test_checkpoint():
     """A record below the leader's stored high watermark is committed, even if no client knows that"""
     appended = log("b1", appended=[NEW])
     assert "isr-complete" not in broken(KRAFT, appended)
-    assert "isr-complete" in broken(KRAFT, appended, fact("checkpoint", "b1", log="t-0", high_watermark=OFFSET + 2))
+    assert "isr-complete" in broken(KRAFT, appended, looks.Checkpoint("b1", "t-0", OFFSET + 2))
 
 
-def test_excused_loss():
-    """Only a destructive fault of a replica's disk turns a loss into a report"""
-    loss = log("b3", removed=[OFFSET])
-    for what in ("wipe", "power_loss", "fail_disk"):
-        findings = judged(KRAFT, fact("disk_fault", "b3", what=what), loss)
-        same(findings.results["isr-complete"]["state"], "excused")
-        has(findings.reports["t-0"][1], "b3 is in the ISR without", "of b3")
-    for other in (fact("disk_fault", "b3", what="hang_disk"), fact("disk_fault", "c1", what="power_loss")):
-        same(broken(KRAFT, other, loss), {"isr-complete"})
-    same(broken(KRAFT, loss, fact("disk_fault", "b3", what="wipe")), {"isr-complete"})
+def test_views():
+    """Each part of a broker's answer counts, and so does a missing answer or a refusal of a broker's own heartbeat"""
+    for changes in ({"brokers": [1, 2]}, {"topics": ["t", "u"]}, {"isrs": {"t-0": [1, 2]}}):
+        same(broken(ZOOKEEPER, view(ZOOKEEPER, **changes)), {"metadata-arrives"})
+    same(broken(KRAFT, without=last(KRAFT, looks.BrokerView)), {"metadata-arrives"})
+    same(broken(KRAFT, without=CONTROLLER), {"controller-knows-cluster"})
+    refusal = looks.HeartbeatRefused("b2", "STALE_BROKER_EPOCH")
+    has(judged(KRAFT, refusal).breaches["controller-knows-cluster"].what, "heartbeat of b2 with STALE_BROKER_EPOCH")
+    same(broken(KRAFT, refusal, 10), set())
 
 
-def test_wiped_voter():
-    """A wiped voter starts a new history, but a power loss keeps its votes"""
-    for what, is_broken in (("wipe", False), ("power_loss", True)):
-        added = [vote("c1", 50, 102), fact("disk_fault", "c1", what=what), vote("c1", 50, 103)]
-        same("one-vote-per-epoch" in broken(KRAFT, *added), is_broken)
+def test_stray_replica():
+    """In ZooKeeper mode, a broker may keep a removed replica only if the controller could not tell it"""
+    removal = [facts.AssignmentChanged("t-0", [1, 2]), state(ZOOKEEPER, isr=[1, 2])]
+    answers = [replace(view(ZOOKEEPER, isrs={"t-0": [1, 2]}), node=name) for name in ("b1", "b2", "b3")]
+    well, controller = conditions(ZOOKEEPER), last(ZOOKEEPER, looks.ControllerView).node
+    other = next(name for name in ("b1", "b2") if name != controller)
+    for edits, is_legal in [
+        ([removal], False),
+        ([conditions(ZOOKEEPER, down="b3"), removal], True),
+        ([conditions(ZOOKEEPER, links=[(controller, "b3")]), removal], True),
+        ([conditions(ZOOKEEPER, links=[(other, "b3")]), removal], False),
+        ([removal, looks.FaultStruck("crash", ["b3"])], True),
+        ([removal, 31, looks.FaultStruck("crash", ["b3"])], False),
+    ]:
+        same(broken(ZOOKEEPER, *edits, well, answers), set() if is_legal else {"only-assigned-replicas"})
 
 
-def test_excused_exit():
-    """An exit is only reported after a fault of that server's disk, or during its old ZooKeeper session"""
-    restart = fact("process_started", "b2")
-    same(broken(KRAFT, fact("disk_fault", "b2", what="fail_disk"), EXIT), set())
-    assert "nothing-impossible" not in broken(ZOOKEEPER, restart, EXIT)
-    assert "nothing-impossible" in broken(ZOOKEEPER, restart, fact("started", "b2"), EXIT)
-    assert "nothing-impossible" in broken(KRAFT, restart, EXIT)
-    assert "nothing-impossible" in broken(KRAFT, fact("disk_fault", "b1", what="fail_disk"), EXIT)
+def test_group():
+    """Two owners and endless rebalances are no settled group, and a lost record needs no commit"""
+    both = [conditions(GROUP), looks.Conditions([*conditions(GROUP).awake, "r1"]), looks.Owns("r1", ["t-0"]), 60]
+    has(judged(GROUP, *both).breaches["group-settles"].what, "r1 and r2 of the group g own t-0 together")
+    has(judged(GROUP, last(GROUP, looks.Owns, node="r2")).breaches["group-settles"].what, "still rebalances")
+    # The values are those of Utils.abs(group.hashCode()) % 50 in Java.
+    groups = ["g", "console-consumer-92774", "polygenelubricants", "gr\U0001f600ppe"]
+    same([coordinating_partition(group, 50).rpartition("-")[2] for group in groups], ["3", "10", "0", "7"])
 
 
 def test_no_recovery_due():
     """Recovery is unobserved while a cut lasts, or without a majority of the voters"""
-    for findings in (judged(KRAFT, state(isr=[1, 2]), is_impaired=True), judged(KRAFT, awake("b1 b2 b3 c1"))):
-        same(findings.results["isr-recovers"]["state"], "unobserved")
+    for edit in (conditions(links=[("b1", "b3")]), conditions(slow_disks=["b3"]), conditions(down="c2 c3")):
+        same(judged(KRAFT, state(isr=[1, 2]), edit).states["isr-recovers"], "unobserved")
+
+
+def test_recovery_after_breach():
+    """A lost record skips only the checks of its partition's followers and readers"""
+    loss = log("b3", removed=[OFFSET])
+    same(broken(KRAFT, loss, state(isr=[1, 2]), view(isrs={"t-0": [1]})), {"isr-complete", "metadata-arrives"})
+    same(broken(KRAFT, loss, conditions(down="b3")), {"isr-complete", "fencing-follows-life"})
+    same(broken(KRAFT, SHORTER_C1, conditions(down="b3")), {"committed-metadata-stays"})
+
+
+def test_voter_with_new_disk():
+    """With KIP-853, a voter with a new disk does not count towards a majority"""
+    voters = facts.VotersChanged([101, 102, 103], ["a" * 32, "b" * 32, "c" * 32])
+    stuck = [conditions(down="c3"), vote("c1", 50)]
+    same(broken(KRAFT, voters, *stuck), {"quorum-led"})
+    same(broken(KRAFT, voters, looks.DiskDamaged("c2", "the wipe", True, "d" * 32), *stuck), set())
+
+
+def test_snapshot():
+    """A member follows the leader if a snapshot of that epoch has replaced its whole log"""
+    emptied = looks.LogChanged("b2", METADATA_LOG, COMMITTED + 9, list(range(COMMITTED + 9)), [])
+    same(broken(KRAFT, emptied), {"quorum-led"})
+    same(broken(KRAFT, replace(emptied, snapshot=(COMMITTED + 9, RAFT_EPOCH))), set())
+
+
+def test_unknown_record():
+    """Nothing is judged after an unknown metadata record"""
+    judge = judge_after(KRAFT, facts.UnknownRecord("a record of type 99"), log("b3", removed=[OFFSET]))
+    same(judge.findings.breaches, {})
+    has(judge.blindness, "a record of type 99")
+
+
+def test_deadlines():
+    """A deadline follows the settings, counts while its duty is open, and ends a cluster that never rests"""
+    patient = with_config(KRAFT, {"broker.session.timeout.ms": "180000", "replica.lag.time.max.ms": "400000"})
+    assert deadlines.for_brokers(patient) > 180
+    assert deadlines.for_partitions(patient) > 600
+    clock, first, second = DutyClock(), Duty("a", False, "b1", "", 10), Duty("b", False, "b1", "", 20)
+    same([clock.overdue(0, [first]), clock.overdue(9, [first, second])], [[], []])
+    same(
+        [clock.overdue(10, [first, second]), clock.overdue(28, [second]), clock.overdue(29, [second])],
+        [["a"], [], ["b"]],
+    )
+    same([clock.overdue(59, [first]), clock.overdue(60, [second])], [[], ["b"]])
 
 
 if __name__ == "__main__":

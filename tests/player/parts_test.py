@@ -219,7 +219,7 @@ def test_hosts_of_clients():
     producers = [dataclasses.replace(P1, name=f"p{n}", version="2.8" if n == 4 else None) for n in (1, 2, 3, 4)]
     cut = Step("cut", "", sources=[Target("p2")], to=[Target("b1")])
     hosts = hosts_of_clients(dataclasses.replace(SCRIPT, producers=producers, steps=[cut]))
-    same(hosts, {"p1": "clients-1", "p2": "clients-2", "p3": "clients-1", "p4": "clients-3"})
+    same(hosts, {"p1": "p1+p3", "p2": "p2", "p3": "p1+p3", "p4": "p4"})
 
 
 def test_refusals():

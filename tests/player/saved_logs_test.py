@@ -141,7 +141,7 @@ def test_changed_wording():
             'c2.log has no known line for the stage "up"',
         ),
         ("zookeeper-2.8", ("b3.log", "LogDirFailureHandler", "Other"), '"isr_check_from"'),
-        ("zookeeper-2.8", ("clients-1.log", "fetch request for", "request for"), "no known line about a fetch request"),
+        ("zookeeper-2.8", ("p1+r1.log", "fetch request for", "request for"), "no known line about a fetch request"),
     ]:
         try:
             extract(name, edit)

@@ -173,6 +173,7 @@ class Script:
     settling_ms: int = 0  # the play goes on for this long after `until_ms`, without steps and without new records
     latencies: list[Latency] = field(default_factory=list)
     application: Application | None = None
+    on_kafka: dict[str, Any] = field(default_factory=dict)  # the scenario's keys that the model does not have
 
     @property
     def until(self) -> float:
@@ -257,4 +258,5 @@ def read_script(path: Path) -> Script:
         settling_ms=text.get("settling_ms", 0),
         latencies=[Latency(**row) for row in text.get("latencies", [])],
         application=Application(**text["application"]) if "application" in text else None,
+        on_kafka=text.get("on_kafka", {}),
     )

@@ -1,7 +1,7 @@
 """An operator's requests, sent to one chosen server.
 
 Kafka's tools need seconds to start, and their admin client may choose a broker that is cut off. These functions take
-milliseconds. Each returns Kafka's error code, where 0 means success, or raises OSError if the server does not answer.
+milliseconds. An action returns Kafka's error code, where 0 means success. A server's silence raises OSError.
 The layouts are those of Kafka's protocol guide, in versions that Kafka 2.6 to 4.4 accept.
 """
 
@@ -24,6 +24,7 @@ NOT_LEADER_OR_FOLLOWER, NOT_CONTROLLER = 6, 41
 
 _TIMEOUT_MS = 60_000  # the admin client's default.api.timeout.ms
 _CREATE_TOPICS, _ELECT_LEADERS, _ALTER_CONFIGS, _REASSIGN, _ADD_VOTER, _REMOVE_VOTER = 19, 43, 44, 45, 80, 81
+_METADATA, _OFFSET_FETCH, _BROKER_HEARTBEAT = 3, 9, 63
 _TOPIC_RESOURCE, _SET = 2, 0
 _NO_TAGS = b"\0"
 
@@ -97,12 +98,52 @@ def elect(server: Connect, topic: str, partition: int, is_unclean: bool) -> int:
     return response.integer(2)
 
 
-def alter_config(server: Connect, topic: str, config: Mapping[str, str]) -> int:
+def alter_config(server: Connect, topic: str, config: Mapping[str, str], only_validates: bool = False) -> int:
     changes = _array(_text(key) + _int(_SET, 1) + _text(value) for key, value in config.items())
-    body = _array([_int(_TOPIC_RESOURCE, 1) + _text(topic) + changes]) + _int(False, 1)
+    body = _array([_int(_TOPIC_RESOURCE, 1) + _text(topic) + changes]) + _int(only_validates, 1)
     response = _call(server, _ALTER_CONFIGS, 0, body)
     response.take(4)
     return response.integer(2)
+
+
+def validate_change(server: Connect, topic: str) -> int:
+    """Every topic permits this change."""
+    return alter_config(server, topic, {"segment.jitter.ms": "0"}, only_validates=True)
+
+
+def heartbeat(server: Connect, broker: int, broker_epoch: int, metadata_offset: int) -> int:
+    """The broker wants neither to be fenced nor to shut down."""
+    body = _int(broker) + _int(broker_epoch, 8) + _int(metadata_offset, 8) + _int(False, 1) * 2 + _NO_TAGS
+    return _call(server, _BROKER_HEARTBEAT, 0, body, is_flexible=True).integer(2)
+
+
+def metadata(server: Connect) -> tuple[list[int], list[str], dict[str, int], dict[str, list[int]]]:
+    """Returns the brokers, all topics, and the leader and the ISR of each partition."""
+    response = _call(server, _METADATA, 4, _int(-1) + _int(False, 1))
+    brokers, topics, leaders, isrs = [], [], {}, {}
+    for _ in range(response.integer(4)):
+        brokers.append(response.integer(4))
+        _host, _port, _rack = response.sized(2), response.take(4), response.sized(2)
+    _cluster_id, _controller = response.sized(2), response.take(4)
+    for _ in range(response.integer(4)):
+        _error, topic, _is_internal = response.take(2), response.sized(2).decode(), response.take(1)
+        topics.append(topic)
+        for _ in range(response.integer(4)):
+            _error, partition = response.take(2), f"{topic}-{response.integer(4)}"
+            leaders[partition] = response.integer(4)
+            _replicas, isrs[partition] = ([response.integer(4) for _ in range(response.integer(4))] for _ in range(2))
+    return brokers, topics, leaders, isrs
+
+
+def committed_offsets(server: Connect, group: str) -> dict[str, int]:
+    """By partition. A coordinator that refuses the request lists no partition."""
+    response, offsets = _call(server, _OFFSET_FETCH, 3, _text(group) + _int(-1)), {}
+    for _ in range(response.integer(4)):
+        topic = response.sized(2).decode()
+        for _ in range(response.integer(4)):
+            partition = f"{topic}-{response.integer(4)}"
+            offsets[partition], _metadata, _error = response.integer(8), response.sized(2), response.take(2)
+    return offsets
 
 
 def reassign(server: Connect, topic: str, partition: int, replicas: Sequence[int]) -> int:

@@ -24,6 +24,7 @@ class Deviation:
 
     code: str  # for programs
     what: str
+    cure: str
 
 
 @dataclass
@@ -80,5 +81,5 @@ class Agenda:
         end = round(self.now() + for_ms / 1000, 3)
         return end if end <= self.last_step else None
 
-    def deviate(self, code: str, what: str) -> None:
-        self.deviations.append(Deviation(code, what))
+    def deviate(self, code: str, what: str, cure: str = "change the faults or the end") -> None:
+        self.deviations.append(Deviation(code, what, cure))

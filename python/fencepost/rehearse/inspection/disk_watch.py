@@ -4,18 +4,22 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import zlib
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 from fencepost.rehearse.cluster.settings import data_folder
-from fencepost.rehearse.facts import Row
+from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.invariants.looks import Checkpoint, ElectionRecord, LogChanged, QuorumState, StoredRecord
 from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG, election_in
 from fencepost.rehearse.kafka_files.record_batches import Batch, batches_of
 from fencepost.rehearse.script import OFFSETS_TOPIC, Script
 
+_SNAPSHOT = re.compile(r"(\d{20})-(\d{10})\.checkpoint")
 
-def entries_of(log: str, batch: Batch) -> list[tuple[int, int, str]]:
+
+def entries_of(log: str, batch: Batch) -> list[StoredRecord]:
     """The offset, epoch and content of each record. The content is "PRODUCER:VALUE", or else a checksum."""
     if log == METADATA_LOG:
         contents = [(each.offset, f"{zlib.crc32(each.key + each.value):x}") for each in batch.records()]
@@ -62,15 +66,19 @@ class _Log:
         self._node, self._name, self._folder = node, name, str(data_folder(node) / name)
         self._segments: dict[str, _Segment] = {}
         self._start = 0
+        self._snapshot: tuple[int, int] | None = None
 
     def _files(self) -> list[str]:
         try:
-            return sorted(name for name in os.listdir(self._folder) if name.endswith(".log"))
+            return sorted(os.listdir(self._folder))
         except FileNotFoundError:
             return []
 
-    def changes(self) -> Iterator[Row]:
-        files = self._files()
+    def changes(self) -> Iterator[Fact]:
+        names = self._files()
+        files = [name for name in names if name.endswith(".log")]
+        snapshots = [(int(found[1]), int(found[2])) for found in map(_SNAPSHOT.fullmatch, names) if found]
+        snapshot = max((each for each in snapshots if each[0] > 0), default=None)
         removed, appended = [], []
         for name in sorted(self._segments.keys() - files):
             removed += self._segments.pop(name).batches
@@ -81,28 +89,22 @@ class _Log:
             removed += gone
             appended += new
         start = int(files[0].removesuffix(".log")) if files else 0
-        if removed or appended or start != self._start:
-            self._start = start
-            yield {
-                "fact": "log",
-                "node": self._node,
-                "log": self._name,
-                "start": start,
-                "removed": sorted(offset for each in removed for offset in range(each.base_offset, each.end_offset)),
-                "appended": [entry for batch in appended for entry in entries_of(self._name, batch)],
-            }
+        if removed or appended or (start, snapshot) != (self._start, self._snapshot):
+            self._start, self._snapshot = start, snapshot
+            offsets = sorted(offset for each in removed for offset in range(each.base_offset, each.end_offset))
+            entries = [entry for batch in appended for entry in entries_of(self._name, batch)]
+            yield LogChanged(self._node, self._name, start, offsets, entries, snapshot)
         yield from self._elections(appended if self._name == METADATA_LOG else [])
 
-    def _elections(self, batches: Iterable[Batch]) -> Iterator[Row]:
+    def _elections(self, batches: Iterable[Batch]) -> Iterator[Fact]:
         for batch in batches:
             election = election_in(batch)
             if election is not None:
-                members = {"epoch": batch.leader_epoch, "leader": election[0], "granted": election[1]}
-                yield {"fact": "election_record", "node": self._node, **members}
+                yield ElectionRecord(self._node, batch.leader_epoch, *election)
 
 
 class _SmallFile:
-    """Kafka replaces such a file atomically."""
+    """Kafka replaces such a file atomically. If Kafka has not synced the file, a power loss can cut its text."""
 
     def __init__(self, path: Path) -> None:
         self._path, self._data = str(path), b""
@@ -130,15 +132,13 @@ class DiskWatch:
         self._elections = {node: _SmallFile(data_folder(node) / METADATA_LOG / "quorum-state") for node in members}
         self._checkpoints = {node: _SmallFile(data_folder(node) / "replication-offset-checkpoint") for node in brokers}
 
-    def changes(self) -> Iterator[Row]:
+    def changes(self) -> Iterator[Fact]:
         for node, file in self._elections.items():
-            text = file.new_text()
-            if text:
+            if (text := file.new_text()).rstrip().endswith("}") and text.count("{") == text.count("}"):
                 state = json.loads(text)
-                numbers = {"epoch": state["leaderEpoch"], "leader": state["leaderId"], "voted": state["votedId"]}
-                yield {"fact": "quorum_state", "node": node, **numbers}
+                yield QuorumState(node, state["leaderEpoch"], state["leaderId"], state["votedId"])
         for log in self._logs:
             yield from log.changes()
         for node, file in self._checkpoints.items():
-            for topic, number, offset in map(str.split, file.new_text().splitlines()[2:]):
-                yield {"fact": "checkpoint", "node": node, "log": f"{topic}-{number}", "high_watermark": int(offset)}
+            for topic, number, offset in map(str.split, file.new_text().split("\n")[2:-1]):
+                yield Checkpoint(node, f"{topic}-{number}", int(offset))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from fencepost.rehearse.facts import Row
+from fencepost.rehearse.facts import BelievesController, ControllerElected, Fact, PartitionState
 from fencepost.rehearse.invariants.findings import Findings
 from fencepost.rehearse.releases.distribution import numbers_of
 from fencepost.rehearse.script import ZOOKEEPER, Script
@@ -20,14 +20,14 @@ class ControllerCheck:
         self._controllers: dict[int, str] = {}
         self._leader_epochs: dict[str, int] = {}
 
-    def check(self, facts: list[Row]) -> None:
+    def check(self, facts: list[Fact]) -> None:
         for fact in facts:
-            if fact["fact"] == "controller_elected":
-                self._check_election(self._name_of(fact["broker"]), fact.get("epoch", self._epoch))
-            elif fact["fact"] == "believes_controller":  # only its log shows a broker that wrongly assumes victory
-                self._note_controller(fact["node"], fact["epoch"])
-            elif fact["fact"] == "partition_state":
-                self._check_write(fact["partition"], fact["controller_epoch"], fact["leader_epoch"])
+            if isinstance(fact, ControllerElected):
+                self._check_election(self._name_of(fact.broker), self._epoch if fact.epoch is None else fact.epoch)
+            elif isinstance(fact, BelievesController):  # only its log shows a broker that wrongly assumes victory
+                self._note_controller(fact.node, fact.epoch)
+            elif isinstance(fact, PartitionState):
+                self._check_write(fact.partition, fact.controller_epoch or 0, fact.leader_epoch)
 
     def _check_election(self, broker: str, epoch: int) -> None:
         if self._controllers:

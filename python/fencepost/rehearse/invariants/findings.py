@@ -3,41 +3,49 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import Any
+from dataclasses import dataclass
+
+from fencepost.rehearse.invariants.looks import ErrorLogged
+
+
+@dataclass(frozen=True)
+class Breach:
+    t: float
+    node: str  # its log is the place to begin reading
+    what: str
+    error: ErrorLogged | None  # the first one of the node's latest process
+    concerns_records: bool
 
 
 class Findings:
     def __init__(self, names: Iterable[str]) -> None:
         self.now = 0.0  # of the current look, in wall-clock seconds
-        self.results: dict[str, dict[str, Any]] = {name: {"state": "unobserved"} for name in names}
+        self.states = dict.fromkeys(names, "unobserved")  # or "held", "excused" or "broken"
+        self.breaches: dict[str, Breach] = {}  # the first of each invariant
+        self.broken_logs: set[str] = set()
+        self.first_errors: dict[str, ErrorLogged] = {}
         self.reports: dict[str, tuple[float, str]] = {}  # what is only reported: the first for each subject
-        self._damage: dict[str, str] = {}
 
     def observe(self, name: str) -> None:
         """The play has shown a situation in which the invariant could have broken."""
-        if self.results[name]["state"] == "unobserved":
-            self.results[name] = {"state": "held"}
+        if self.states[name] == "unobserved":
+            self.states[name] = "held"
 
-    def breach(self, name: str, node: str, what: str) -> None:
-        """The log of `node` is the place to begin reading."""
-        if self.results[name]["state"] != "broken":
-            self.results[name] = {"state": "broken", "t": self.now, "node": node, "what": what}
+    def breach(self, name: str, node: str, what: str, log: str = "") -> None:
+        """`log` names the partition whose records or leaders can no longer be trusted."""
+        self.states[name] = "broken"
+        self.breaches.setdefault(name, Breach(self.now, node, what, self.first_errors.get(node), bool(log)))
+        if log:
+            self.broken_logs.add(log)
 
     def report(self, subject: str, what: str) -> None:
         self.reports.setdefault(subject, (self.now, what))
 
-    def damage(self, log: str, cause: str) -> None:
-        """From now on, Kafka promises nothing about the records of this partition."""
-        self._damage.setdefault(log, cause)
-
-    def is_damaged(self, log: str) -> bool:
-        return log in self._damage
-
-    def loss(self, name: str, log: str, node: str, what: str) -> None:
-        """Notes a loss or a divergence of records, which breaks the invariant unless the partition is damaged."""
-        if log not in self._damage:
-            self.breach(name, node, what)
+    def loss(self, name: str, log: str, node: str, what: str, excuse: str | None) -> None:
+        """Notes a loss or a divergence of records. `excuse` names the fault that took these very records."""
+        if excuse is None:
+            self.breach(name, node, what, log)
             return
-        self.report(log, f"{what}, after {self._damage[log]}")
-        if self.results[name]["state"] != "broken":
-            self.results[name] = {"state": "excused"}
+        self.report(log, f"{what}, after {excuse}")
+        if self.states[name] != "broken":
+            self.states[name] = "excused"

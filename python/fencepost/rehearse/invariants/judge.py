@@ -2,19 +2,35 @@
 
 from __future__ import annotations
 
-from fencepost.rehearse.facts import Row
-from fencepost.rehearse.invariants import controller, leaders, log_shape, quorum, records, recovery
+from collections.abc import Iterator
+
+from fencepost.rehearse.facts import UnknownRecord
+from fencepost.rehearse.invariants import (
+    client_duties,
+    controller,
+    leaders,
+    log_shape,
+    processes,
+    quorum,
+    records,
+    recovery,
+    views,
+)
+from fencepost.rehearse.invariants.duties import Duty
+from fencepost.rehearse.invariants.excuses import Excuses
 from fencepost.rehearse.invariants.findings import Findings
+from fencepost.rehearse.invariants.looks import End, Look
 from fencepost.rehearse.invariants.stored import Stored
-from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
 from fencepost.rehearse.script import Script
 
-_NO_EXIT = "nothing-impossible"
-_DAMAGING = {"wipe": "the wipe", "power_loss": "the power loss", "fail_disk": "the disk failure"}
+# After a breach of one of these, the committed metadata is not known, so no recovery can be required.
+_OF_METADATA = {*quorum.NAMES, *log_shape.KRAFT_NAMES, *controller.NAMES}
 
 
 def names_for(is_kraft: bool) -> list[str]:
-    common = [*leaders.NAMES, *log_shape.NAMES, *records.NAMES, *recovery.NAMES, _NO_EXIT]
+    common = [
+        name for each in (leaders, log_shape, records, recovery, views, client_duties, processes) for name in each.NAMES
+    ]
     if not is_kraft:
         return [*controller.NAMES, *recovery.ZOOKEEPER_NAMES, *common]
     of_kraft = [*leaders.KRAFT_NAMES, *log_shape.KRAFT_NAMES, *records.KRAFT_NAMES, *recovery.KRAFT_NAMES]
@@ -23,65 +39,68 @@ def names_for(is_kraft: bool) -> list[str]:
 
 class Judge:
     def __init__(self, script: Script) -> None:
-        self.findings = Findings(names_for(script.is_kraft))
-        self._stored = stored = Stored(script)
-        self.recovery = recovery.Recovery(stored, self.findings)
-        self._quorum = quorum.QuorumCheck(stored, self.findings)
-        self._controller = controller.ControllerCheck(script, self.findings)
-        self._leaders = leaders.LeaderCheck(stored, self.findings)
-        self._shape = log_shape.LogShapeCheck(stored, self.findings)
-        self._records = records.RecordCheck(stored, self.findings)
-        self._faulty_disks: set[str] = set()
-        self._in_old_session: set[str] = set()
+        self.findings = findings = Findings(names_for(script.is_kraft))
+        self.stored = stored = Stored(script)
+        self.blindness = ""  # why the committed metadata is no longer known; no later look is judged
+        self._excuses = excuses = Excuses(stored)
+        self.recovery = recovery.Recovery(stored, findings)
+        self.clients = client_duties.ClientDuties(stored, self.recovery, excuses, findings)
+        self._views = views.ViewCheck(stored, findings)
+        self._processes = processes.ProcessCheck(stored, excuses, findings)
+        self._quorum = quorum.QuorumCheck(stored, findings)
+        self._controller = controller.ControllerCheck(script, findings)
+        self._leaders = leaders.LeaderCheck(stored, excuses, findings)
+        self._shape = log_shape.LogShapeCheck(stored, excuses, findings)
+        self._records = records.RecordCheck(stored, excuses, findings)
 
-    @property
-    def has_lost_metadata(self) -> bool:
-        """The committed leaders and ISRs are then unknown, so no later look is judged."""
-        return self._quorum.has_lost_metadata
-
-    def look(self, now: float, facts: list[Row]) -> None:
-        if self.has_lost_metadata:
+    def look(self, look: Look) -> None:
+        for unknown in (fact for fact in look.facts if isinstance(fact, UnknownRecord)):
+            self.blindness = self.blindness or f"the metadata log has {unknown.what}, which is unknown"
+        if self.blindness:
             return
-        self.findings.now = now
-        for fact in facts:
-            self._note_process(fact)
-            self._stored.apply(fact)
-        (self._quorum if self._stored.script.is_kraft else self._controller).check(facts)
+        self.findings.now = look.t
+        for fact in look.facts:
+            self.stored.apply(fact)
+        self._excuses.note(look.facts)
+        self._processes.check(look.facts)
+        (self._quorum if self.stored.script.is_kraft else self._controller).check(look.facts)
+        if self._quorum.has_lost_metadata:
+            self.blindness = "the quorum has lost committed metadata"
+            return
         # The leaders come before the records, because an unclean election excuses the loss in the same look.
-        for check in (self._leaders, self._shape, self._records, self.recovery):
-            check.check(facts)
-        for end in (fact for fact in facts if fact["fact"] == "end"):
-            self._finish(end["is_impaired"])
+        for check in (self._leaders, self._shape, self._records, self.recovery, self._views, self.clients):
+            check.check(look.facts)
+        for end in (fact for fact in look.facts if isinstance(fact, End)):
+            self._finish(end.overdue)
 
-    def _note_process(self, fact: Row) -> None:
-        kind, node = fact["fact"], fact.get("node", "")
-        if kind == "disk_fault":
-            self._faulty_disks.add(node)
-            logs = [name for name, replicas in self._stored.assignments.items() if node in replicas]
-            logs += [METADATA_LOG] if node in self._stored.voters else []
-            for log in logs if fact["what"] in _DAMAGING else []:
-                self.findings.damage(log, f"{_DAMAGING[fact['what']]} of {node}")
-        elif kind == "process_started" and not self._stored.script.is_kraft and node in self._stored.active:
-            self._in_old_session.add(node)
-        elif kind in ("process_started", "started"):
-            self._in_old_session.discard(node)
-        elif kind == "exit":
-            what = f"{node} exits by itself with code {fact['code']}"
-            if node in self._faulty_disks:
-                self.findings.report(node, f"{what}, after a fault of its disk")
-            elif node in self._in_old_session:
-                self.findings.report(node, f"{what}, because it was started during its old ZooKeeper session")
-            else:
-                self.findings.breach(_NO_EXIT, node, ": ".join(filter(None, [what, fact["error"]])))
+    def has_broken_metadata(self) -> bool:
+        return not _OF_METADATA.isdisjoint(self.findings.breaches)
 
-    def _finish(self, is_impaired: bool) -> None:
-        """While a link or a disk is impaired, and after a breach, the nodes need not recover."""
-        self.findings.observe(_NO_EXIT)
-        duties = list(self.recovery.duties())
+    def requires_recovery(self) -> bool:
+        return not self.stored.is_impaired() and not self.has_broken_metadata()
+
+    def duties(self) -> Iterator[Duty]:
+        """Each stage needs the earlier ones, so the duties end with the first stage that is not done."""
+        control = list(self.recovery.of_controller())
+        stages = [control, self.recovery.of_brokers(), self.recovery.of_partitions()]
+        if self.requires_recovery():  # otherwise nobody asks the servers, and nobody waits for a group
+            stages += [self._views.duties(), self.clients.of_writes_and_groups(), self.clients.of_reads()]
+            stages += [self.clients.of_commits()]
+        else:
+            stages += [self.clients.of_writes_and_groups(), self.clients.of_reads()]
+        for stage in stages if control else []:
+            duties = list(stage)
+            yield from duties
+            if not all(duty.is_done for duty in duties):
+                return
+
+    def _finish(self, overdue: list[str]) -> None:
+        self._processes.finish()
+        duties = list(self.duties())
         undone = {duty.invariant for duty in duties if not duty.is_done}
         for duty in duties:
             if duty.invariant not in undone:
                 self.findings.observe(duty.invariant)
-            elif not duty.is_done and not is_impaired:
+            elif not duty.is_done and duty.invariant in overdue and self.requires_recovery():
                 self.findings.breach(duty.invariant, duty.node, duty.complaint)
         self._leaders.finish()

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections import defaultdict
 
-from fencepost.rehearse.facts import Row
+from fencepost.rehearse.facts import Fact
 from fencepost.rehearse.invariants.findings import Findings
+from fencepost.rehearse.invariants.looks import DiskDamaged, ElectionRecord, LogChanged, MetadataCommitted, QuorumState
 from fencepost.rehearse.invariants.stored import Entry, Stored
 from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
 
@@ -28,40 +29,65 @@ class QuorumCheck:
         self._epochs: dict[str, int] = {}
         self._committed: dict[int, tuple[Entry, int]] = {}  # by offset, with the epoch of the commit
         self._elected: set[tuple[int, int]] = set()
+        self._last_appends: dict[str, set[int]] = {}  # the offsets of each member's latest write
+        self._slowed: set[str] = set()  # the disks that were slow or hung at some time
+        self._forgotten: defaultdict[str, dict[tuple[int, Entry], str]] = defaultdict(dict)  # the cause, by record
+        self._wiped_votes: defaultdict[str, dict[int, int]] = defaultdict(dict)
         self.has_lost_metadata = False
 
-    def check(self, facts: list[Row]) -> None:
+    def check(self, facts: list[Fact]) -> None:
+        damage = {fact.node: fact for fact in facts if isinstance(fact, DiskDamaged)}
+        self._slowed.update(self._stored.conditions.slow_disks)
         for fact in facts:
-            kind = fact["fact"]
-            if kind == "disk_fault" and fact["what"] == "wipe":
-                self._leaders.pop(fact["node"], None)
-                self._votes.pop(fact["node"], None)
-                self._epochs.pop(fact["node"], None)
-            elif kind == "quorum_state":
-                self._check_state(fact["node"], fact)
-            elif kind == "election_record":
-                self._check_election(fact["node"], fact)
-            elif kind == "metadata_committed":
-                epoch = fact["entries"][-1][1]
-                self._committed.update({offset: (Entry(*entry), epoch) for offset, *entry in fact["entries"]})
-            elif kind == "log" and fact["log"] == METADATA_LOG:
-                is_hit = any(each["fact"] == "disk_fault" and each["node"] == fact["node"] for each in facts)
-                if not is_hit:
-                    self._check_truncation(fact["node"])
+            if isinstance(fact, DiskDamaged) and fact.is_replaced:
+                self._leaders.pop(fact.node, None)
+                self._wiped_votes[fact.node].update(self._votes.pop(fact.node, {}))
+                self._epochs.pop(fact.node, None)
+            elif isinstance(fact, QuorumState):
+                self._check_state(fact.node, fact)
+            elif isinstance(fact, ElectionRecord):
+                self._check_election(fact.node, fact)
+            elif isinstance(fact, MetadataCommitted):
+                epoch = fact.entries[-1][1]
+                self._committed.update({row[0]: (Entry(row[1], row[2]), epoch) for row in fact.entries})
+            elif isinstance(fact, LogChanged) and fact.log == METADATA_LOG:
+                self._check_change(fact, damage.get(fact.node))
 
-    def _check_state(self, node: str, state: Row) -> None:
-        epoch, before = state["epoch"], self._epochs.get(node, 0)
+    def _check_change(self, change: LogChanged, damage: DiskDamaged | None) -> None:
+        node, removed = change.node, self._stored.logs[change.node, METADATA_LOG].removed
+        if damage is None:
+            self._check_truncation(node)
+            self._last_appends[node] = {offset for offset, _, _ in change.appended} or self._last_appends.get(
+                node, set()
+            )
+        for offset, entry in removed.items() if damage else []:
+            # A voter syncs each write before it makes the next one, and an observer need not sync. A look can see a
+            # record before its sync, and then wrongly takes the record for committed.
+            may_be_unsynced = node in self._slowed or offset in self._last_appends.get(node, ())
+            if damage and (damage.is_replaced or may_be_unsynced or node not in self._stored.voters):
+                self._forgotten[node][offset, entry] = f"{damage.cause} of {node}"
+            elif damage and self._is_committed(offset, entry):
+                what = f"{damage.cause} takes the committed metadata record at offset {offset} from the voter {node}"
+                self._findings.breach("committed-metadata-stays", node, what)
+        for offset, epoch, content in change.appended:
+            self._forgotten[node].pop((offset, Entry(epoch, content)), None)
+
+    def _is_committed(self, offset: int, entry: Entry) -> bool:
+        return offset in self._committed and self._committed[offset][0] == entry
+
+    def _check_state(self, node: str, state: QuorumState) -> None:
+        epoch, before = state.epoch, self._epochs.get(node, 0)
         self._findings.observe("quorum-epoch-grows")
         if epoch < before:
             self._findings.breach("quorum-epoch-grows", node, f"{node} stores epoch {epoch} after epoch {before}")
         self._epochs[node] = epoch
-        if state["leader"] >= 0:
-            self._note_leader(node, epoch, state["leader"])
-        if state["voted"] >= 0:
-            if epoch not in self._votes[node] and state["leader"] in (-1, state["voted"]):
-                self._check_candidate(node, epoch, state["voted"])
-            self._note_vote(node, epoch, state["voted"])
-        elif state["leader"] < 0 and epoch in self._votes[node]:  # before 4.0, a follower does not store its vote
+        if state.leader >= 0:
+            self._note_leader(node, epoch, state.leader)
+        if state.voted >= 0:
+            if epoch not in self._votes[node] and state.leader in (-1, state.voted):
+                self._check_candidate(node, epoch, state.voted)
+            self._note_vote(node, epoch, state.voted)
+        elif state.leader < 0 and epoch in self._votes[node]:  # before 4.0, a follower does not store its vote
             self._findings.breach("vote-on-disk", node, f"{node} has forgotten its vote in epoch {epoch}")
 
     def _note_leader(self, node: str, epoch: int, leader: int) -> None:
@@ -81,15 +107,9 @@ class QuorumCheck:
     def _check_candidate(self, node: str, epoch: int, voted: int) -> None:
         """The candidate's log counts only while it cannot have changed since the request for votes."""
         candidate = self._name_of(voted)
-        state = self._stored.quorum_states.get(candidate, {})
+        state = self._stored.quorum_states.get(candidate, QuorumState(candidate, -1))
         own, other = (self._stored.logs[each, METADATA_LOG].last_before(epoch) for each in (node, candidate))
-        if (
-            node == candidate
-            or not own
-            or not other
-            or state.get("epoch") != epoch
-            or state["leader"] not in (-1, voted)
-        ):
+        if node == candidate or not own or not other or state.epoch != epoch or state.leader not in (-1, voted):
             return
         self._findings.observe("vote-needs-current-log")
         if other < own:
@@ -99,28 +119,31 @@ class QuorumCheck:
             )
             self._findings.breach("vote-needs-current-log", node, what)
 
-    def _check_election(self, node: str, record: Row) -> None:
-        epoch, leader = record["epoch"], record["leader"]
+    def _check_election(self, node: str, record: ElectionRecord) -> None:
+        epoch, leader = record.epoch, record.leader
         self._note_leader(node, epoch, leader)
         if self._name_of(leader) != node:
             return
-        state = self._stored.quorum_states.get(node, {})
-        if (epoch, leader) in self._elected and (state.get("epoch"), state.get("leader")) != (epoch, leader):
+        state = self._stored.quorum_states.get(node, QuorumState(node, -1))
+        if (epoch, leader) in self._elected and (state.epoch, state.leader) != (epoch, leader):
             return  # a former leader has fetched its own record again
         self._elected.add((epoch, leader))
-        for voter in self._stored.names(record["granted"]):
+        for voter in self._stored.names(record.granted):
             self._check_stored_vote(voter, epoch, leader)
-        self._check_complete(node, epoch)
+        self._check_complete(node, epoch, [node, *self._stored.names(record.granted)])
 
     def _check_stored_vote(self, voter: str, epoch: int, leader: int) -> None:
-        state = self._stored.quorum_states.get(voter, {"epoch": -1})
+        state = self._stored.quorum_states.get(voter, QuorumState(voter, -1))
+        if self._wiped_votes[voter].get(epoch) == leader:
+            return
         self._note_vote(voter, epoch, leader)
         self._findings.observe("vote-on-disk")
-        if state["epoch"] < epoch or (state["epoch"] == epoch and leader not in (state["voted"], state["leader"])):
+        if state.epoch < epoch or (state.epoch == epoch and leader not in (state.voted, state.leader)):
             what = f"{self._name_of(leader)} wins epoch {epoch} with a vote that {voter} has not stored"
-            self._findings.loss("vote-on-disk", METADATA_LOG, voter, what)
+            self._findings.breach("vote-on-disk", voter, what)
 
-    def _check_complete(self, node: str, epoch: int) -> None:
+    def _check_complete(self, node: str, epoch: int, voters: list[str]) -> None:
+        """A voter that has forgotten a record votes for a candidate without that record."""
         log = self._stored.logs[node, METADATA_LOG]
         is_newest = epoch >= max(self._epochs.values(), default=0)  # after a wipe, the epochs can begin again
         for offset, (entry, committed_in) in self._committed.items():
@@ -129,7 +152,8 @@ class QuorumCheck:
             self._findings.observe("quorum-leader-complete")
             if log.entries.get(offset) != entry:
                 what = f"{node} leads epoch {epoch} without the committed record at offset {offset}"
-                self._findings.loss("quorum-leader-complete", METADATA_LOG, node, what)
+                excuse = next(filter(None, (self._forgotten[each].get((offset, entry)) for each in voters)), None)
+                self._findings.loss("quorum-leader-complete", METADATA_LOG, node, what, excuse)
                 self.has_lost_metadata = True
                 return
 
@@ -137,8 +161,8 @@ class QuorumCheck:
         log = self._stored.logs[node, METADATA_LOG]
         self._findings.observe("committed-metadata-stays")
         for offset, entry in log.removed.items():
-            is_committed = offset in self._committed and self._committed[offset][0] == entry
+            is_committed = self._is_committed(offset, entry)
             # A log has no segment for a moment while a snapshot replaces it.
             if is_committed and offset >= log.start and log.entries and log.entries.get(offset) != entry:
                 what = f"{node} truncates the committed metadata record at offset {offset}"
-                self._findings.loss("committed-metadata-stays", METADATA_LOG, node, what)
+                self._findings.breach("committed-metadata-stays", node, what)

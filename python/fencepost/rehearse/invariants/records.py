@@ -8,9 +8,12 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable
+from typing import NamedTuple
 
-from fencepost.rehearse.facts import Row
+from fencepost.rehearse.facts import Fact, PartitionState
+from fencepost.rehearse.invariants.excuses import Excuses
 from fencepost.rehearse.invariants.findings import Findings
+from fencepost.rehearse.invariants.looks import Acknowledged, Checkpoint, DiskDamaged, LogChanged, Read
 from fencepost.rehearse.invariants.stored import Stored
 from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
 from fencepost.rehearse.script import Producer, split_partition
@@ -26,9 +29,15 @@ NAMES = [
 KRAFT_NAMES = ["eligible-replicas-complete"]
 
 
+class _Lack(NamedTuple):
+    node: str
+    record: str  # in words
+    excuse: str | None
+
+
 class RecordCheck:
-    def __init__(self, stored: Stored, findings: Findings) -> None:
-        self._stored, self._findings = stored, findings
+    def __init__(self, stored: Stored, excuses: Excuses, findings: Findings) -> None:
+        self._stored, self._excuses, self._findings = stored, excuses, findings
         # By partition, the contents in the order of their commits. True: it was acknowledged with acks=all.
         self._committed: defaultdict[str, dict[str, bool]] = defaultdict(dict)
         self._offsets: dict[str, int] = {}  # where each content was last appended
@@ -37,20 +46,20 @@ class RecordCheck:
         self._checkpoints: Counter[str] = Counter()
         self._fewest_replicas: dict[str, int] = {}  # by topic; Kafka can cap min.insync.replicas at this number
 
-    def check(self, facts: list[Row]) -> None:
+    def check(self, facts: list[Fact]) -> None:
+        damaged = {fact.node for fact in facts if isinstance(fact, DiskDamaged)}
         for fact in facts:
-            kind = fact["fact"]
-            if kind == "log" and fact["log"] != METADATA_LOG:
-                self._check_log(fact["node"], fact["log"], fact)
-            elif kind == "partition_state":
-                self._note_replicas(fact["partition"])
-                self._check_holders(fact["partition"], self._committed[fact["partition"]])
-            elif kind == "checkpoint":
-                self._check_checkpoint(fact["node"], fact["log"], fact["high_watermark"])
-            elif kind == "ack" and self._producer_of(fact["content"]).config["acks"] in ("all", "-1"):
-                self._check_ack(fact["partition"], fact["content"])
-            elif kind == "read":
-                self._check_read(fact["node"], fact["partition"], fact["offset"], fact["content"])
+            if isinstance(fact, LogChanged) and fact.log != METADATA_LOG:
+                self._check_log(fact.node, fact.log, fact)
+            elif isinstance(fact, PartitionState):
+                self._note_replicas(fact.partition)
+                self._check_holders(fact.partition, self._committed[fact.partition])
+            elif isinstance(fact, Checkpoint) and fact.node not in damaged:  # a power loss can restore an old file
+                self._check_checkpoint(fact.node, fact.log, fact.high_watermark)
+            elif isinstance(fact, Acknowledged) and self._producer_of(fact.content).config["acks"] in ("all", "-1"):
+                self._check_ack(fact.partition, fact.content)
+            elif isinstance(fact, Read):
+                self._check_read(fact.node, fact.partition, fact.offset, fact.content)
 
     def _producer_of(self, content: str) -> Producer:
         return self._stored.script.producers[int(content.partition(":")[0])]
@@ -63,36 +72,43 @@ class RecordCheck:
         topic, count = split_partition(partition)[0], len(self._stored.assignments.get(partition, []))
         self._fewest_replicas[topic] = min(count, self._fewest_replicas.get(topic, count))
 
-    def _lacking(self, partition: str, key: str, contents: Collection[str]) -> Iterable[tuple[str, str]]:
-        """Yields the first missing record of each replica that the partition's state lists under `key`."""
-        listed = self._stored.partitions.get(partition, {}).get(key, [])
-        for node in self._stored.names(listed if isinstance(listed, list) else [listed] if listed >= 0 else []):
-            held = self._stored.logs[node, partition].contents
-            missing = next((content for content in contents if not held[content]), None)
-            if missing is not None:
-                yield node, self._words(partition, missing)
+    def _lacking(self, partition: str, nodes: list[int], contents: Collection[str]) -> Iterable[_Lack]:
+        """Yields the first missing record of each replica that has an excuse, and the first that has none."""
+        for node in self._stored.names(nodes):
+            held, has_excused = self._stored.logs[node, partition].contents, False
+            for content in (each for each in contents if not held[each]):
+                excuse = self._excuses.for_replica(node, partition, content, self._offsets.get(content))
+                if excuse is None or not has_excused:
+                    yield _Lack(node, self._words(partition, content), excuse)
+                if excuse is None:
+                    break
+                has_excused = True
 
     def _check_holders(self, partition: str, committed: Collection[str]) -> None:
+        state = self._stored.partitions.get(partition)
+        if state is None:
+            return
         acknowledged = [content for content in committed if self._committed[partition][content]]
-        for name, key, contents, sentence in (
-            ("acked-record-not-lost", "leader", acknowledged, "{} leads without the acknowledged {}"),
-            ("isr-complete", "isr", committed, "{} is in the ISR without the committed {}"),
-            ("eligible-replicas-complete", "eligible", committed, "{} is eligible without the committed {}"),
+        leaders = [state.leader] if state.leader >= 0 else []
+        for name, nodes, contents, sentence in (
+            ("acked-record-not-lost", leaders, acknowledged, "{} leads without the acknowledged {}"),
+            ("isr-complete", state.isr, committed, "{} is in the ISR without the committed {}"),
+            ("eligible-replicas-complete", state.eligible or [], committed, "{} is eligible without the committed {}"),
         ):
-            if contents and self._stored.partitions.get(partition, {}).get(key, []) not in ([], -1):
+            if contents and nodes:
                 self._findings.observe(name)
-            for node, record in self._lacking(partition, key, contents):
-                self._findings.loss(name, partition, node, sentence.format(node, record))
+            for node, record, excuse in self._lacking(partition, nodes, contents):
+                self._findings.loss(name, partition, node, sentence.format(node, record), excuse)
 
     def _commit(self, partition: str, contents: list[str]) -> None:
         for content in contents:
             self._committed[partition].setdefault(content, False)
         self._check_holders(partition, contents)
 
-    def _check_log(self, node: str, partition: str, change: Row) -> None:
+    def _check_log(self, node: str, partition: str, change: LogChanged) -> None:
         removed = (entry.content for entry in self._stored.logs[node, partition].removed.values())
         self._check_holders(partition, [content for content in removed if content in self._committed[partition]])
-        for offset, _, content in change["appended"]:
+        for offset, _, content in change.appended:
             self._offsets[content] = offset
             self._holders[content].add(node)
 
@@ -109,24 +125,27 @@ class RecordCheck:
         self._commit(partition, [content])
         holders = sorted(self._holders[content])
         node, record = next(iter(holders), ""), self._words(partition, content)
+        excuse = self._excuses.for_record(partition, content)
         least = min(map(int, self._stored.values_of(partition, "min.insync.replicas", "1")))
         self._findings.observe("acks-all-earned")
         if len(holders) < min(least, self._fewest_replicas.get(split_partition(partition)[0], 1)):
             what = f"{record} is acknowledged with only {len(holders)} of the {least} copies of min.insync.replicas"
-            self._findings.loss("acks-all-earned", partition, node, what)
+            self._findings.loss("acks-all-earned", partition, node, what, excuse)
         if self._producer_of(content).config.get("enable.idempotence") == "true":
             self._findings.observe("no-duplicate")
             for holder in (each for each in holders if self._stored.logs[each, partition].contents[content] > 1):
-                self._findings.loss("no-duplicate", partition, holder, f"{holder} has {record} twice")
+                self._findings.loss("no-duplicate", partition, holder, f"{holder} has {record} twice", excuse)
 
     def _check_read(self, consumer: str, partition: str, offset: int, content: str) -> None:
         self._findings.observe("committed-reads")
-        for node, record in self._lacking(partition, "isr", [content]):
+        for node, record, excuse in self._lacking(partition, self._stored.partitions[partition].isr, [content]):
             what = f"{consumer} reads {record}, which {node} of the ISR lacks"
-            self._findings.loss("committed-reads", partition, node, what)
+            self._findings.loss("committed-reads", partition, node, what, excuse)
         self._committed[partition].setdefault(content, False)
         if (partition, offset) in self._reads:
             self._findings.observe("repeatable-reads")
-        if self._reads.setdefault((partition, offset), content) != content:
+        earlier, self._reads[partition, offset] = self._reads.get((partition, offset), content), content
+        if earlier != content:
             what = f"{consumer} reads another record at offset {offset} of {partition} than was read before"
-            self._findings.loss("repeatable-reads", partition, min(self._holders[content], default=""), what)
+            excuse = self._excuses.for_record(partition, earlier) or self._excuses.for_record(partition, content)
+            self._findings.loss("repeatable-reads", partition, min(self._holders[content], default=""), what, excuse)

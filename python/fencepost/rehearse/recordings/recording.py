@@ -22,7 +22,7 @@ from fencepost.rehearse.player import Play
 from fencepost.rehearse.recordings.overload import signs_of_overload
 from fencepost.rehearse.script import OFFSETS_TOPIC, Script, split_partition
 from fencepost.rehearse.workloads.client_log import Identity, events_of, identities_in
-from fencepost.rehearse.workloads.clients import client_id, hosts_of_clients, workloads_of
+from fencepost.rehearse.workloads.clients import hosts_of_clients, output_of, workloads_of
 from fencepost.rehearse.workloads.workload import Remains
 
 _ONLY_FOR_THE_PLAYER = {"started", "session_established"}
@@ -177,7 +177,7 @@ def make_recording(script: Script, release: str, play: Play, logs: Path) -> dict
     deviations = list(play.deviations)
     events = {}
     for client in script.clients:
-        rows = events_of(_lines(logs / f"{client_id(script, client.name)}.txt"), play.zero)
+        rows = events_of(_lines(output_of(logs, client.name)), play.zero)
         events[client.name] = [event for event in rows if event.t <= play.end]
         deviations += [f"{client.name} failed: {' '.join(event.words)}" for event in rows if event.kind == "died"]
     remains = Remains(play.zero, play.end, events, partial(_client_lines, script, logs), records, deciding)
@@ -217,7 +217,7 @@ def _lines(path: Path) -> list[str]:
 
 def _client_lines(script: Script, logs: Path, name: str) -> list[str]:
     lines = _lines(logs / f"{hosts_of_clients(script)[name]}.log")
-    return [line for line in lines if f"clientId={client_id(script, name)}," in line]
+    return [line for line in lines if f"clientId={name}," in line]
 
 
 def text_of(recording: dict[str, Any]) -> str:

@@ -8,14 +8,21 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Properties;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -42,6 +49,36 @@ public final class Clients {
 
     void report(String line) {
       out.print(System.currentTimeMillis() + " " + line + "\n");
+    }
+
+    void reportFatal(RuntimeException e) {
+      e.printStackTrace();
+      Throwable cause = e;
+      while (cause.getCause() != null) {
+        cause = cause.getCause();
+      }
+      report("fatal " + cause.getClass().getSimpleName() + " " + String.valueOf(cause.getMessage()).replaceAll("\\s+", " "));
+    }
+  }
+
+  /** Reports the partitions of a member of a group. */
+  private record Ownership(Client client, Set<Integer> owned) implements ConsumerRebalanceListener {
+    @Override
+    public void onPartitionsAssigned(Collection<TopicPartition> partitions) {
+      partitions.forEach(partition -> owned.add(partition.partition()));
+      report();
+    }
+
+    @Override
+    public void onPartitionsRevoked(Collection<TopicPartition> partitions) {
+      partitions.forEach(partition -> owned.remove(partition.partition()));
+      report();
+    }
+
+    private void report() {
+      StringBuilder line = new StringBuilder("owns");
+      owned.forEach(number -> line.append(' ').append(number));
+      client.report(line.toString());
     }
   }
 
@@ -97,6 +134,7 @@ public final class Clients {
   private static void produce(Client client, long start) throws InterruptedException {
     var producer = new KafkaProducer<>(client.settings(), new StringSerializer(), new StringSerializer());
     int[] partitions = client.partitions();
+    boolean hasFailed = false;
     for (long i = 0; i < client.number("count"); i++) {
       long burst = i / client.number("burst");
       sleepUntil(start + burst * client.number("interval_us") / 1000);
@@ -104,13 +142,21 @@ public final class Clients {
       value += " ".repeat((int) Math.max(0, client.number("value_bytes") - value.length()));
       Integer partition = partitions.length == 0 ? null : partitions[(int) (burst % partitions.length)];
       long sent = i;
+      // A producer can throw after it has queued the record, and later fail that record too.
+      AtomicBoolean isAnswered = new AtomicBoolean();
+      Callback answer = (stored, e) -> {
+        if (!isAnswered.getAndSet(true)) {
+          client.report((e == null ? "ack" : failure(e)) + " " + (stored == null ? -1 : stored.partition()) + " " + sent);
+        }
+      };
       try {
-        producer.send(
-            new ProducerRecord<>(client.task().getProperty("topic"), partition, null, value),
-            (stored, e) ->
-                client.report((e == null ? "ack" : failure(e)) + " " + (stored == null ? -1 : stored.partition()) + " " + sent));
-      } catch (KafkaException e) {
-        client.report(failure(e) + " -1 " + sent);
+        producer.send(new ProducerRecord<>(client.task().getProperty("topic"), partition, null, value), answer);
+      } catch (KafkaException | IllegalStateException e) {
+        if (!hasFailed) {  // the errors of a single record go to the callback instead
+          client.reportFatal(e);
+        }
+        hasFailed = true;
+        answer.onCompletion(null, e);
       }
     }
     producer.close();
@@ -134,12 +180,21 @@ public final class Clients {
     }
   }
 
+  private static ConsumerRecords<String, String> poll(KafkaConsumer<String, String> consumer) {
+    try {
+      return consumer.poll(Duration.ofMillis(100));  // without a coordinator, each poll of a subscriber takes this long
+    } catch (RetriableException e) {
+      e.printStackTrace();
+      return ConsumerRecords.empty();
+    }
+  }
+
   private static void consume(Client client) {
     var consumer = new KafkaConsumer<>(client.settings(), new StringDeserializer(), new StringDeserializer());
     String topic = client.task().getProperty("topic");
     List<TopicPartition> assigned = Arrays.stream(client.partitions()).mapToObj(n -> new TopicPartition(topic, n)).toList();
     if (client.number("subscribes") == 1) {
-      consumer.subscribe(List.of(topic));
+      consumer.subscribe(List.of(topic), new Ownership(client, new TreeSet<>()));
     } else {
       consumer.assign(assigned);
     }
@@ -148,8 +203,7 @@ public final class Clients {
     }
     try {
       while (true) {
-        // Without a coordinator, each poll of a subscriber takes its whole timeout.
-        ConsumerRecords<String, String> records = consumer.poll(Duration.ofMillis(100));
+        ConsumerRecords<String, String> records = poll(consumer);
         if (!records.isEmpty()) {
           StringBuilder line = new StringBuilder("read " + records.count());
           for (var one : records) {
@@ -161,8 +215,8 @@ public final class Clients {
           }
         }
       }
-    } catch (KafkaException e) {
-      client.report(failure(e));  // for example, it has no position and auto.offset.reset is none
+    } catch (KafkaException | IllegalStateException e) {
+      client.reportFatal(e);  // for example, it has no position and auto.offset.reset is none
     }
   }
 }

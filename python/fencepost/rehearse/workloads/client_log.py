@@ -1,8 +1,13 @@
 """Reads the output of the clients, and identifies their records in the brokers' logs.
 
 Each line of Clients.java begins with the wall-clock time in milliseconds, and goes on with one of these:
-`ack PARTITION VALUE`, `error EXCEPTION PARTITION VALUE`, `read COUNT PARTITION:OFFSET:PRODUCER:VALUE...`, `died TEXT`.
-The partition of an error is -1 if the producer does not know it.
+
+ack PARTITION VALUE
+error EXCEPTION PARTITION VALUE               the partition is -1 if the producer does not know it
+read COUNT PARTITION:OFFSET:PRODUCER:VALUE...
+owns PARTITION...                             after each step of a rebalance
+fatal EXCEPTION MESSAGE                       Kafka's client can do no more work
+died TEXT                                     the client could not be made
 """
 
 from __future__ import annotations

@@ -19,31 +19,37 @@ from fencepost.rehearse.workloads.producer import Producing
 from fencepost.rehearse.workloads.workload import Workload
 
 
-def client_id(script: Script, name: str) -> str:
-    """A name that is safe in file names and log lines: "client-1" for the first producer, and so on."""
-    return f"client-{[client.name for client in script.clients].index(name) + 1}"
+def output_of(logs: Path, client: str) -> Path:
+    return logs / f"{client}.txt"
+
+
+def _host_name(clients: list[str]) -> str:
+    """It also names the host's log."""
+    return "+".join(clients if len(clients) <= 3 else [*clients[:2], f"{len(clients) - 2}-more"])
 
 
 def hosts_of_clients(script: Script) -> dict[str, str]:
     """The host of each client, by the client's name."""
     sides = [side for step in script.steps for side in (step.sources, step.to)]
-    hosts: dict[object, str] = {}
 
-    def host_of(client: Producer | Consumer) -> str:
+    def traits_of(client: Producer | Consumer) -> object:
         distances = (
             (row.destination, row.by_us, row.jitter_us) for row in script.latencies if row.source == client.name
         )
         is_hit = any(Target(node=client.name) in step.who for step in script.steps)
-        key = (
+        return (
             is_hit and client.name,
             client.library,
             client.version,
             *(Target(node=client.name) in side for side in sides),
             *distances,
         )
-        return hosts.setdefault(key, f"clients-{len(hosts) + 1}")
 
-    return {client.name: host_of(client) for client in script.clients}
+    groups: dict[object, list[str]] = {}
+    for client in script.clients:
+        groups.setdefault(traits_of(client), []).append(client.name)
+    hosts = {name: _host_name(names) for names in groups.values() for name in names}
+    return {client.name: hosts[client.name] for client in script.clients}
 
 
 def workloads_of(script: Script) -> dict[str, Workload]:
@@ -60,12 +66,12 @@ class Clients:
         self._processes: dict[str, Process] = {}  # by host
         self._hosts, self._logs, self._zero = hosts_of_clients(script), logs, 0.0
         self._starts: dict[str, Callable[[Path], Process]] = {}
-        self._outputs = [logs / f"{client_id(script, client.name)}.txt" for client in script.clients]
+        self._outputs = [output_of(logs, client.name) for client in script.clients]
         brokers = ",".join(f"{machine.network.addresses[s.name]}:{BROKER_PORT}" for s in script.servers if s.is_broker)
         workloads = workloads_of(script)
         for client, output in zip(script.clients, self._outputs):
-            name = client_id(script, client.name)
-            settings = {**client.config, "bootstrap.servers": brokers, "client.id": name}
+            name = f"client-{client.name}"
+            settings = {**client.config, "bootstrap.servers": brokers, "client.id": client.name}
             task = {
                 "topic": client.topic,
                 "start_ms": client.start_ms,
@@ -79,7 +85,7 @@ class Clients:
                 Path(f"{name}.json").write_text(json.dumps({"settings": settings, **task}))
         for host in dict.fromkeys(self._hosts.values()):
             there = [client for client in script.clients if self._hosts[client.name] == host]
-            names = [client_id(script, client.name) for client in there]
+            names = [f"client-{client.name}" for client in there]
             if there[0].library == "java":
                 self._starts[host] = partial(machine.start_java, host, releases[there[0].version], "Clients", names)
             else:

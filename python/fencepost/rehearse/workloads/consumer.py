@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any, ClassVar
 
 from fencepost.rehearse.errors import RehearsalError
-from fencepost.rehearse.facts import Row
+from fencepost.rehearse.facts import Fact, Row
+from fencepost.rehearse.invariants.looks import Owns, Read
 from fencepost.rehearse.kafka_files.text_log import time_of_line
 from fencepost.rehearse.script import Consumer, Script
 from fencepost.rehearse.workloads.client_log import Event, silent_windows
@@ -83,6 +84,14 @@ class Consuming:
             "subscribes": int(consumer.subscribes),
             **({} if consumer.seek is None else {"seek": consumer.seek}),
         }
+
+    def facts(self, event: Event) -> Iterator[Fact]:
+        name, topic = self.client.name, self.client.topic
+        if event.kind == "owns":
+            yield Owns(name, [f"{topic}-{number}" for number in event.words])
+        elif event.kind == "read":
+            for number, offset, content in (word.split(":", 2) for word in event.words[1:]):
+                yield Read(name, f"{topic}-{number}", int(offset), content)
 
     def result(self, remains: Remains) -> Row:
         name = self.client.name

@@ -20,8 +20,8 @@ _REBALANCED = ("ILLEGAL_GENERATION", "REBALANCE_IN_PROGRESS", "UNKNOWN_MEMBER_ID
 
 class _Client:
     def __init__(self, kafka: Any, name: str) -> None:
-        self._kafka, self._name = kafka, name
         self._task = json.loads(Path(f"{name}.json").read_text())
+        self._kafka, self._name = kafka, self._task["settings"]["client.id"]
         self._partitions = [int(word) for word in self._task["partitions"].split(",") if word]
         self._out = Path(self._task["output"]).open("a", buffering=1)  # noqa: SIM115 (it is open until the kill)
 

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, ClassVar
 
-from fencepost.rehearse.facts import Row
+from fencepost.rehearse.facts import Fact, Row
+from fencepost.rehearse.invariants.looks import Acknowledged, GivenUp
 from fencepost.rehearse.script import Producer, Script
 from fencepost.rehearse.workloads.client_log import Event, silent_windows
 from fencepost.rehearse.workloads.deliveries import checked_writes
@@ -52,7 +53,7 @@ def producer_result(
             error.update(count=error["count"] + 1, last=event.t)
     partitions = {n: _partition_result(rows, values.get(f"{producer.topic}-{n}", {})) for n, rows in acks.items()}
     # With several partitions, silence at the end may only mean that the partitioner has chosen another one.
-    if len(partitions) == 1 and len(events) < producer.count:
+    if len(partitions) == 1 and sum(event.kind in ("ack", "error") for event in events) < producer.count:
         (only,) = partitions.values()
         if end - only["last_ack"] > _FINAL_SILENCE:
             only["silent"].append([only["last_ack"], end])
@@ -76,6 +77,13 @@ class Producing:
             "value_bytes": producer.value_bytes,
             "partitions": ",".join(map(str, producer.partitions)),
         }
+
+    def facts(self, event: Event) -> Iterator[Fact]:
+        producer, number = self.client, self.script.producers.index(self.client)
+        if event.kind == "ack":
+            yield Acknowledged(producer.name, f"{producer.topic}-{event.words[0]}", f"{number}:{event.words[1]}")
+        elif event.kind == "error":
+            yield GivenUp(producer.name)
 
     def result(self, remains: Remains) -> Row:
         producer, number, events = (

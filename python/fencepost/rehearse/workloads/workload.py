@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import ClassVar, Protocol
 
-from fencepost.rehearse.facts import Row
+from fencepost.rehearse.facts import Fact, Row
 from fencepost.rehearse.workloads.client_log import Event, Identity
 
 
@@ -27,5 +27,8 @@ class Workload(Protocol):
 
     def task(self) -> Row:
         """Says what the client's process is to do. Its member "kind" chooses the method there."""
+
+    def facts(self, event: Event) -> Iterator[Fact]:
+        """Says what a line of the client's output means to the invariants."""
 
     def result(self, remains: Remains) -> Row: ...

@@ -1,0 +1,55 @@
+"""Reports the errors that the servers log."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.invariants.looks import ErrorLogged, HeartbeatRefused
+from fencepost.rehearse.kafka_files.text_log import GrowingFile, time_of_line
+
+_ENTRY = re.compile(r"\[[^]]*\] (\w+) (.*?)(?: \([\w.$]+\))?")
+_EXCEPTION = re.compile(r'(?:Exception in thread "[^"]*" |Caused by: )?((?:\w+\.)+[\w$]*(?:Exception|Error)\b.*)')
+# Kafka's Scala code logs a fatal error at the level ERROR, so only the words tell it apart.
+_FATAL = re.compile(r"\b[Ff]atal (?:fault|error|exception)\b")
+_REFUSAL = re.compile(r"sent a heartbeat request but received error (\w+)")
+_QUOTE_LENGTH = 200
+
+
+def _entries(lines: list[str]) -> Iterator[list[str]]:
+    """The first line of an entry has its time. A stack trace follows."""
+    starts = [number for number, line in enumerate(lines) if line.startswith("[") and time_of_line(line) is not None]
+    for start, end in zip(starts, [*starts[1:], len(lines)]):
+        yield lines[start:end]
+
+
+def _exception_in(lines: list[str]) -> str:
+    found = [match[1][:_QUOTE_LENGTH] for match in map(_EXCEPTION.fullmatch, lines) if match]
+    is_repeated = len(found) < 2 or found[-1].partition(":")[0] in found[0]
+    return "".join(found[:1]) if is_repeated else f"{found[0]}, caused by {found[-1]}"
+
+
+def logged_facts(node: str, lines: list[str]) -> Iterator[Fact]:
+    if not any(" ERROR " in line or " FATAL " in line or "heartbeat request" in line for line in lines):
+        return
+    for first, *rest in _entries(lines):
+        entry = _ENTRY.fullmatch(first)
+        level, message = entry.groups() if entry else ("", "")
+        if level in ("ERROR", "FATAL"):
+            is_fatal = level == "FATAL" or _FATAL.search(message) is not None
+            yield ErrorLogged(
+                node, time_of_line(first) or 0, message[:_QUOTE_LENGTH].strip(), _exception_in(rest), is_fatal
+            )
+        if refusal := _REFUSAL.search(message):
+            yield HeartbeatRefused(node, refusal[1])
+
+
+class LogWatch:
+    def __init__(self, nodes: list[str], logs: Path) -> None:
+        self._files = {node: GrowingFile(logs / f"{node}.log") for node in nodes}
+
+    def changes(self) -> Iterator[Fact]:
+        for node, file in self._files.items():
+            yield from logged_facts(node, file.new_lines())

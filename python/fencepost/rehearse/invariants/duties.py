@@ -1,0 +1,37 @@
+"""A duty is something that a running node or client has to achieve after the faults."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+
+class Duty(NamedTuple):
+    invariant: str
+    is_done: bool
+    node: str
+    complaint: str
+    deadline: float  # seconds, which count while the duty is due and not done
+
+
+class DutyClock:
+    """Measures for how long each duty has been open."""
+
+    def __init__(self) -> None:
+        self._open_since: dict[tuple[str, str], float] = {}
+        self._deadlines: dict[str, float] = {}
+        self._start: float | None = None
+
+    def overdue(self, now: float, duties: Sequence[Duty]) -> list[str]:
+        """Returns the invariants whose time is up. The duties are all that are due at this time, in seconds."""
+        undone = [duty for duty in duties if not duty.is_done]
+        self._start = now if self._start is None else self._start
+        self._open_since = {
+            (duty.invariant, duty.node): self._open_since.get((duty.invariant, duty.node), now) for duty in undone
+        }
+        for duty in undone:
+            self._deadlines[duty.invariant] = max(duty.deadline, self._deadlines.get(duty.invariant, 0))
+        # A cluster that never rests would restart the clocks for ever.
+        is_restless = now - self._start >= 2 * sum(self._deadlines.values())
+        late = (each for each in undone if now - self._open_since[each.invariant, each.node] >= each.deadline)
+        return sorted({duty.invariant for duty in (undone if is_restless else late)})

@@ -1,0 +1,172 @@
+#!/usr/bin/env python3
+"""An excuse of `--on-kafka` names its records or its process, and it ends. Speaks TAP."""
+
+import sys
+from dataclasses import replace
+
+from saved_looks import KRAFT, ZOOKEEPER, broken, conditions, judge_after, judged, last, log, saved, state
+
+import tap
+from fencepost.rehearse import facts
+from fencepost.rehearse.inspection.log_watch import logged_facts
+from fencepost.rehearse.invariants import looks
+from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
+from tap import has, same
+
+LAST = OFFSET, EPOCH, CONTENT = last(KRAFT, looks.LogChanged, log="t-0", node="b1").appended[-1]
+COMMITTED, RAFT_EPOCH, _ = last(KRAFT, looks.MetadataCommitted).entries[-1]
+BROKERS, LEADER_EPOCH = ("b1", "b2", "b3"), state().leader_epoch
+OF_RECORDS = {"isr-complete", "acked-record-not-lost", "committed-reads", "repeatable-reads", "log-matching"}
+EXIT = looks.Exited("b2", 1)
+
+
+def power_loss(node, *changes):
+    return [looks.DiskDamaged(node, "the power loss"), *changes]
+
+
+def written(record, *nodes):
+    return [log(node, appended=[record]) for node in nodes or BROKERS]
+
+
+def ack(content):
+    return looks.Acknowledged("p1", "t-0", content)
+
+
+def lost(*edits, **options):
+    return broken(KRAFT, *edits, **options) & OF_RECORDS
+
+
+def test_own_records():
+    """A fault of a disk excuses only that replica, for the records that it took, until the replica has them again"""
+    loss = log("b3", removed=[OFFSET])
+    findings = judged(KRAFT, power_loss("b3", loss))
+    same(findings.states["isr-complete"], "excused")
+    has(findings.reports["t-0"][1], "b3 is in the ISR without", "after the power loss of b3")
+    same(lost(power_loss("b3"), loss), {"isr-complete"})
+    same(lost(power_loss("b2", loss)), {"isr-complete"})
+    same(lost(power_loss("b3", loss), log("b2", removed=[OFFSET])), {"isr-complete"})
+    same(lost(power_loss("b3", loss), log("b3", removed=[OFFSET - 1])), {"isr-complete"})
+    same(lost(power_loss("b3", loss), written(LAST, "b3"), loss), {"isr-complete"})
+
+
+def test_leader_without_records():
+    """The records that a leader has lost are excused everywhere, but only once it leads without them"""
+    damage, truncations = power_loss("b1", log("b1", removed=[OFFSET])), [log(n, removed=[OFFSET]) for n in BROKERS[1:]]
+    leads = [state(leader=1), facts.BecameLeader("b1", "t-0", LEADER_EPOCH + 1)]
+    same(lost(damage, truncations), {"isr-complete"})
+    later = (OFFSET, LEADER_EPOCH + 1, "0:999")
+    abandoned = [damage, leads, truncations, written(later), ack("0:999"), looks.Read("r1", "t-0", OFFSET, "0:999")]
+    same(lost(*abandoned), set())
+    same(lost(*abandoned, log("b2", removed=[OFFSET])), {"isr-complete"})
+    retry = [written((OFFSET + 1, LEADER_EPOCH + 1, CONTENT), "b1"), ack(CONTENT)]
+    same(lost(*abandoned, *retry), set())
+
+
+def test_unclean_election():
+    """An unclean election excuses what its winner lacks, also if the deposed leader writes it afterwards"""
+    script = saved(KRAFT)[0]
+    topics = [replace(each, config=each.config | {"unclean.leader.election.enable": "true"}) for each in script.topics]
+    unclean = replace(script, topics=topics)
+    alone = [
+        looks.FaultStruck("pause", ["b1"]),
+        state(isr=[1]),
+        written((OFFSET + 1, EPOCH, "0:997"), "b1"),
+        ack("0:997"),
+    ]
+    zombie = [written((OFFSET + 2, EPOCH, "0:998"), "b1"), ack("0:998")]
+    election = state(leader=2, isr=[2])
+    same(lost(*alone, election, *zombie, script=unclean), set())
+    later = [written((OFFSET + 1, LEADER_EPOCH + 1, "0:999"), "b2"), ack("0:999"), log("b2", removed=[OFFSET + 1])]
+    same(lost(*alone, election, *later, script=unclean), {"isr-complete", "acked-record-not-lost"})
+    same(lost(*alone, election, log("b2", removed=[OFFSET]), script=unclean), {"isr-complete", "acked-record-not-lost"})
+    last_known = state(leader=-1, isr=[], last_known=[2])
+    same(lost(*alone, last_known, state(epochs=2, leader=2, isr=[2])), {"isr-complete", "acked-record-not-lost"})
+
+
+def test_metadata_log():
+    """A power loss excuses no vote and no synced record of a voter, and a wipe makes the rest undecided"""
+    wipe, votes = looks.DiskDamaged("c1", "the wipe", True), [looks.QuorumState("c1", 50, voted=n) for n in (102, 103)]
+    assert "one-vote-per-epoch" not in broken(KRAFT, votes[0], wipe, votes[1])
+    assert "one-vote-per-epoch" in broken(KRAFT, votes[0], power_loss("c1"), votes[1])
+    tail = range(COMMITTED - 5, COMMITTED + 9)
+    assert "committed-metadata-stays" in broken(KRAFT, power_loss("c1", log("c1", METADATA_LOG, tail)))
+    assert "committed-metadata-stays" not in broken(KRAFT, power_loss("b1", log("b1", METADATA_LOG, tail)))
+    shorter = log("c1", METADATA_LOG, tail)
+    wins = [
+        [looks.QuorumState(node, 50, voted=101) for node in ("c1", "c2")],
+        looks.ElectionRecord("c1", 50, 101, [101]),
+    ]
+    assert "quorum-leader-complete" in broken(KRAFT, power_loss("c1", shorter), wins[0][0], wins[1])
+    judge = judge_after(KRAFT, [wipe, shorter], wins[0][0], wins[1])
+    same((judge.findings.breaches, judge.blindness), ({}, "the quorum has lost committed metadata"))
+
+
+def error(text, is_fatal=False):
+    return looks.ErrorLogged("b2", 0, text, is_fatal=is_fatal)
+
+
+def ends(play, *edits):
+    return broken(play, *edits, error("Fatal error", is_fatal=True), EXIT) & {"nothing-impossible", "no-fatal-fault"}
+
+
+def test_exit_after_disk_fault():
+    """An exit and its fatal line are excused only while that server's disk has failed"""
+    same(ends(KRAFT, conditions(failed_disks=["b2"])), set())
+    for edits in (
+        [conditions(failed_disks=["b1"])],
+        [conditions(slow_disks=["b2"])],
+        [power_loss("b2"), looks.ProcessStarted("b2")],
+        [conditions(failed_disks=["b2"]), conditions(), looks.ProcessStarted("b2")],
+    ):
+        same(len(ends(KRAFT, *edits)), 2)
+
+
+def test_exit_in_old_session():
+    """A broker may exit if its old ZooKeeper session still has its id"""
+    restart, taken = looks.ProcessStarted("b2"), error("KeeperException$NodeExistsException")
+    same(ends(ZOOKEEPER, restart, taken), set())
+    for edits in ([restart], [restart, taken, facts.Started("b2")], [facts.BrokerUnregistered(2), restart, taken]):
+        same(len(ends(ZOOKEEPER, *edits)), 2)
+
+
+def test_exit_at_timeout():
+    """A broker may exit at its timeout for the registration, if a fault has kept it from the controller"""
+    restart, gives_up = looks.ProcessStarted("b2"), error("we were unable to register with the controller quorum")
+    outage = conditions(down="c1 c2")
+    same(ends(KRAFT, restart, outage, 60, gives_up), set())
+    for edits in ([restart, 60, gives_up], [restart, outage, 30, gives_up], [restart, outage, 60]):
+        same(len(ends(KRAFT, *edits)), 2)
+
+
+def test_client_failure():
+    """A client may end only with an exception that Kafka documents"""
+    same(broken(KRAFT, looks.ClientFailed("r1", "NoOffsetForPartitionException", "")), set())
+    out_of_order = looks.ClientFailed("p1", "OutOfOrderSequenceException", "")
+    same(broken(KRAFT, out_of_order), {"clients-survive"})
+    damage = power_loss("b1", log("b1", removed=[OFFSET]))
+    assert "clients-survive" not in broken(KRAFT, damage, last(KRAFT, facts.BecameLeader), out_of_order)
+
+
+def test_first_exception():
+    """A breach has the first exception of the node's latest process, with its root cause"""
+    lines = """[2026-01-01 00:00:20,000] WARN Retrying (kafka.Network)
+java.io.IOException: Connection reset
+[2026-01-01 00:00:21,000] ERROR Something is odd (kafka.Server)
+[2026-01-01 00:00:21,745] ERROR Encountered fatal fault: Cannot revert (org.apache.kafka.FaultHandler)
+java.lang.RuntimeException: wrapped
+\tat kafka.Server.run(Server.java:1)
+Caused by: java.lang.NullPointerException
+[2026-01-01 00:00:22,000] ERROR Later (kafka.Server)
+java.lang.IllegalStateException: later""".splitlines()
+    old = looks.ErrorLogged("b2", 0, "old", "java.lang.Exception")
+    breaches = judged(KRAFT, old, looks.ProcessStarted("b2"), [*logged_facts("b2", lines), EXIT]).breaches
+    first = breaches["nothing-impossible"].error
+    same(first.exception, "java.lang.RuntimeException: wrapped, caused by java.lang.NullPointerException")
+    same(
+        (round(first.t % 60, 3), breaches["no-fatal-fault"].what),
+        (21.745, 'b2 logs "Encountered fatal fault: Cannot revert"'),
+    )
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))

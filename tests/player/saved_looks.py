@@ -1,0 +1,74 @@
+"""Judges the saved looks of a real play again, with edits just before its end.
+
+Each archive in inspected/ has four files from the folder of a play of that scenario. At the end of the two plays in
+which the leader fails over, b1 leads t-0, and the ISR is complete."""
+
+import sys
+import tarfile
+import tempfile
+from dataclasses import replace
+from functools import cache
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
+
+from fencepost.rehearse.facts import Fact, PartitionState  # noqa: E402
+from fencepost.rehearse.invariants import looks  # noqa: E402
+from fencepost.rehearse.invariants.findings import Findings  # noqa: E402
+from fencepost.rehearse.invariants.judge import Judge  # noqa: E402
+from fencepost.rehearse.script import Script, read_script  # noqa: E402
+
+KRAFT, ZOOKEEPER, GROUP = "leader-fails-over", "zk-leader-fails-over", "group-outlives-coordinator"
+Edit = object  # a fact, a list of the facts of one look, or a number of seconds that pass
+
+
+@cache
+def saved(name: str) -> tuple[Script, list[looks.Look]]:
+    archive = Path(__file__).with_name("inspected") / f"{name}.tar.xz"
+    with tarfile.open(archive) as files, tempfile.NamedTemporaryFile() as script:
+        Path(script.name).write_bytes(files.extractfile("script.json").read())
+        return read_script(Path(script.name)), list(map(looks.read_look, files.extractfile("logs/looks.jsonl")))
+
+
+def last(name: str, kind: type, **members: object) -> Fact:
+    facts = (each for look in saved(name)[1] for each in look.facts)
+    return [each for each in facts if isinstance(each, kind) and members.items() <= vars(each).items()][-1]
+
+
+def judge_after(name: str, *edits: Edit, without: Fact = None, script: Script = None) -> Judge:
+    """The play has not ended yet."""
+    judge, (*earlier, end) = Judge(script or saved(name)[0]), saved(name)[1]
+    for look in earlier:
+        judge.look(looks.Look(look.t, [each for each in look.facts if each is not without]))
+    now = end.t
+    for edit in edits:
+        now += edit if isinstance(edit, int) else 0
+        judge.look(looks.Look(now, [] if isinstance(edit, int) else edit if isinstance(edit, list) else [edit]))
+    return judge
+
+
+def judged(name: str, *edits: Edit, **options: object) -> Findings:
+    """The time of every duty is up."""
+    judge = judge_after(name, *edits, **options)
+    judge.look(looks.Look(judge.findings.now, [looks.End(list(judge.findings.states))]))
+    return judge.findings
+
+
+def broken(name: str, *edits: Edit, **options: object) -> set[str]:
+    return set(judged(name, *edits, **options).breaches)
+
+
+def log(node: str, name: str = "t-0", removed: object = (), appended: object = ()) -> looks.LogChanged:
+    return looks.LogChanged(node, name, 0, list(removed), list(appended))
+
+
+def state(name: str = KRAFT, epochs: int = 1, **changes: object) -> PartitionState:
+    """A change of the leader raises the last saved leader epoch by `epochs`."""
+    before = last(name, PartitionState, partition="t-0")
+    return replace(before, **{"leader_epoch": before.leader_epoch + epochs * ("leader" in changes), **changes})
+
+
+def conditions(name: str = KRAFT, down: str = "", **changes: object) -> looks.Conditions:
+    before = last(name, looks.Conditions)
+    return replace(before, awake=[each for each in before.awake if each not in down.split()], **changes)
