@@ -49,7 +49,8 @@ def logged_facts(node: str, lines: list[str]) -> Iterator[Fact]:
 class LogWatch:
     def __init__(self, nodes: list[str], logs: Path) -> None:
         self._files = {node: GrowingFile(logs / f"{node}.log") for node in nodes}
+        self._folder = f"{Path.cwd()}/"  # it differs between two plays, and is gone afterwards
 
     def changes(self) -> Iterator[Fact]:
         for node, file in self._files.items():
-            yield from logged_facts(node, file.new_lines())
+            yield from logged_facts(node, [line.replace(self._folder, "") for line in file.new_lines()])
