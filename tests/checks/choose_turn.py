@@ -21,10 +21,8 @@ COVERED = {
         *(f"tools/wire/{name}" for name in ("activity", "backlog", "drill", "habits", "sequels", "visitor", "writers")),
         *(f"tests/real_clients/{name}" for name in ("account", "drill", "python/reported_twins", "python/twins")),
     ),
-    "kafka-suite": (
-        *("scenarios/kafka/", "tools/rehearse/verdict/"),
-        *(f"python/fencepost/rehearse/{part}/" for part in ("inspection", "invariants")),
-    ),
+    "kafka-bugs": ("scenarios/kafka/fixed/", "python/fencepost/rehearse/inspection/", "tests/jvm/scenarios/verdicts/"),
+    "kafka-suite": ("scenarios/kafka/", "python/fencepost/rehearse/invariants/", "tools/rehearse/verdict/"),
     "linters": ("tests/lint",),
     "macos": ("tests/build-for-macos", "subprojects/"),
     "packages": ("packaging/", "pyproject.toml", "tests/packages"),

@@ -32,6 +32,10 @@ ZOOKEEPER_DEFECTS = {
     ),
     "election-keeps-leader-epoch": "kafka.api.LeaderAndIsr newLeaderAndIsrWithBrokerEpoch one 0",
 }
+# Each of these needs one part of the runtime or of the checks.
+VOTES_NOT_SYNCED = f"{RAFT}.FileQuorumStateStore writeElectionStateToFile skip sync"
+LAG_BY_WRONG_CLOCK = "kafka.cluster.Partition getOutOfSyncReplicas rename milliseconds hiResClockMs"
+DEAD_BROKERS_REPORTED = "kafka.server.KafkaApis handleTopicMetadataRequest rename getAliveBrokerNodes getBrokerNodes"
 # The leader of Kafka 4.4 forgets its followers' log end offsets in every new epoch, as if `isNewLeader` were true.
 SKIPPED_EPOCH_FIX = "org.apache.kafka.server.replica.Replica resetReplicaState parameter 2 1"
 

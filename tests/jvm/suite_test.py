@@ -4,31 +4,14 @@
 import json
 import re
 import shlex
-import subprocess
 import sys
-from pathlib import Path
-
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "cli"))
 
 from kafka_edits import KRAFT_DEFECTS, SKIPPED_EPOCH_FIX, ZOOKEEPER_DEFECTS, write_classes
+from on_kafka import PLACE, broken, results
 
 import tap
-from place import Place, source
+from place import source
 from tap import has, same
-
-PLACE = Place(sys.argv[1])
-
-
-def results(*arguments):
-    command = [PLACE.program, "test", "--on-kafka", "--format", "json", *arguments]
-    done = subprocess.run(command, cwd=PLACE.name, capture_output=True, check=False)
-    assert done.stdout, done.stderr.decode()
-    return json.loads(done.stdout)["scenarios"]
-
-
-def broken(*arguments):
-    (result,) = results(*arguments)
-    return {row["name"] for row in result["invariants"] if not row["held"]}
 
 
 def test_releases():

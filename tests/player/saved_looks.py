@@ -3,12 +3,15 @@
 Each archive in inspected/ has four files from the folder of a play of that scenario. At the end of the two plays in
 which the leader fails over, b1 leads t-0, and the ISR is complete."""
 
+from __future__ import annotations
+
 import sys
 import tarfile
 import tempfile
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
+from typing import Any, TypeVar
 
 ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
@@ -20,24 +23,29 @@ from fencepost.rehearse.invariants.judge import Judge  # noqa: E402
 from fencepost.rehearse.script import Script, read_script  # noqa: E402
 
 KRAFT, ZOOKEEPER, GROUP = "leader-fails-over", "zk-leader-fails-over", "group-outlives-coordinator"
-Edit = object  # a fact, a list of the facts of one look, or a number of seconds that pass
+Kind = TypeVar("Kind", bound=Fact)
 
 
 @cache
 def saved(name: str) -> tuple[Script, list[looks.Look]]:
     archive = Path(__file__).with_name("inspected") / f"{name}.tar.xz"
-    with tarfile.open(archive) as files, tempfile.NamedTemporaryFile() as script:
-        Path(script.name).write_bytes(files.extractfile("script.json").read())
-        return read_script(Path(script.name)), list(map(looks.read_look, files.extractfile("logs/looks.jsonl")))
+    with tarfile.open(archive) as files, tempfile.NamedTemporaryFile() as copy:
+        script, lines = files.extractfile("script.json"), files.extractfile("logs/looks.jsonl")
+        assert script
+        assert lines
+        Path(copy.name).write_bytes(script.read())
+        return read_script(Path(copy.name)), [looks.read_look(line.decode()) for line in lines]
 
 
-def last(name: str, kind: type, **members: object) -> Fact:
+def last(name: str, kind: type[Kind], **members: Any) -> Kind:
     facts = (each for look in saved(name)[1] for each in look.facts)
     return [each for each in facts if isinstance(each, kind) and members.items() <= vars(each).items()][-1]
 
 
-def judge_after(name: str, *edits: Edit, without: Fact = None, script: Script = None) -> Judge:
-    """The play has not ended yet."""
+def judge_after(
+    name: str, *edits: Fact | list[Fact] | int, without: Fact | None = None, script: Script | None = None
+) -> Judge:
+    """Each edit is a look, or a number of seconds that pass. The play has not ended yet."""
     judge, (*earlier, end) = Judge(script or saved(name)[0]), saved(name)[1]
     for look in earlier:
         judge.look(looks.Look(look.t, [each for each in look.facts if each is not without]))
@@ -48,27 +56,27 @@ def judge_after(name: str, *edits: Edit, without: Fact = None, script: Script = 
     return judge
 
 
-def judged(name: str, *edits: Edit, **options: object) -> Findings:
+def judged(name: str, *edits: Fact | list[Fact] | int, **options: Any) -> Findings:
     """The time of every duty is up."""
     judge = judge_after(name, *edits, **options)
     judge.look(looks.Look(judge.findings.now, [looks.End(list(judge.findings.states))]))
     return judge.findings
 
 
-def broken(name: str, *edits: Edit, **options: object) -> set[str]:
+def broken(name: str, *edits: Fact | list[Fact] | int, **options: Any) -> set[str]:
     return set(judged(name, *edits, **options).breaches)
 
 
-def log(node: str, name: str = "t-0", removed: object = (), appended: object = ()) -> looks.LogChanged:
+def log(node: str, name: str = "t-0", removed: Any = (), appended: Any = ()) -> looks.LogChanged:
     return looks.LogChanged(node, name, 0, list(removed), list(appended))
 
 
-def state(name: str = KRAFT, epochs: int = 1, **changes: object) -> PartitionState:
+def state(name: str = KRAFT, epochs: int = 1, **changes: Any) -> PartitionState:
     """A change of the leader raises the last saved leader epoch by `epochs`."""
     before = last(name, PartitionState, partition="t-0")
     return replace(before, **{"leader_epoch": before.leader_epoch + epochs * ("leader" in changes), **changes})
 
 
-def conditions(name: str = KRAFT, down: str = "", **changes: object) -> looks.Conditions:
+def conditions(name: str = KRAFT, down: str = "", **changes: Any) -> looks.Conditions:
     before = last(name, looks.Conditions)
     return replace(before, awake=[each for each in before.awake if each not in down.split()], **changes)

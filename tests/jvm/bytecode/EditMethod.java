@@ -3,6 +3,7 @@ package bytecode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import jdk.internal.org.objectweb.asm.ClassReader;
@@ -21,7 +22,8 @@ import jdk.internal.org.objectweb.asm.tree.VarInsnNode;
 /**
  * `EditMethod FOLDER CLASS METHOD EDIT...` writes a copy of a class of the class path, in which one method is changed.
  *
- * <p>The edits are `return VALUE`, `parameter INDEX VALUE`, `call NAME VALUE` for the result of each such call, and
+ * <p>The edits are `return VALUE`, `parameter INDEX VALUE`, `call NAME VALUE` for the result of each such call,
+ * `rename NAME OTHER` to call another method instead, `skip NAME` for a call without arguments and result, and
  * `one VALUE` for each constant 1. A value is a number, `empty` for an Optional, or `void`.
  */
 public final class EditMethod {
@@ -38,6 +40,8 @@ public final class EditMethod {
       case "return" -> replaceBody(method, value);
       case "parameter" -> replaceParameter(method, Integer.parseInt(arguments[4]), value);
       case "call" -> replaceResults(method, arguments[4], value);
+      case "rename" -> calls(method, arguments[4]).forEach(call -> call.name = value);
+      case "skip" -> calls(method, value).forEach(call -> method.instructions.set(call, new InsnNode(Opcodes.POP)));
       case "one" -> replaceOnes(method, value);
       default -> throw new IllegalArgumentException("unknown edit " + arguments[3]);
     }
@@ -74,18 +78,23 @@ public final class EditMethod {
     method.instructions.insert(push(types[index], value));
   }
 
-  private static void replaceResults(MethodNode method, String name, String value) {
-    int before = method.instructions.size();
+  private static List<MethodInsnNode> calls(MethodNode method, String name) {
+    List<MethodInsnNode> calls = new ArrayList<>();
     for (AbstractInsnNode each : method.instructions.toArray()) {
-      if (each instanceof MethodInsnNode call && call.name.equals(name)) {
-        Type result = Type.getReturnType(call.desc);
-        InsnList replacement = new InsnList();
-        replacement.add(new InsnNode(result.getSize() == 2 ? Opcodes.POP2 : Opcodes.POP));
-        replacement.add(push(result, value));
-        method.instructions.insert(call, replacement);
-      }
+      if (each instanceof MethodInsnNode call && call.name.equals(name)) calls.add(call);
     }
-    if (method.instructions.size() == before) throw new IllegalArgumentException("the method has no such call");
+    if (calls.isEmpty()) throw new IllegalArgumentException("the method has no such call");
+    return calls;
+  }
+
+  private static void replaceResults(MethodNode method, String name, String value) {
+    for (MethodInsnNode call : calls(method, name)) {
+      Type result = Type.getReturnType(call.desc);
+      InsnList replacement = new InsnList();
+      replacement.add(new InsnNode(result.getSize() == 2 ? Opcodes.POP2 : Opcodes.POP));
+      replacement.add(push(result, value));
+      method.instructions.insert(call, replacement);
+    }
   }
 
   private static void replaceOnes(MethodNode method, String value) {

@@ -1,0 +1,76 @@
+#!/usr/bin/env python3
+"""`test --on-kafka` catches real bugs of Kafka, and passes its legal behaviour: `verdicts_test.py PROGRAM [TEST...]`.
+
+Speaks TAP."""
+
+import json
+import re
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from kafka_edits import DEAD_BROKERS_REPORTED, LAG_BY_WRONG_CLOCK, VOTES_NOT_SYNCED, write_classes
+from on_kafka import PLACE, broken, broken_in, results
+
+import tap
+from tap import has, same
+
+FIXED = Path(__file__).resolve().parents[2] / "scenarios/kafka/fixed"
+CASES = Path(__file__).resolve().with_name("scenarios") / "verdicts"
+CAUGHT_BY = {
+    "13563": "commits-progress",
+    "13972": "only-assigned-replicas",
+    "14417": "clients-survive",
+    "14946": "no-fatal-fault",
+    "15312": "controller-knows-cluster",
+    "16583": "fencing-follows-life",
+    "16814": "nothing-impossible",
+    "19233": "group-settles",
+}
+
+
+def case(name):
+    return str(CASES / f"{name}.json")
+
+
+def both_sides(file):
+    scenario = json.loads(file.read_text())
+    assert "expect" not in scenario
+    releases = re.search(r"Kafka (\S+) has the bug, and Kafka (\S+) has the fix\.$", scenario["story"]).groups()
+    buggy, fixed = (results(str(file), "--kafka-version", release)[0] for release in releases)
+    ticket = re.search(r"\(KAFKA-(\d+)\)$", scenario["title"])[1]
+    return ticket, (CAUGHT_BY[ticket] in broken_in(buggy), fixed["exit"])
+
+
+def test_fixed_bugs():
+    """Each fixed bug breaks an invariant on its buggy release, and passes on its fixed release"""
+    with ThreadPoolExecutor(2) as pool:
+        same(dict(pool.map(both_sides, sorted(FIXED.glob("*.json")))), dict.fromkeys(CAUGHT_BY, (True, 0)))
+
+
+def test_legal_behaviour():
+    """Released Kafka passes where it follows its settings and its KIPs"""
+    files = [str(file) for file in sorted(CASES.glob("*.json")) if not file.name.startswith("loss-after-")]
+    same([row["repeat"] for row in results(*files, "--jobs", "0") if row["exit"] != 0], [])
+
+
+def test_earlier_fault():
+    """A fault that took no record excuses no later loss"""
+    for result in results(*map(str, sorted(CASES.glob("loss-after-*.json"))), "--jobs", "0"):
+        has(broken_in(result), "acked-record-not-lost")
+
+
+def test_defects():
+    """Unsynced votes, a mixed-up clock and a stale answer each fail a test"""
+    unsynced = write_classes("4.4", VOTES_NOT_SYNCED, PLACE.path("unsynced"))
+    has(broken(case("controller-loses-power"), "--classpath", unsynced), "nothing-impossible")
+    stale = write_classes("4.4", DEAD_BROKERS_REPORTED, PLACE.path("stale"))
+    same(broken(case("lower-min-isr"), "--classpath", stale), {"metadata-arrives"})
+    (result,) = results(
+        "lagging-follower-waits", "--classpath", write_classes("4.4", LAG_BY_WRONG_CLOCK, PLACE.path("clock"))
+    )
+    assert result["exit"] in (10, 11), result["exit"]
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))
