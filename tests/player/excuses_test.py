@@ -4,7 +4,7 @@
 import sys
 from dataclasses import replace
 
-from saved_looks import KRAFT, ZOOKEEPER, broken, conditions, judge_after, judged, last, log, saved, state
+from saved_looks import GROUP, KRAFT, ZOOKEEPER, broken, conditions, judge_after, judged, last, log, saved, state
 
 import tap
 from fencepost.rehearse import facts
@@ -145,6 +145,14 @@ def test_client_failure():
     same(broken(KRAFT, out_of_order), {"clients-survive"})
     damage = power_loss("b1", log("b1", removed=[OFFSET]))
     assert "clients-survive" not in broken(KRAFT, damage, last(KRAFT, facts.BecameLeader), out_of_order)
+    forgotten, commits = looks.ClientFailed("r2", "GroupIdNotFoundException", ""), "__consumer_offsets-0"
+    same(broken(GROUP, forgotten), {"clients-survive"})
+    leads = last(GROUP, facts.BecameLeader, partition=commits)
+    damage = [
+        log(leads.node, commits, appended=[(900, 9, "x")]),
+        power_loss(leads.node, log(leads.node, commits, [900])),
+    ]
+    same(broken(GROUP, *damage, leads, forgotten), set())
 
 
 def test_first_exception():

@@ -8,11 +8,11 @@ from saved_looks import GROUP, KRAFT, ZOOKEEPER, broken, conditions, judge_after
 
 import tap
 from fencepost.rehearse import facts
-from fencepost.rehearse.inspection.survey import coordinating_partition
 from fencepost.rehearse.invariants import deadlines, looks
 from fencepost.rehearse.invariants.duties import Duty, DutyClock
 from fencepost.rehearse.invariants.judge import names_for
 from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
+from fencepost.rehearse.kafka_files.offsets_topic import partition_of_group
 from tap import has, same
 
 
@@ -142,13 +142,13 @@ def test_stray_replica():
 
 
 def test_group():
-    """Two owners and endless rebalances are no settled group, and a lost record needs no commit"""
+    """Two owners and endless rebalances are no settled group, and the coordinator is the one that Kafka chooses"""
     both = [conditions(GROUP), looks.Conditions([*conditions(GROUP).awake, "r1"]), looks.Owns("r1", ["t-0"]), 60]
     has(judged(GROUP, *both).breaches["group-settles"].what, "r1 and r2 of the group g own t-0 together")
     has(judged(GROUP, last(GROUP, looks.Owns, node="r2")).breaches["group-settles"].what, "still rebalances")
     # The values are those of Utils.abs(group.hashCode()) % 50 in Java.
     groups = ["g", "console-consumer-92774", "polygenelubricants", "gr\U0001f600ppe"]
-    same([coordinating_partition(group, 50).rpartition("-")[2] for group in groups], ["3", "10", "0", "7"])
+    same([partition_of_group(saved(KRAFT)[0], group).rpartition("-")[2] for group in groups], ["3", "10", "0", "7"])
 
 
 def test_no_recovery_due():

@@ -13,6 +13,7 @@ from fencepost.rehearse.cluster.settings import data_folder
 from fencepost.rehearse.facts import Fact
 from fencepost.rehearse.invariants.looks import Checkpoint, ElectionRecord, LogChanged, QuorumState, StoredRecord
 from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG, election_in
+from fencepost.rehearse.kafka_files.offsets_topic import is_offsets_log, partition_of_group
 from fencepost.rehearse.kafka_files.record_batches import Batch, batches_of
 from fencepost.rehearse.script import OFFSETS_TOPIC, Script
 
@@ -21,7 +22,11 @@ _SNAPSHOT = re.compile(r"(\d{20})-(\d{10})\.checkpoint")
 
 def entries_of(log: str, batch: Batch) -> list[StoredRecord]:
     """The offset, epoch and content of each record. The content is "PRODUCER:VALUE", or else a checksum."""
-    if log == METADATA_LOG:
+    if is_offsets_log(log):  # a coordinator may compress its records, and may write the same record again
+        contents = [
+            (offset, f"{offset}:{zlib.crc32(batch.data):x}") for offset in range(batch.base_offset, batch.end_offset)
+        ]
+    elif log == METADATA_LOG:
         contents = [(each.offset, f"{zlib.crc32(each.key + each.value):x}") for each in batch.records()]
     else:
         contents = [(each.offset, each.value.decode(errors="replace").strip()) for each in batch.records()]
@@ -127,6 +132,8 @@ class DiskWatch:
         written = {producer.topic for producer in script.producers} - {OFFSETS_TOPIC}
         topics = [topic for topic in script.topics if topic.name in written]
         partitions = [f"{topic.name}-{number}" for topic in topics for number in range(len(topic.assignment))]
+        groups = (each.config["group.id"] for each in script.consumers if each.subscribes)
+        partitions += sorted({partition_of_group(script, group) for group in groups})
         self._logs = [_Log(node, METADATA_LOG) for node in members]
         self._logs += [_Log(node, partition) for node in brokers for partition in partitions]
         self._elections = {node: _SmallFile(data_folder(node) / METADATA_LOG / "quorum-state") for node in members}

@@ -16,21 +16,13 @@ from fencepost.rehearse.invariants.client_duties import commits_automatically
 from fencepost.rehearse.invariants.looks import BrokerView, ControllerView, ReplicaFolders, StoredCommits
 from fencepost.rehearse.invariants.stored import Stored
 from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
+from fencepost.rehearse.kafka_files.offsets_topic import partition_of_group
 from fencepost.rehearse.machines.contract import Connection
-from fencepost.rehearse.script import OFFSETS_TOPIC
 
 # The duties of these invariants need the answers.
 INVARIANTS = {"metadata-arrives", "controller-knows-cluster", "only-assigned-replicas", "commits-progress"}
 _TIMEOUT = 10  # seconds; an unanswered question is asked again
 _REPLICA = re.compile(r".+-\d+")  # a folder that Kafka has given up ends with -delete or -stray
-
-
-def coordinating_partition(group: str, partitions: int) -> str:
-    """Kafka takes the absolute value of Java's String.hashCode."""
-    units, code = group.encode("utf-16-be"), 0
-    for i in range(0, len(units), 2):
-        code = (31 * code + int.from_bytes(units[i : i + 2], "big")) % 2**32
-    return f"{OFFSETS_TOPIC}-{min(code, 2**32 - code) % 2**31 % partitions}"
 
 
 class Survey:
@@ -56,10 +48,9 @@ class Survey:
             folders = sorted(each.name for each in data_folder(broker).glob("*") if each.is_dir())
             replicas = [name for name in folders if _REPLICA.fullmatch(name) and not name.startswith(METADATA_LOG)]
             self._answers.append(ReplicaFolders(broker, replicas))
-        count = len(stored.partitions_of(OFFSETS_TOPIC))
-        groups = {each.config["group.id"] for each in stored.script.consumers if count and commits_automatically(each)}
+        groups = {each.config["group.id"] for each in stored.script.consumers if commits_automatically(each)}
         for group in sorted(groups):
-            partition = coordinating_partition(group, count)
+            partition = partition_of_group(stored.script, group)
             if partition in stored.partitions and stored.leader_of(partition) in stored.awake:
                 questions.append(partial(self._ask_coordinator, stored.leader_of(partition), group))
         self._open += len(questions)

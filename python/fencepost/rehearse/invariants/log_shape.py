@@ -8,6 +8,7 @@ from fencepost.rehearse.invariants.findings import Findings
 from fencepost.rehearse.invariants.looks import LogChanged
 from fencepost.rehearse.invariants.stored import Entry, Stored
 from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
+from fencepost.rehearse.kafka_files.offsets_topic import is_offsets_log
 
 NAMES = ["epoch-order", "log-matching"]
 KRAFT_NAMES = ["metadata-log-matching"]
@@ -20,7 +21,8 @@ class LogShapeCheck:
         self._first: dict[tuple[str, int, int], tuple[str, str, Entry | None]] = {}
 
     def check(self, facts: list[Fact]) -> None:
-        for change in (fact for fact in facts if isinstance(fact, LogChanged)):
+        # Compaction leaves gaps in the logs of the groups.
+        for change in (fact for fact in facts if isinstance(fact, LogChanged) and not is_offsets_log(fact.log)):
             for offset, epoch, content in change.appended:
                 self._check_order(change.node, change.log, offset, Entry(epoch, content))
                 self._check_match(change.node, change.log, offset, Entry(epoch, content))

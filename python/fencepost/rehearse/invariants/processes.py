@@ -11,6 +11,7 @@ from fencepost.rehearse.invariants.excuses import Excuses
 from fencepost.rehearse.invariants.findings import Findings
 from fencepost.rehearse.invariants.looks import ClientFailed, ErrorLogged, Exited, FaultStruck, ProcessStarted
 from fencepost.rehearse.invariants.stored import Stored
+from fencepost.rehearse.kafka_files.offsets_topic import partition_of_group
 from fencepost.rehearse.script import ZOOKEEPER
 
 NAMES = ["nothing-impossible", "no-fatal-fault", "clients-survive"]
@@ -137,10 +138,15 @@ class ProcessCheck:
                 return f"because it could not start within {timeout.key}"
         return None
 
+    def _has_lost_records(self, *partitions: str) -> bool:
+        return any(self._excuses.last_abandoned_offset(each) >= 0 for each in partitions)
+
     def _check_client(self, failure: ClientFailed) -> None:
-        topic = next(client.topic for client in self._script.clients if client.name == failure.node)
-        has_lost = any(self._excuses.last_abandoned_offset(each) >= 0 for each in self._stored.partitions_of(topic))
-        foreseen = _FORESEEN | _FORESEEN_AFTER_LOSS if has_lost else _FORESEEN
+        client, foreseen = next(each for each in self._script.clients if each.name == failure.node), set(_FORESEEN)
+        if self._has_lost_records(*self._stored.partitions_of(client.topic)):
+            foreseen |= _FORESEEN_AFTER_LOSS
+        if self._has_lost_records(partition_of_group(self._script, client.config.get("group.id", ""))):
+            foreseen.add("GroupIdNotFoundException")  # with KIP-848, a member does not create its group again
         if failure.exception in foreseen or _INVALID_SESSION_TIMEOUT in failure.message:
             self._findings.report(failure.node, f"{failure.node} ends with a {failure.exception}")
         else:

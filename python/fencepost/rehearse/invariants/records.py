@@ -16,6 +16,7 @@ from fencepost.rehearse.invariants.findings import Findings
 from fencepost.rehearse.invariants.looks import Acknowledged, Checkpoint, DiskDamaged, LogChanged, Read
 from fencepost.rehearse.invariants.stored import Stored
 from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
+from fencepost.rehearse.kafka_files.offsets_topic import is_offsets_log
 from fencepost.rehearse.script import Producer, split_partition
 
 NAMES = [
@@ -49,7 +50,9 @@ class RecordCheck:
     def check(self, facts: list[Fact]) -> None:
         damaged = {fact.node for fact in facts if isinstance(fact, DiskDamaged)}
         for fact in facts:
-            if isinstance(fact, LogChanged) and fact.log != METADATA_LOG:
+            if isinstance(fact, (LogChanged, Checkpoint)) and (fact.log == METADATA_LOG or is_offsets_log(fact.log)):
+                continue
+            if isinstance(fact, LogChanged):
                 self._check_log(fact.node, fact.log, fact)
             elif isinstance(fact, PartitionState):
                 self._note_replicas(fact.partition)
