@@ -159,6 +159,30 @@ def test_slow_disks():
     same([len(state["isr"]) for state in play["recorded"]["states"]], [3, 2, 3])
 
 
+def play_again(play, name, *options, **env):
+    """Calls the player itself with the script of an earlier play. Returns its exit code and its folder."""
+    folder = Path(PLACE.path(name))
+    folder.mkdir()
+    shutil.copy(Path(PLACE.name, play["folder"], "script.json"), folder)
+    command = [sys.executable, "-B", "-m", "fencepost.rehearse", "play", "--virtual", *options, folder]
+    env = {**PLACE.env, "PYTHONPATH": str(ROOT / "python"), **env}
+    return subprocess.run(command, env=env, capture_output=True, check=False).returncode, folder
+
+
+def test_added_logs_and_kept_disks():
+    """--log adds lines without changing the play, and --keep-disks keeps the data even of a failed play"""
+    (play,) = agreeing(SCENARIOS / "repeatable/delay.json")
+    code, folder = play_again(play, "verbose", "--log", "root=DEBUG", "--log", "kafka=ERROR", "--keep-disks")
+    same(
+        (code, json.loads((folder / "logs/play.json").read_text())["virtual"]["fingerprint"]), (0, play["fingerprint"])
+    )
+    usual, verbose = PLACE.read(f"{play['folder']}/logs/b1.log"), (folder / "logs/b1.log").read_text()
+    same((verbose.count("] INFO "), "] DEBUG " in usual, "] DEBUG " in verbose), (usual.count("] INFO "), False, True))
+    assert list(folder.glob("disks/b1/*-0/*.log"))
+    code, folder = play_again(play, "failed", "--keep-disks", JAVA_TOOL_OPTIONS="-Xmx24m")
+    same((code, (folder / "disks/b1").is_dir()), (12, True))
+
+
 def test_lack_of_memory():
     """A JVM without enough memory gives its cause, and no verdict on Kafka"""
     agreeing(SCENARIOS / "repeatable/delay.json")  # fills the cache

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The choice of a JDK and the cache of the virtual clock, without Java. Speaks TAP."""
+"""The choice of a JDK, the cache and the options of the virtual clock, without Java. Speaks TAP."""
 
 import os
 import sys
@@ -16,6 +16,8 @@ import tap  # noqa: E402
 from fencepost.rehearse.errors import RehearsalError  # noqa: E402
 from fencepost.rehearse.machines.virtual.cache import cached, key_of  # noqa: E402
 from fencepost.rehearse.machines.virtual.jdk import find_jdk  # noqa: E402
+from fencepost.rehearse.machines.virtual.kept_disks import keep_disks  # noqa: E402
+from fencepost.rehearse.releases.log_levels import levels_with, parse_log_level  # noqa: E402
 from tap import has, same  # noqa: E402
 
 
@@ -60,6 +62,39 @@ def test_cache():
         same(list(cached("0", "a test", fail).iterdir()), [])
         cached("new", "a test", lambda _: None)
         same([folder.name for folder in folders if not folder.exists()], ["1"])
+
+
+def test_log_levels():
+    """--log makes a logger and its descendants more verbose, and never less"""
+    consumer = "org.apache.kafka.clients.consumer.internals"
+
+    def levels(*texts):
+        return levels_with(map(parse_log_level, texts))
+
+    usual = {"root": "INFO", consumer: "DEBUG"}
+    same(levels("root=off", f"{consumer}=WARN"), usual)
+    same(levels("kafka=ERROR", f"{consumer}.Fetcher=INFO"), {**usual, "kafka": "INFO", f"{consumer}.Fetcher": "DEBUG"})
+    same(levels("org.apache=TRACE"), {**usual, "org.apache": "TRACE", consumer: "TRACE"})
+    found = levels("kafka.log=DEBUG", "kafka.log=INFO", "kafka.log.Log$=WARN", "kafka.logger=WARN")
+    same(found, {**usual, "kafka.log": "DEBUG", "kafka.log.Log$": "DEBUG", "kafka.logger": "INFO"})
+    for text in ("kafka", "=DEBUG", "kafka=LOUD", "a b=DEBUG", "${x}=DEBUG"):
+        same(error_of(parse_log_level, text).exit_code, 64)
+
+
+def test_kept_disks():
+    """A kept disk has the same bytes, and an index's hole takes no space"""
+    with tempfile.TemporaryDirectory() as name:
+        index, copy = Path(name, "data/t-0/0.index"), Path(name, "disks/b1/t-0/0.index")
+        index.parent.mkdir(parents=True)
+        with index.open("wb") as file:
+            file.write(b"first")
+            file.seek(5_000_000)
+            file.write(b"second" * 1000)
+            file.truncate(10_000_000)
+        keep_disks({"b1": Path(name, "data"), "b2": Path(name, "missing")}, Path(name, "disks"))
+        assert copy.read_bytes() == index.read_bytes()
+        assert copy.stat().st_blocks <= 2 * index.stat().st_blocks
+        same(os.listdir(Path(name, "disks/b2")), [])
 
 
 if __name__ == "__main__":

@@ -6,7 +6,10 @@ play FOLDER      plays FOLDER/script.json, and writes FOLDER/recording.json and 
                  and FOLDER/failure.txt if the play has failed)
 
 With --virtual, both calls are about the virtual clock, and `play` takes a --seed. With --inspect as well, `play`
-checks invariants, and writes FOLDER/findings.json even if the play fails.
+checks invariants, and writes FOLDER/findings.json even if the play fails. A virtual play has two more options:
+
+--log LOGGER=LEVEL  adds that logger's lines to the logs, and removes none
+--keep-disks        copies each server's data folder to FOLDER/disks/NODE, even if the play fails
 """
 
 from __future__ import annotations
@@ -16,23 +19,28 @@ import contextlib
 import dataclasses
 import json
 import sys
+from collections.abc import Iterator
 from datetime import datetime, timezone
 from pathlib import Path
 
 from fencepost.rehearse.cluster.cluster import Cluster, hosts_of
-from fencepost.rehearse.errors import RehearsalError
+from fencepost.rehearse.cluster.settings import data_folder
+from fencepost.rehearse.errors import RehearsalError, WrongArgumentError
 from fencepost.rehearse.inspection.inspection import Inspection
 from fencepost.rehearse.machines import tools
+from fencepost.rehearse.machines.contract import Machine
 from fencepost.rehearse.machines.real import isolation
 from fencepost.rehearse.machines.real.machine import RealMachine
 from fencepost.rehearse.machines.virtual import launch
 from fencepost.rehearse.machines.virtual.jdk import find_jdk, installed_homes
+from fencepost.rehearse.machines.virtual.kept_disks import keep_disks
 from fencepost.rehearse.player import Play, Player
 from fencepost.rehearse.progress import Progress
 from fencepost.rehearse.recordings.recording import make_recording, save_final_logs, text_of
 from fencepost.rehearse.refusals import refusals_of
 from fencepost.rehearse.releases import distribution
 from fencepost.rehearse.releases.distribution import Kafka
+from fencepost.rehearse.releases.log_levels import LogLevel, parse_log_level
 from fencepost.rehearse.releases.own_classes import replaced_classes
 from fencepost.rehearse.script import Script, read_script
 from fencepost.rehearse.workloads.application import play_application, with_offsets_topic
@@ -72,6 +80,37 @@ def _check(paths: list[Path], home: Path | None, is_virtual: bool) -> int:
     return 0
 
 
+@dataclasses.dataclass(frozen=True)
+class _Stage:
+    """What every play needs before its machine starts."""
+
+    folder: Path
+    script: Script
+    releases: dict[str | None, Kafka]
+    replaced: dict[str, str]
+    progress: Progress
+
+    @property
+    def kafka(self) -> Kafka:
+        return self.releases[None]
+
+    @property
+    def logs(self) -> Path:
+        return self.folder / "logs"
+
+    def start_cluster(self, script: Script, machine: Machine, how: str = "") -> Cluster:
+        self.progress.say(f"starting Kafka {self.kafka.release}{how}: {' '.join(script.processes)}")
+        return Cluster(script, self.releases, machine, self.logs)
+
+
+def _prepare(folder: Path, home: Path | None, own_classes: list[Path]) -> _Stage:
+    script = read_script(folder / "script.json")
+    releases = _releases(script, home, own_classes)
+    stage = _Stage(folder, script, releases, replaced_classes(releases[None]), Progress(script.end))
+    stage.logs.mkdir()
+    return stage
+
+
 def _play(folder: Path, home: Path | None, own_classes: list[Path]) -> int:
     _releases(read_script(folder / "script.json"), home, own_classes)  # Maven needs the machine's own network
     options = ["--kafka-home", str(home)] if home else []
@@ -79,43 +118,38 @@ def _play(folder: Path, home: Path | None, own_classes: list[Path]) -> int:
     return isolation.run_inside(tools.isolating_command(), ["play-inside", *options, str(folder)], folder)
 
 
-def _play_inside(folder: Path, home: Path | None, own_classes: list[Path]) -> int:
-    isolation.settle_inside(folder)
-    script = read_script(folder / "script.json")
-    releases = _releases(script, home, own_classes)
-    replaced = replaced_classes(releases[None])
-    release = releases[None].release
-    logs = folder / "logs"
-    logs.mkdir()
-    progress = Progress(script.end)
-    progress.say(f"starting Kafka {release}: {' '.join(script.processes)}")
-    real = RealMachine(script, hosts_of(script), releases[None])
-    cluster = Cluster(with_offsets_topic(script) if script.application else script, releases, real, logs)
+def _play_inside(stage: _Stage) -> None:
+    script = stage.script
+    real = RealMachine(script, hosts_of(script), stage.kafka)
+    cluster = stage.start_cluster(with_offsets_topic(script) if script.application else script, real)
     if script.application:
         cluster.boot()
-        result = {"kafka_version": release, **play_application(script.application, cluster, progress, logs)}
-        (folder / "result.json").write_text(text_of(result))
-        return 0
-    _record(folder, script, release, replaced, _boot(cluster, progress).run())
-    return 0
+        result = play_application(script.application, cluster, stage.progress, stage.logs)
+        (stage.folder / "result.json").write_text(text_of({"kafka_version": stage.kafka.release, **result}))
+    else:
+        _record(stage, _boot(cluster, stage.progress).run())
 
 
-def _play_virtual(folder: Path, home: Path | None, own_classes: list[Path], seed: int, inspects: bool) -> int:
-    isolation.interrupt_at_end_of_parent()
-    script = read_script(folder / "script.json")
-    releases = _releases(script, home, own_classes)
-    replaced = replaced_classes(releases[None])
-    release, jdk = releases[None].release, find_jdk(installed_homes())
-    logs = folder / "logs"
-    logs.mkdir()
-    progress = Progress(script.end)
-    with launch.launched(jdk, releases[None], hosts_of(script), seed, logs / "jvm.log") as virtual:
-        progress.say(f"starting Kafka {release} on a virtual clock, with seed {seed}: {' '.join(script.processes)}")
-        cluster = Cluster(script, releases, virtual, logs)
-        play = _inspect(cluster, progress, folder) if inspects else _boot(cluster, progress).run()
+def _play_virtual(stage: _Stage, seed: int, inspects: bool, log_levels: list[LogLevel], keeps_disks: bool) -> None:
+    script, jdk = stage.script, find_jdk(installed_homes())
+    with launch.launched(jdk, stage.kafka, hosts_of(script), seed, stage.logs / "jvm.log", log_levels) as virtual:
+        with _disks_kept(stage) if keeps_disks else contextlib.nullcontext():
+            cluster = stage.start_cluster(script, virtual, f" on a virtual clock, with seed {seed}")
+            play = _inspect(cluster, stage.progress, stage.folder) if inspects else _boot(cluster, stage.progress).run()
         play.virtual = {"seed": seed, "jdk": jdk.version, **virtual.identity()}
-        _record(folder, script, release, replaced, play)
-    return 0
+        _record(stage, play)
+
+
+@contextlib.contextmanager
+def _disks_kept(stage: _Stage) -> Iterator[None]:
+    folders = {name: data_folder(name) for name in stage.script.processes}
+    try:
+        yield
+    except Exception:
+        with contextlib.suppress(OSError):  # the play's own failure matters more
+            keep_disks(folders, stage.folder / "disks")
+        raise
+    keep_disks(folders, stage.folder / "disks")
 
 
 def _inspect(cluster: Cluster, progress: Progress, folder: Path) -> Play:
@@ -135,15 +169,33 @@ def _boot(cluster: Cluster, progress: Progress) -> Player:
     return player
 
 
-def _record(folder: Path, script: Script, release: str, replaced: dict[str, str], play: Play) -> None:
-    logs = folder / "logs"
-    save_final_logs(script, logs)
-    (logs / "play.json").write_text(json.dumps(dataclasses.asdict(play)) + "\n")
-    recording = make_recording(script, release, play, logs)
-    if replaced:
+def _record(stage: _Stage, play: Play) -> None:
+    save_final_logs(stage.script, stage.logs)
+    (stage.logs / "play.json").write_text(json.dumps(dataclasses.asdict(play)) + "\n")
+    recording = make_recording(stage.script, stage.kafka.release, play, stage.logs)
+    if stage.replaced:
         recording["recorded_from"] += ", with replaced classes"
-        recording["replaced_classes"] = replaced
-    (folder / "recording.json").write_text(text_of(recording))
+        recording["replaced_classes"] = stage.replaced
+    (stage.folder / "recording.json").write_text(text_of(recording))
+
+
+def _call(arguments: argparse.Namespace) -> int:
+    log_levels = [parse_log_level(text) for text in arguments.log]
+    if (log_levels or arguments.keep_disks) and not arguments.virtual:
+        raise WrongArgumentError("--log and --keep-disks need --virtual")
+    if arguments.call == "check":
+        return _check(arguments.paths, arguments.kafka_home, arguments.virtual)
+    folder, home, own_classes = arguments.paths[0], arguments.kafka_home, arguments.classpath
+    if arguments.virtual:
+        isolation.interrupt_at_end_of_parent()
+        stage = _prepare(folder, home, own_classes)
+        _play_virtual(stage, arguments.seed, arguments.inspect, log_levels, arguments.keep_disks)
+    elif arguments.call == "play-inside":
+        isolation.settle_inside(folder)
+        _play_inside(_prepare(folder, home, own_classes))
+    else:
+        return _play(folder, home, own_classes)
+    return 0
 
 
 def main() -> int:
@@ -151,6 +203,8 @@ def main() -> int:
     parser.add_argument("call", choices=["check", "play", "play-inside"])
     parser.add_argument("--virtual", action="store_true")
     parser.add_argument("--inspect", action="store_true")
+    parser.add_argument("--log", action="append", default=[], metavar="LOGGER=LEVEL")
+    parser.add_argument("--keep-disks", action="store_true")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--kafka-home", type=lambda text: Path(text).absolute())
     parser.add_argument("--classpath", action="append", default=[], type=lambda text: Path(text).absolute())
@@ -158,14 +212,7 @@ def main() -> int:
     arguments = parser.parse_intermixed_args()
     tools.extend_path()
     try:
-        if arguments.call == "check":
-            return _check(arguments.paths, arguments.kafka_home, arguments.virtual)
-        if arguments.virtual:
-            return _play_virtual(
-                arguments.paths[0], arguments.kafka_home, arguments.classpath, arguments.seed, arguments.inspect
-            )
-        play = _play if arguments.call == "play" else _play_inside
-        return play(arguments.paths[0], arguments.kafka_home, arguments.classpath)
+        return _call(arguments)
     except (RehearsalError, OSError) as error:
         print(f"fencepost {'test' if arguments.inspect else 'rehearse'}: {error}", file=sys.stderr)
         if arguments.call != "check":

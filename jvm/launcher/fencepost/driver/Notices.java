@@ -14,7 +14,7 @@ final class Notices {
     if (waiter != null) waiter.wake();
   }
 
-  /** A process with a disk is writing to that disk or to its output. */
+  /** A process with a disk is writing to that disk or to standard output. */
   void serverWrites() {
     if (watchesWrites) add("write", "", "");
     watchesWrites = false;

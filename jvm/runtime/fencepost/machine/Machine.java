@@ -30,7 +30,7 @@ public final class Machine {
    * Makes the calling thread the driver.
    *
    * @param patience the real time after which one turn of a thread is a hang
-   * @param onServerWrite runs when a process with a disk writes to that disk or to its output
+   * @param onServerWrite runs when a process with a disk writes to that disk or to standard output
    */
   public Machine(long seed, Duration patience, Runnable onServerWrite) {
     this.onServerWrite = onServerWrite;

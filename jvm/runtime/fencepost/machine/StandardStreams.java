@@ -11,8 +11,8 @@ final class StandardStreams {
 
   static void install() {
     System.setIn(new Input());
-    System.setOut(new PrintStream(new Output(), false, StandardCharsets.UTF_8));
-    System.setErr(System.out);
+    System.setOut(new PrintStream(new Output(true), false, StandardCharsets.UTF_8));
+    System.setErr(new PrintStream(new Output(false), false, StandardCharsets.UTF_8));
   }
 
   private static final class Input extends InputStream {
@@ -23,6 +23,12 @@ final class StandardStreams {
   }
 
   private static final class Output extends OutputStream {
+    private final boolean isWatched;
+
+    Output(boolean isWatched) {
+      this.isWatched = isWatched;
+    }
+
     @Override
     public void write(int value) {
       write(new byte[] {(byte) value}, 0, 1);
@@ -30,7 +36,7 @@ final class StandardStreams {
 
     @Override
     public void write(byte[] bytes, int offset, int length) {
-      VirtualProcess.current().writeOutput(bytes, offset, length);
+      VirtualProcess.current().writeOutput(bytes, offset, length, isWatched);
     }
   }
 }

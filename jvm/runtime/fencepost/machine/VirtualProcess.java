@@ -122,13 +122,13 @@ public final class VirtualProcess extends TaskGroup implements ChannelOwner {
     return input.read();
   }
 
-  void writeOutput(byte[] bytes, int offset, int length) {
+  void writeOutput(byte[] bytes, int offset, int length, boolean isWatched) {
     try {
       output.write(bytes, offset, length);
     } catch (IOException error) {
       throw Failure.of("the log of " + name() + " cannot be written", error);
     }
-    if (disk != null) machine.onServerWrite.run();
+    if (isWatched && disk != null) machine.onServerWrite.run();
   }
 
   private void runMain(ClassLoader loader, String mainClass, String[] arguments) {

@@ -38,10 +38,22 @@ def extend_path() -> None:
     os.environ["PATH"] = os.pathsep.join([*java, os.environ.get("PATH", os.defpath), "/usr/sbin", "/sbin"])
 
 
+def tool_environment() -> dict[str, str]:
+    """Java takes the encoding of file names, and the language of the system's errors, from the locale."""
+    return {**os.environ, "LC_ALL": "en_US.UTF-8" if sys.platform == "darwin" else "C.UTF-8"}
+
+
 def run(*command: str | Path, stdin: str = "") -> str:
     """Runs a program to its end and returns its output. A failure is an error that quotes the output."""
     done = subprocess.run(
-        command, input=stdin, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace", check=False
+        command,
+        input=stdin,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        errors="replace",
+        env=tool_environment(),
+        check=False,
     )
     if done.returncode != 0:
         raise RehearsalError(f"{Path(command[0]).name} failed: {done.stdout.strip()}")

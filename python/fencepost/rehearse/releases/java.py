@@ -11,6 +11,7 @@ from fencepost.rehearse.releases.distribution import Kafka
 
 _HERE = Path(__file__).absolute().parent
 CLIENTS_SOURCE = _HERE.parent / "workloads" / "Clients.java"
+LOG4J_1, LOG4J_2 = _HERE / "log4j.properties", _HERE / "log4j2.properties"
 
 # These options make a JVM start in about a second and use little CPU time. A JVM that waits for the CPU misses its
 # heartbeats, and the recording would show that.
@@ -29,11 +30,16 @@ _PROPERTIES = {
     "java.net.preferIPv4Stack": "true",
     "java.io.tmpdir": ".",
     "jdk.net.hosts.file": str(_HERE / "hosts"),  # there is no name server, and each look-up would wait for one
-    "log4j.configuration": (_HERE / "log4j.properties").as_uri(),
-    "log4j2.configurationFile": (_HERE / "log4j2.properties").as_uri(),
     "zookeeper.preAllocSize": "64",  # kilobytes; the default is 64 MB for each transaction log
 }
-PROPERTY_OPTIONS = [f"-D{key}={value}" for key, value in _PROPERTIES.items()]
+
+
+def property_options(log4j_1: Path = LOG4J_1, log4j_2: Path = LOG4J_2) -> list[str]:
+    logging = {"log4j.configuration": log4j_1.as_uri(), "log4j2.configurationFile": log4j_2.as_uri()}
+    return [f"-D{key}={value}" for key, value in (_PROPERTIES | logging).items()]
+
+
+PROPERTY_OPTIONS = property_options()
 
 
 def client_jars(kafka: Kafka) -> list[Path]:

@@ -11,6 +11,7 @@ from pathlib import Path
 from urllib.parse import quote
 
 from fencepost.rehearse.errors import RehearsalError
+from fencepost.rehearse.machines.tools import tool_environment
 from fencepost.rehearse.machines.virtual.runtime import Program
 
 PATIENCE = 30  # real seconds, after which one turn of a thread is a hang
@@ -40,7 +41,9 @@ class Driver:
         self._failure: RehearsalError | None = None
         command = [*program.java(), *options, "fencepost.driver.Driver", str(seed), str(patience)]
         with log.open("ab") as errors:
-            self._jvm = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors)
+            self._jvm = subprocess.Popen(
+                command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors, env=tool_environment()
+            )
 
     def new_id(self) -> str:
         return str(next(self._ids))

@@ -17,11 +17,17 @@ from fencepost.rehearse.machines.virtual.jdk import Jdk, find_jdk, installed_hom
 from fencepost.rehearse.machines.virtual.machine import VirtualMachine
 from fencepost.rehearse.machines.virtual.runtime import Program, archive_classes, program_for, runtime_for
 from fencepost.rehearse.releases.distribution import Kafka, is_cached
-from fencepost.rehearse.releases.java import CLIENTS_SOURCE, PROPERTY_OPTIONS, client_jars, compile_clients
+from fencepost.rehearse.releases.java import (
+    CLIENTS_SOURCE,
+    PROPERTY_OPTIONS,
+    client_jars,
+    compile_clients,
+    property_options,
+)
+from fencepost.rehearse.releases.log_levels import LogLevel, write_log_settings
 
 _LOADED_CLASSES = Path("loaded-classes.txt")
 _OPTIONS = [
-    *PROPERTY_OPTIONS,
     f"-XX:DumpLoadedClassList={_LOADED_CLASSES}",
     "-Dlog4j2.shutdownHookEnabled=false",  # all processes share the logger, so the first exit must not stop it
 ]
@@ -51,10 +57,10 @@ def _temporary_working_directory() -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def launched(jdk: Jdk, servers: Kafka, hosts: Sequence[str], seed: int, log: Path) -> Iterator[VirtualMachine]:
+def launched(
+    jdk: Jdk, servers: Kafka, hosts: Sequence[str], seed: int, log: Path, log_levels: Sequence[LogLevel] = ()
+) -> Iterator[VirtualMachine]:
     """Changes to an empty working directory for the time of the play."""
-    # Java takes the encoding of file names, and the language of the system's errors, from the locale.
-    os.environ["LC_ALL"] = "en_US.UTF-8" if sys.platform == "darwin" else "C.UTF-8"
     runtime = runtime_for(jdk)
 
     def program_of(kafka: Kafka) -> Program:
@@ -63,9 +69,11 @@ def launched(jdk: Jdk, servers: Kafka, hosts: Sequence[str], seed: int, log: Pat
         return program_for(runtime, f"Kafka {kafka.release}", entries, sources, compile_into)
 
     program = program_of(servers)
-    with _temporary_working_directory(), contextlib.closing(Driver(program, seed, log, _OPTIONS)) as driver:
-        yield VirtualMachine(
-            driver, seed, hosts, lambda kafka: "" if kafka == servers else program_of(kafka).class_path
-        )
-        driver.finish()
-        archive_classes(program, _LOADED_CLASSES)
+    with _temporary_working_directory():
+        properties = property_options(*write_log_settings(log_levels, Path.cwd())) if log_levels else PROPERTY_OPTIONS
+        with contextlib.closing(Driver(program, seed, log, [*properties, *_OPTIONS])) as driver:
+            yield VirtualMachine(
+                driver, seed, hosts, lambda kafka: "" if kafka == servers else program_of(kafka).class_path
+            )
+            driver.finish()
+            archive_classes(program, _LOADED_CLASSES)
