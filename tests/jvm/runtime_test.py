@@ -78,6 +78,15 @@ def test_clocks():
     same(output("Threads clocks"), ["false", "10800", "2026-01-01T03:00", "0"])
 
 
+def test_origin_of_nano_time():
+    """nanoTime counts from a boot that the seed chooses, and that all processes of a play share"""
+    with new_machine() as machine:
+        first, second = (int(start(machine, "Threads origin", host).lines()[0]) for host in "ab")
+        between(machine.clock.time() - first / 1000, 1, 1001 * 86_400)
+    between(first - second, -1, 1)
+    assert abs(int(output("Threads origin", 2)[0]) - first) > 1000
+
+
 def test_lateness():
     """A selector wakes late by up to 0.1 % of its timeout, and a sleep only by the threads' slowness"""
     selector, sleep = (int(line) / 1e6 - 30_000 for line in output("Threads lateness"))

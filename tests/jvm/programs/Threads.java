@@ -33,6 +33,7 @@ public final class Threads {
   public static void main(String[] arguments) throws Exception {
     switch (arguments[0]) {
       case "clocks" -> clocks();
+      case "origin" -> System.out.println(System.currentTimeMillis() - System.nanoTime() / 1_000_000);
       case "lateness" -> lateness();
       case "chance" -> chance();
       case "monitors" -> monitors();

@@ -6,28 +6,27 @@ import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import fencepost.scheduler.Baton;
 import fencepost.scheduler.Nanos;
+import fencepost.scheduler.Scheduler;
 import fencepost.scheduler.Task;
 import java.time.Duration;
 
-/** Clocks and sleeps. All hosts read the same clock. */
+/** Clocks and sleeps. All hosts read the same clocks. */
 public final class TimeHooks {
   private TimeHooks() {}
 
   @Hook(at = CALLS, of = "java.lang.System.nanoTime")
   public static long nanoTime() {
-    Task task = Baton.task();
-    task.notePoll();
-    return task.scheduler().now();
+    return polledClock().uptime();
   }
 
   @Hook(at = CALLS, of = "java.lang.System.currentTimeMillis")
   public static long currentTimeMillis() {
-    return nanoTime() / Nanos.MILLISECOND;
+    return polledClock().now() / Nanos.MILLISECOND;
   }
 
   @Hook(at = CALLS, of = "jdk.internal.misc.VM.getNanoTimeAdjustment")
   public static long nanosSince(long seconds) {
-    return nanoTime() - seconds * Nanos.SECOND;
+    return polledClock().now() - seconds * Nanos.SECOND;
   }
 
   @Hook(at = CALLS, of = "java.lang.Thread.sleep")
@@ -44,5 +43,11 @@ public final class TimeHooks {
   @Hook(at = CALLS, of = "java.lang.Thread.sleep", since = 19)
   public static void sleep(Duration duration) throws InterruptedException {
     Baton.task().awaitInterruptibly(NANOSECONDS.convert(duration), () -> false);
+  }
+
+  private static Scheduler polledClock() {
+    Task task = Baton.task();
+    task.notePoll();
+    return task.scheduler();
   }
 }

@@ -16,6 +16,7 @@ import jdk.internal.misc.Unsafe;
  */
 public final class Scheduler {
   private static final long START = 1_767_225_600 * SECOND; // 2026-01-01 in Unix time
+  private static final long LONGEST_UPTIME = 1_000 * 86_400 * SECOND;
   // The slowness doubles from an idle machine's 0.1 ms up to a busy machine's 3.2 ms.
   private static final long LEAST_SLOWNESS = 100 * MICROSECOND;
   private static final int SLOWNESS_LEVELS = 6;
@@ -27,6 +28,7 @@ public final class Scheduler {
   private final Monitors monitors = new Monitors();
   private final SplittableRandom random;
   private final long slowness;
+  private final long bootTime;
   private long now = START;
   private long eventCount;
   private Task driver;
@@ -38,6 +40,7 @@ public final class Scheduler {
   public Scheduler(long seed) {
     random = new SplittableRandom(seed);
     slowness = LEAST_SLOWNESS << random.nextInt(SLOWNESS_LEVELS);
+    bootTime = START - new SplittableRandom(~seed).nextLong(SECOND, LONGEST_UPTIME);
   }
 
   /**
@@ -55,6 +58,14 @@ public final class Scheduler {
   /** Returns the Unix time. */
   public long now() {
     return now;
+  }
+
+  /**
+   * Returns the time since a drawn boot, like CLOCK_MONOTONIC. All processes have the same origin, because they share
+   * their static fields: a correct program may keep a reading there, which another process then subtracts from its own.
+   */
+  public long uptime() {
+    return now - bootTime;
   }
 
   /** Returns the longest time that a woken thread waits for a CPU. */
