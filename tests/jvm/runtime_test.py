@@ -275,6 +275,39 @@ def test_background_connection():
         same(results, ["timeout", 5000])
 
 
+@contextlib.contextmanager
+def full_buffers():
+    with new_machine() as machine:
+        server = start(machine, "Buffers")
+        client = start(machine, f"Buffers {machine.network.addresses['a']}", "b")
+        machine.clock.sleep(3600)
+        same(client.lines(), ["100000 0", "0 30000"])
+        yield machine, server, client
+
+
+def test_full_buffers():
+    """A write is partial until the peer reads, and then all bytes arrive in order"""
+    with full_buffers() as (machine, server, client):
+        server.give_input(b"")
+        machine.clock.sleep(1)
+        same((server.lines(), client.lines()[2:]), (["true"], ["1", "870000"]))
+
+
+def test_closed_window():
+    """A probe finds a window that opened during a cut, and a peer that is gone"""
+    with full_buffers() as (machine, server, client):
+        machine.network.block_only(BOTH_WAYS)
+        server.give_input(b"")
+        machine.clock.sleep(1)
+        machine.network.block_only(set())
+        machine.clock.sleep(121)
+        same(server.lines(), ["true"])
+    with full_buffers() as (machine, server, client):
+        machine.network.power_off(["a"])
+        machine.clock.sleep(2000)
+        same(client.lines()[2:], ["1", "Connection timed out"])
+
+
 def test_power_loss():
     """A power loss keeps only what was synced, or written back after 30 to 35 s"""
     synced = {"stream": "old", "overwritten": "old", "truncated": "old", "synchronous": "old", "renamed": ""}

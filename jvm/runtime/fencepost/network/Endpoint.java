@@ -12,26 +12,31 @@ import java.util.Queue;
 public final class Endpoint {
   final InetSocketAddress local;
   final InetSocketAddress remote;
+  final SocketOptions options;
 
   private final Host host;
   private final SendQueue unacknowledged;
   private final Queue<ByteBuffer> unread = new ArrayDeque<>();
   private Runnable observer = () -> {};
   private long received; // segments, in order
+  private long receivedBytes;
+  private long readBytes;
+  private long windowEnd; // as last told to the peer
   private boolean isEstablished;
   private boolean hasSentFin;
   private boolean hasReceivedFin;
   private boolean isClosed;
   private String error;
 
-  Endpoint(Host host, InetSocketAddress local, InetSocketAddress remote) {
+  Endpoint(Host host, InetSocketAddress local, InetSocketAddress remote, SocketOptions options) {
     this.host = host;
+    this.options = options;
     this.local = local;
     this.remote = remote;
     unacknowledged = new SendQueue(this, host.network.scheduler);
   }
 
-  /** The action runs when the connection is established, has something new to read, or fails. */
+  /** The action runs when the connection is established, has something new to read, becomes writable, or fails. */
   public void onChange(Runnable action) {
     observer = action;
   }
@@ -46,12 +51,13 @@ public final class Endpoint {
     return !unread.isEmpty() || hasReceivedFin || error != null;
   }
 
+  /** Takes all of the data. A program's socket must stay within sendRoom. */
   public void write(byte[] data) throws IOException {
     throwIfFailed();
     if (hasSentFin) throw new SocketException("Broken pipe");
     if (data.length == 0) return;
     host.network.scheduler.fingerprint().add(data);
-    unacknowledged.add(Packet.Kind.DATA, data);
+    unacknowledged.addData(data);
   }
 
   /** Returns the number of bytes, which may be 0, or -1 at the end of the stream. */
@@ -69,6 +75,8 @@ public final class Endpoint {
         total += count;
       }
     }
+    readBytes += total;
+    if (total > 0) announceLargerWindow();
     return total;
   }
 
@@ -89,12 +97,21 @@ public final class Endpoint {
     return isClosed;
   }
 
+  int sendRoom() {
+    return (int) Math.max(options.sendBuffer() - unacknowledged.bytes(), 0);
+  }
+
+  /** As in Linux's tcp_poll, a third of the buffer must be free, unless a write would fail. */
+  boolean isWritable() {
+    return error != null || hasSentFin || sendRoom() >= unacknowledged.bytes() / 2;
+  }
+
   void throwIfFailed() throws IOException {
     if (error != null) throw isEstablished ? new SocketException(error) : new ConnectException(error);
   }
 
   void sendSyn() {
-    unacknowledged.add(Packet.Kind.SYN, Packet.NO_DATA);
+    unacknowledged.addSyn();
   }
 
   void answerSyn() {
@@ -103,7 +120,7 @@ public final class Endpoint {
   }
 
   void shutdownOutput() {
-    if (!hasSentFin && error == null) unacknowledged.add(Packet.Kind.FIN, Packet.NO_DATA);
+    if (!hasSentFin && error == null) unacknowledged.addFin();
     hasSentFin = true;
   }
 
@@ -127,7 +144,12 @@ public final class Endpoint {
   }
 
   void transmit(Packet segment) {
-    host.send(segment.acknowledging(received));
+    windowEnd = Math.max(windowEnd, readBytes + options.receiveWindow());
+    host.send(segment.acknowledging(received, windowEnd));
+  }
+
+  void sendControl(Packet.Kind kind) {
+    transmit(Packet.of(local, remote, kind, 0, Packet.NO_DATA));
   }
 
   void receive(Packet packet) {
@@ -143,21 +165,26 @@ public final class Endpoint {
   }
 
   private void receiveInConnection(Packet packet) {
-    boolean isNext = packet.kind() != Packet.Kind.ACK && packet.sequence() == received;
+    boolean isNext = packet.hasSequence() && packet.sequence() == received;
     boolean hasChanged = isNext || !isEstablished;
+    boolean wasWritable = isWritable();
     isEstablished = true;
     if (isNext) {
       received++;
+      receivedBytes += packet.data().length;
       if (packet.kind() == Packet.Kind.DATA) unread.add(ByteBuffer.wrap(packet.data()));
       if (packet.kind() == Packet.Kind.FIN) hasReceivedFin = true;
     }
-    unacknowledged.acknowledge(packet.acknowledged());
+    unacknowledged.acknowledge(packet);
     if (packet.kind() != Packet.Kind.ACK) sendControl(Packet.Kind.ACK);
     if (isClosed && unacknowledged.isEmpty()) host.forget(this);
-    if (hasChanged) observer.run();
+    if (hasChanged || !wasWritable && isWritable()) observer.run();
   }
 
-  private void sendControl(Packet.Kind kind) {
-    host.send(new Packet(local, remote, kind, 0, received, Packet.NO_DATA));
+  /** As in Linux's tcp_cleanup_rbuf, a read sends an ACK only if it at least doubles a small window. */
+  private void announceLargerWindow() {
+    long known = windowEnd - receivedBytes;
+    long possible = readBytes + options.receiveWindow() - receivedBytes;
+    if (error == null && !hasReceivedFin && possible > 0 && possible >= 2 * known) sendControl(Packet.Kind.ACK);
   }
 }

@@ -15,10 +15,12 @@ public final class Host {
   private static final int FIRST_LOCAL_PORT = 32_768;
   private static final int LOCAL_PORTS = 28_232;
 
+  private record Listener(SocketOptions options, Consumer<Endpoint> onConnection) {}
+
   final Network network;
 
   private final InetAddress address;
-  private final Map<Integer, Consumer<Endpoint>> listeners = new HashMap<>();
+  private final Map<Integer, Listener> listeners = new HashMap<>();
   private final Map<List<InetSocketAddress>, Endpoint> endpoints = new LinkedHashMap<>(); // by local and remote address
   private boolean hasPower = true;
   private int portsUsed;
@@ -34,10 +36,14 @@ public final class Host {
 
   /** Begins to connect. The loopback address means this host. */
   public Endpoint connect(InetSocketAddress to) {
+    return connect(to, new SocketOptions());
+  }
+
+  Endpoint connect(InetSocketAddress to, SocketOptions options) {
     InetSocketAddress remote = to.getAddress().isLoopbackAddress() ? new InetSocketAddress(address, to.getPort()) : to;
     InetSocketAddress local = nextLocalAddress();
     while (endpoints.containsKey(List.of(local, remote))) local = nextLocalAddress();
-    Endpoint endpoint = addEndpoint(local, remote);
+    Endpoint endpoint = addEndpoint(local, remote, options);
     endpoint.sendSyn();
     return endpoint;
   }
@@ -60,10 +66,10 @@ public final class Host {
   }
 
   /** Passes each established connection to the listener. Port 0 takes a free port. */
-  InetSocketAddress listen(int port, Consumer<Endpoint> listener) throws BindException {
+  InetSocketAddress listen(int port, SocketOptions options, Consumer<Endpoint> listener) throws BindException {
     InetSocketAddress local = port == 0 ? nextLocalAddress() : new InetSocketAddress(address, port);
     if (listeners.containsKey(local.getPort())) throw new BindException("Address already in use");
-    listeners.put(local.getPort(), listener);
+    listeners.put(local.getPort(), new Listener(options, listener));
     return local;
   }
 
@@ -85,22 +91,27 @@ public final class Host {
     if (endpoint != null) {
       endpoint.receive(packet);
     } else if (packet.opensConnection() && listeners.containsKey(packet.to().getPort())) {
-      Endpoint accepted = addEndpoint(packet.to(), packet.from());
+      Endpoint accepted = addEndpoint(packet.to(), packet.from(), listeners.get(packet.to().getPort()).options.copy());
       accepted.onChange(() -> offerIfEstablished(accepted));
       accepted.answerSyn();
     } else if (packet.kind() != Packet.Kind.RESET) {
-      send(new Packet(packet.to(), packet.from(), Packet.Kind.RESET, 0, 0, Packet.NO_DATA));
+      send(Packet.of(packet.to(), packet.from(), Packet.Kind.RESET, 0, Packet.NO_DATA));
     }
   }
 
   private void offerIfEstablished(Endpoint accepted) {
     if (!accepted.isEstablished()) return;
     accepted.onChange(() -> {});
-    listeners.getOrDefault(accepted.local.getPort(), Endpoint::abort).accept(accepted);
+    Listener listener = listeners.get(accepted.local.getPort());
+    if (listener == null) {
+      accepted.abort();
+    } else {
+      listener.onConnection.accept(accepted);
+    }
   }
 
-  private Endpoint addEndpoint(InetSocketAddress local, InetSocketAddress remote) {
-    Endpoint endpoint = new Endpoint(this, local, remote);
+  private Endpoint addEndpoint(InetSocketAddress local, InetSocketAddress remote, SocketOptions options) {
+    Endpoint endpoint = new Endpoint(this, local, remote, options);
     endpoints.put(List.of(local, remote), endpoint);
     return endpoint;
   }

@@ -6,9 +6,10 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketException;
+import java.net.StandardSocketOptions;
 import java.nio.channels.SocketChannel;
 
-/** The result of SocketChannel.socket. Options have no effect. A method that needs a real socket ends the play. */
+/** The result of SocketChannel.socket. A method that needs a real socket ends the play. */
 final class SocketView extends Socket {
   private final VirtualSocketChannel channel;
 
@@ -85,12 +86,12 @@ final class SocketView extends Socket {
 
   @Override
   public int getSendBufferSize() {
-    return SocketOptions.BUFFER_BYTES;
+    return channel.getOption(StandardSocketOptions.SO_SNDBUF);
   }
 
   @Override
   public int getReceiveBufferSize() {
-    return SocketOptions.BUFFER_BYTES;
+    return channel.getOption(StandardSocketOptions.SO_RCVBUF);
   }
 
   @Override
@@ -99,10 +100,14 @@ final class SocketView extends Socket {
   }
 
   @Override
-  public void setSendBufferSize(int bytes) {}
+  public void setSendBufferSize(int bytes) {
+    channel.setOption(StandardSocketOptions.SO_SNDBUF, bytes);
+  }
 
   @Override
-  public void setReceiveBufferSize(int bytes) {}
+  public void setReceiveBufferSize(int bytes) {
+    channel.setOption(StandardSocketOptions.SO_RCVBUF, bytes);
+  }
 
   @Override
   public void setKeepAlive(boolean on) {}

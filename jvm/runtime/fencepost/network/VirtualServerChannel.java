@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.SocketAddress;
 import java.net.SocketOption;
+import java.net.StandardSocketOptions;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.ServerSocketChannel;
@@ -38,7 +39,7 @@ final class VirtualServerChannel extends ServerSocketChannel implements Readines
   @Override
   public ServerSocketChannel bind(SocketAddress address, int backlogSize) throws IOException {
     int port = address == null ? 0 : ((InetSocketAddress) address).getPort();
-    local = owner.host().listen(port, endpoint -> {
+    local = owner.host().listen(port, options, endpoint -> {
       backlog.add(endpoint);
       readiness.changed();
     });
@@ -129,7 +130,14 @@ final class VirtualServerChannel extends ServerSocketChannel implements Readines
     public void setReuseAddress(boolean on) {}
 
     @Override
-    public void setReceiveBufferSize(int bytes) {}
+    public void setReceiveBufferSize(int bytes) {
+      options.set(StandardSocketOptions.SO_RCVBUF, bytes);
+    }
+
+    @Override
+    public int getReceiveBufferSize() {
+      return options.get(StandardSocketOptions.SO_RCVBUF);
+    }
 
     @Override
     public void close() throws IOException {

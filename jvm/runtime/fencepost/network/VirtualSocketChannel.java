@@ -23,8 +23,8 @@ import java.util.Set;
 final class VirtualSocketChannel extends SocketChannel implements Readiness.Source {
   private final ChannelOwner owner;
   private final Readiness readiness = new Readiness(this::readyOps);
-  private final SocketOptions options = new SocketOptions();
   private final Socket socket = new SocketView(this);
+  private SocketOptions options = new SocketOptions();
   private Endpoint endpoint; // null before connect
   private boolean wasConnected;
   private boolean isInputShutDown;
@@ -37,6 +37,7 @@ final class VirtualSocketChannel extends SocketChannel implements Readiness.Sour
 
   void attach(Endpoint attached) {
     endpoint = attached;
+    options = attached.options;
     wasConnected = attached.isEstablished();
     attached.onChange(readiness::changed);
   }
@@ -52,7 +53,7 @@ final class VirtualSocketChannel extends SocketChannel implements Readiness.Sour
     requireOpen();
     if (endpoint != null) throw new AlreadyConnectedException();
     if (remote.isUnresolved()) throw new UnresolvedAddressException();
-    attach(owner.host().connect(remote));
+    attach(owner.host().connect(remote, options));
     return finishConnect();
   }
 
@@ -94,12 +95,15 @@ final class VirtualSocketChannel extends SocketChannel implements Readiness.Sour
   @Override
   public long write(ByteBuffer[] sources, int offset, int length) throws IOException {
     requireConnected();
-    int size = 0;
-    for (int i = offset; i < offset + length; i++) size += sources[i].remaining();
-    ByteBuffer data = ByteBuffer.allocate(size);
-    for (int i = offset; i < offset + length; i++) data.put(sources[i]);
-    endpoint.write(data.array());
-    return size;
+    ByteBuffer[] chosen = Arrays.copyOfRange(sources, offset, offset + length);
+    long total = writeWhatFits(chosen);
+    while (isBlocking() && remaining(chosen) > 0) {
+      readiness.await(SelectionKey.OP_WRITE);
+      requireOpen();
+      total += writeWhatFits(chosen);
+    }
+    if (total == 0) Baton.task().notePoll();
+    return total;
   }
 
   @Override
@@ -114,6 +118,7 @@ final class VirtualSocketChannel extends SocketChannel implements Readiness.Sour
   public SocketChannel shutdownOutput() throws IOException {
     requireConnected();
     endpoint.shutdownOutput();
+    readiness.changed();
     return this;
   }
 
@@ -145,6 +150,7 @@ final class VirtualSocketChannel extends SocketChannel implements Readiness.Sour
   @Override
   public <T> SocketChannel setOption(SocketOption<T> option, T value) {
     options.set(option, value);
+    readiness.changed(); // the send buffer may have grown
     return this;
   }
 
@@ -173,11 +179,30 @@ final class VirtualSocketChannel extends SocketChannel implements Readiness.Sour
     readiness.changed();
   }
 
+  private int writeWhatFits(ByteBuffer[] sources) throws IOException {
+    byte[] data = new byte[(int) Math.min(remaining(sources), endpoint.sendRoom())];
+    int filled = 0;
+    for (ByteBuffer source : sources) {
+      int count = Math.min(source.remaining(), data.length - filled);
+      source.get(data, filled, count);
+      filled += count;
+    }
+    endpoint.write(data);
+    return filled;
+  }
+
+  private static long remaining(ByteBuffer[] buffers) {
+    long sum = 0;
+    for (ByteBuffer buffer : buffers) sum += buffer.remaining();
+    return sum;
+  }
+
   private int readyOps() {
     if (!isOpen()) return validOps(); // ends a blocking call
     if (endpoint == null) return 0;
     if (!wasConnected) return endpoint.isEstablished() || endpoint.isReadable() ? SelectionKey.OP_CONNECT : 0;
-    return SelectionKey.OP_WRITE | (isInputShutDown || endpoint.isReadable() ? SelectionKey.OP_READ : 0);
+    int write = endpoint.isWritable() ? SelectionKey.OP_WRITE : 0;
+    return write | (isInputShutDown || endpoint.isReadable() ? SelectionKey.OP_READ : 0);
   }
 
   private void requireOpen() throws ClosedChannelException {
