@@ -156,10 +156,29 @@ def test_signals():
 
 
 def test_exits():
-    """An exit or an exception ends only its own process, and the JDK's shared timer outlives its first user"""
+    """An exit or an exception ends only its own process, and each process has the JDK's timer"""
     with new_machine() as machine:
         codes = [start(machine, f"Threads {name}").wait() for name in ("exit", "unknown", "timeout", "timeout")]
     same(codes, [3, 1, 0, 0])
+
+
+def test_work_of_killed_process():
+    """No executor or timer runs the work of a killed process, and each still serves the other processes"""
+    kinds = ["callable", "common", "delayed", "forked", "periodic", "pool", "scheduled", "timeout", "timer"]
+    with new_machine() as machine:
+        killed, survivor = start(machine, "Deferred"), start(machine, "Deferred", "b")
+        killed.send_signal(signal.SIGKILL)
+        same((survivor.wait(), sorted(survivor.lines())), (0, kinds))
+        same((killed.lines(), Path("jvm.log").read_text()), ([], ""))
+
+
+def test_kill_inside_shared_executor():
+    """A kill that would take the thread of a shared executor with it ends the play"""
+    with new_machine() as machine:
+        process = start(machine, "Deferred blocks")
+        with contextlib.suppress(RehearsalError):
+            process.send_signal(signal.SIGKILL)
+        has(Path("jvm.log").read_text(), "failure: a ended while its work blocked an executor")
 
 
 @contextlib.contextmanager

@@ -63,6 +63,7 @@ final class JdkRewriter {
     }
     for (HookTable.Row row : bodyHooks) insertHook(row, targetOf(row, type));
     applyOwnChange(type);
+    ExecutorRewriter.rewrite(type);
     ClassWriter writer = new ClassWriter(0);
     type.accept(writer);
     return writer.toByteArray();
@@ -133,7 +134,7 @@ final class JdkRewriter {
     return code;
   }
 
-  private static InsnList ifSimulated(InsnList body) {
+  static InsnList ifSimulated(InsnList body) {
     LabelNode otherwise = new LabelNode();
     InsnList code = new InsnList();
     code.add(new MethodInsnNode(Opcodes.INVOKESTATIC, "fencepost/scheduler/Baton", "isHeld", "()Z"));

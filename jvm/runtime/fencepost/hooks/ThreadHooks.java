@@ -19,14 +19,13 @@ public final class ThreadHooks {
 
   @Hook(at = CALLS, of = "java.lang.Thread.start0")
   public static void start(Thread thread) {
-    VirtualProcess process = VirtualProcess.current();
     if (thread instanceof InnocuousThread) {
       // A cleaner of the JDK waits for the garbage collector, which is not deterministic.
       Scheduler.startRealThread(thread);
-    } else if (isShared(thread)) {
-      process.machine().system().start(thread, 0);
     } else {
-      process.start(thread, 0);
+      // A worker of a common pool belongs to the pool's process, even if a class initialiser has woken the pool.
+      boolean isCommon = thread.getName().startsWith("ForkJoinPool.commonPool");
+      (isCommon ? VirtualProcess.current() : ownerOfNewObject()).start(thread, 0);
     }
   }
 
@@ -107,17 +106,16 @@ public final class ThreadHooks {
     }
   }
 
-  private static Task taskOf(Thread thread) {
-    return Baton.task().scheduler().taskOf(thread);
+  /** What a static field holds serves all processes, so it must survive the process that initialised the class. */
+  static VirtualProcess ownerOfNewObject() {
+    VirtualProcess process = VirtualProcess.current();
+    for (StackTraceElement frame : new Throwable().getStackTrace()) {
+      if (frame.getMethodName().equals("<clinit>")) return process.machine().system();
+    }
+    return process;
   }
 
-  /** A thread that a static field holds serves all processes, so it must survive the process that started it. */
-  private static boolean isShared(Thread thread) {
-    String name = thread.getName();
-    if (name.startsWith("ForkJoinPool.commonPool") || name.equals("CompletableFutureDelayScheduler")) return true;
-    for (StackTraceElement frame : new Throwable().getStackTrace()) {
-      if (frame.getMethodName().equals("<clinit>")) return true;
-    }
-    return false;
+  private static Task taskOf(Thread thread) {
+    return Baton.task().scheduler().taskOf(thread);
   }
 }

@@ -27,6 +27,7 @@ public final class VirtualProcess extends TaskGroup implements ChannelOwner {
   private final List<Closeable> channels = new ArrayList<>();
   private final List<Thread> shutdownHooks = new ArrayList<>();
   private final Waiters readers = new Waiters();
+  private final GlobalExecutors executors = new GlobalExecutors();
   private ByteArrayInputStream input;
   private boolean hasMainFailed;
   private boolean isShuttingDown;
@@ -47,6 +48,10 @@ public final class VirtualProcess extends TaskGroup implements ChannelOwner {
 
   public Machine machine() {
     return machine;
+  }
+
+  public GlobalExecutors executors() {
+    return executors;
   }
 
   /** Returns null if the host has no disk. */

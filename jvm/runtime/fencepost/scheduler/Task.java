@@ -22,11 +22,11 @@ public final class Task {
   final int number;
   boolean hasRealThread;
 
-  private final TaskGroup group;
   private final Scheduler scheduler;
   private final SplittableRandom random;
   private final Waiters joiners = new Waiters();
   private final HeldMonitors heldMonitors = new HeldMonitors();
+  private TaskGroup group;
   private Event wakeUp;
   private boolean isAlive = true;
   private boolean hasPermit;
@@ -60,6 +60,21 @@ public final class Task {
 
   public boolean isAlive() {
     return isAlive;
+  }
+
+  /** Makes the calling task a part of another process for one piece of work. Returns the group for returnTo. */
+  public TaskGroup visit(TaskGroup host) {
+    TaskGroup home = group;
+    if (host != home) host.visitors++;
+    group = host;
+    return home;
+  }
+
+  /** Never returns if the task's own process has been killed in the meantime. */
+  public void returnTo(TaskGroup home) {
+    if (group != home) group.visitors--;
+    group = home;
+    if (home.isKilled()) delay(FOREVER);
   }
 
   /** Blocks until the condition holds or the timeout ends. Whoever makes the condition true must call wake. */

@@ -6,6 +6,8 @@ import java.util.SplittableRandom;
 
 /** The threads of one process, which are paused and killed together. */
 public abstract class TaskGroup {
+  int visitors; // threads of other processes that are doing this one's work
+
   private final String name;
   private final Scheduler scheduler;
   private final SplittableRandom random;
@@ -53,6 +55,9 @@ public abstract class TaskGroup {
 
   /** The threads stay parked for ever. Unwinding them would run `finally` blocks, which a real crash does not. */
   protected final void killTasks() {
+    if (visitors > 0) {
+      throw Failure.of(name + " ended while its work blocked an executor that the processes share in a static field");
+    }
     isKilled = true;
     scheduler.monitors().abandon(this);
   }
