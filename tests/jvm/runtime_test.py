@@ -128,6 +128,22 @@ def test_interrupts():
     same(output("Threads interrupts"), ["true InterruptedException"] * 2 + ["true 0 true"])
 
 
+def test_interrupted_channels():
+    """An interrupt closes the channel of a blocking call, and one before a thread's start is kept"""
+    closed = "ClosedByInterruptException closed interrupted"
+    with new_machine() as machine:
+        machine.network.power_off(["b"])
+        process = start(machine, f"Channels blocked {machine.network.addresses['b']}")
+        same((process.wait(), process.lines()), (0, [*[closed] * 4, "AsynchronousCloseException closed"]))
+        same(start(machine, "Channels flagged").lines(), [*[closed] * 6, "returned open interrupted"])
+        machine.slow_down_disk("a", True, [])
+        process = start(machine, "Channels hung")
+        machine.clock.sleep(1)
+        same(process.lines(), [])
+        machine.slow_down_disk("a", False, [])
+        same((process.wait(), process.lines()), (0, [closed]))
+
+
 def test_blocking_in_map():
     """A thread may block inside ConcurrentHashMap.compute"""
     same(output("Threads map"), ["1", "2"])

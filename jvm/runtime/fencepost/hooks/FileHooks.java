@@ -8,6 +8,7 @@ import static fencepost.hooks.Hook.Place.INSTEAD;
 import fencepost.disk.Disk;
 import fencepost.disk.OpenFile;
 import fencepost.machine.VirtualProcess;
+import fencepost.scheduler.ChannelCall;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -27,6 +28,8 @@ public final class FileHooks {
   private static final String STREAM_WRITE = "java.io.FileOutputStream.write";
   private static final String FILE_WRITE = "java.io.RandomAccessFile.write";
   private static final long DESCRIPTOR_FIELD = Unsafe.getUnsafe().objectFieldOffset(FileChannelImpl.class, "fd");
+  private static final long UNINTERRUPTIBLE_FIELD =
+      Unsafe.getUnsafe().objectFieldOffset(FileChannelImpl.class, "uninterruptible");
 
   private FileHooks() {}
 
@@ -77,13 +80,13 @@ public final class FileHooks {
   @Hook(at = BEFORE, of = CHANNEL + ".truncate")
   public static void truncate(FileChannel file, long size) throws IOException {
     OpenFile open = find(descriptorOf(file));
-    if (open != null) open.beforeTruncation();
+    if (open != null) call(file, open::beforeTruncation);
   }
 
   @Hook(at = BEFORE, of = CHANNEL + ".read")
   public static void read(FileChannel file, ByteBuffer target) throws IOException {
     OpenFile open = find(descriptorOf(file));
-    if (open != null) open.beforeRead();
+    if (open != null) call(file, open::beforeRead);
   }
 
   @Hook(at = BEFORE, of = CHANNEL + ".read")
@@ -100,7 +103,7 @@ public final class FileHooks {
   @Hook(at = INSTEAD, of = CHANNEL + ".force")
   public static void force(FileChannel file, boolean withMetadata) throws IOException {
     if (!file.isOpen()) throw new ClosedChannelException();
-    sync(descriptorOf(file));
+    call(file, () -> sync(descriptorOf(file)));
   }
 
   @Hook(at = INSTEAD, of = "java.nio.MappedByteBuffer.force")
@@ -125,6 +128,15 @@ public final class FileHooks {
 
   private static void beforeWrite(Object file, long position, long count) throws IOException {
     OpenFile open = find(descriptorOfWriter(file));
-    if (open != null && count > 0) open.beforeWrite(position, count);
+    if (open != null && count > 0) call(file, () -> open.beforeWrite(position, count));
+  }
+
+  /** An interrupt closes a channel, except for one behind a stream of Files. It cannot end the wait for the disk. */
+  private static void call(Object file, ChannelCall.Wait wait) throws IOException {
+    if (file instanceof FileChannelImpl channel && !Unsafe.getUnsafe().getBoolean(channel, UNINTERRUPTIBLE_FIELD)) {
+      ChannelCall.run(channel, wait);
+    } else {
+      wait.run();
+    }
   }
 }

@@ -15,6 +15,9 @@ import jdk.internal.misc.Unsafe;
 
 /** The life of a thread, and parking, on which all of java.util.concurrent is built. */
 public final class ThreadHooks {
+  // Thread.interrupted holds the flag only until the start. A real thread with that flag could not park.
+  private static final long EARLY_INTERRUPT = Unsafe.getUnsafe().objectFieldOffset(Thread.class, "interrupted");
+
   private ThreadHooks() {}
 
   @Hook(at = CALLS, of = "java.lang.Thread.start0")
@@ -26,6 +29,7 @@ public final class ThreadHooks {
       // A worker of a common pool belongs to the pool's process, even if a class initialiser has woken the pool.
       boolean isCommon = thread.getName().startsWith("ForkJoinPool.commonPool");
       (isCommon ? VirtualProcess.current() : ownerOfNewObject()).start(thread, 0);
+      taskOf(thread).setInterrupted(Unsafe.getUnsafe().getAndSetBoolean(thread, EARLY_INTERRUPT, false));
     }
   }
 
@@ -58,13 +62,18 @@ public final class ThreadHooks {
 
   @Hook(at = INSTEAD, of = "java.lang.Thread.interrupt")
   public static void interrupt(Thread thread) {
-    if (isAlive(thread)) taskOf(thread).setInterrupted(true);
+    Task task = taskOf(thread);
+    if (task == null) {
+      Unsafe.getUnsafe().putBoolean(thread, EARLY_INTERRUPT, true);
+    } else {
+      task.setInterrupted(true);
+    }
   }
 
   @Hook(at = INSTEAD, of = "java.lang.Thread.isInterrupted")
   public static boolean isInterrupted(Thread thread) {
     Task task = taskOf(thread);
-    return task != null && task.isInterrupted();
+    return task == null ? Unsafe.getUnsafe().getBoolean(thread, EARLY_INTERRUPT) : task.isInterrupted();
   }
 
   @Hook(at = INSTEAD, of = "java.lang.Thread.interrupted")

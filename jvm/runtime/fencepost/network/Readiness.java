@@ -1,6 +1,9 @@
 package fencepost.network;
 
+import fencepost.scheduler.ChannelCall;
 import fencepost.scheduler.Waiters;
+import java.io.IOException;
+import java.nio.channels.Channel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntSupplier;
@@ -26,8 +29,9 @@ final class Readiness {
     return readyOps.getAsInt();
   }
 
-  void await(int op) {
-    blocked.await(() -> (ops() & op) != 0);
+  /** The channel must count as ready once it is closed. */
+  void await(Channel channel, int op) throws IOException {
+    ChannelCall.run(channel, () -> blocked.await(() -> (ops() & op) != 0));
   }
 
   void changed() {

@@ -48,8 +48,8 @@ final class VirtualServerChannel extends ServerSocketChannel implements Readines
 
   @Override
   public SocketChannel accept() throws IOException {
-    if (isBlocking()) readiness.await(SelectionKey.OP_ACCEPT);
     if (!isOpen()) throw new ClosedChannelException();
+    if (isBlocking()) readiness.await(this, SelectionKey.OP_ACCEPT);
     if (backlog.isEmpty()) return null;
     VirtualSocketChannel channel = new VirtualSocketChannel(provider(), owner);
     channel.attach(backlog.remove());

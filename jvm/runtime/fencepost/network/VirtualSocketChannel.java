@@ -1,6 +1,7 @@
 package fencepost.network;
 
 import fencepost.scheduler.Baton;
+import fencepost.scheduler.ChannelCall;
 import fencepost.scheduler.Failure;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -53,6 +54,7 @@ final class VirtualSocketChannel extends SocketChannel implements Readiness.Sour
     requireOpen();
     if (endpoint != null) throw new AlreadyConnectedException();
     if (remote.isUnresolved()) throw new UnresolvedAddressException();
+    if (isBlocking()) ChannelCall.refuseIfInterrupted(this);
     attach(owner.host().connect(remote, options));
     return finishConnect();
   }
@@ -60,8 +62,8 @@ final class VirtualSocketChannel extends SocketChannel implements Readiness.Sour
   @Override
   public boolean finishConnect() throws IOException {
     if (endpoint == null) throw new NoConnectionPendingException();
-    if (isBlocking() && !wasConnected) readiness.await(SelectionKey.OP_CONNECT);
     requireOpen();
+    if (isBlocking() && !wasConnected) readiness.await(this, SelectionKey.OP_CONNECT);
     wasConnected = endpoint.isEstablished();
     if (!wasConnected && endpoint.isReadable()) {
       try {
@@ -82,8 +84,7 @@ final class VirtualSocketChannel extends SocketChannel implements Readiness.Sour
   public long read(ByteBuffer[] targets, int offset, int length) throws IOException {
     requireConnected();
     Baton.task().notePoll();
-    if (isBlocking()) readiness.await(SelectionKey.OP_READ);
-    requireOpen();
+    if (isBlocking()) readiness.await(this, SelectionKey.OP_READ);
     return isInputShutDown ? -1 : endpoint.read(Arrays.copyOfRange(targets, offset, offset + length));
   }
 
@@ -95,11 +96,11 @@ final class VirtualSocketChannel extends SocketChannel implements Readiness.Sour
   @Override
   public long write(ByteBuffer[] sources, int offset, int length) throws IOException {
     requireConnected();
+    if (isBlocking()) ChannelCall.refuseIfInterrupted(this);
     ByteBuffer[] chosen = Arrays.copyOfRange(sources, offset, offset + length);
     long total = writeWhatFits(chosen);
     while (isBlocking() && remaining(chosen) > 0) {
-      readiness.await(SelectionKey.OP_WRITE);
-      requireOpen();
+      readiness.await(this, SelectionKey.OP_WRITE);
       total += writeWhatFits(chosen);
     }
     if (total == 0) Baton.task().notePoll();

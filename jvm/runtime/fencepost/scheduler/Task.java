@@ -4,6 +4,8 @@ import static fencepost.scheduler.Nanos.FOREVER;
 import static fencepost.scheduler.Nanos.MICROSECOND;
 import static fencepost.scheduler.Nanos.MILLISECOND;
 
+import java.io.IOException;
+import java.nio.channels.Channel;
 import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 
@@ -21,6 +23,7 @@ public final class Task {
   final Thread thread;
   final int number;
   boolean hasRealThread;
+  Channel blockingChannel; // null outside a ChannelCall
 
   private final Scheduler scheduler;
   private final SplittableRandom random;
@@ -135,7 +138,13 @@ public final class Task {
 
   public void setInterrupted(boolean interrupted) {
     isInterrupted = interrupted;
-    if (interrupted) wake();
+    if (!interrupted || !isAlive) return;
+    wake();
+    try {
+      if (blockingChannel != null) blockingChannel.close();
+    } catch (IOException error) {
+      throw Failure.of("an interrupt cannot close a channel", error);
+    }
   }
 
   /** Blocks the calling task until this task has ended. */
