@@ -3,6 +3,7 @@
 
 JAVA_HOME chooses the JDK, and XDG_CACHE_HOME the folder for what is built."""
 
+import collections
 import contextlib
 import functools
 import os
@@ -38,7 +39,7 @@ def program():
 
 
 @contextlib.contextmanager
-def new_machine(seed=1, patience=PATIENCE):
+def new_machine(seed=1, patience=PATIENCE, **disk_options):
     """Has the hosts a and b, and a disk on a. The verifier checks the rewritten classes."""
     options = ["-Xmx64m", "-XX:+BytecodeVerificationRemote"]
     built = program()
@@ -46,7 +47,7 @@ def new_machine(seed=1, patience=PATIENCE):
         os.chdir(folder)
         Path("a").mkdir()
         with contextlib.closing(Driver(built, seed, Path("jvm.log"), options, patience)) as driver:
-            machine = VirtualMachine(driver, seed, ["a", "b"], lambda _: "")
+            machine = VirtualMachine(driver, seed, ["a", "b"], lambda _: "", **disk_options)
             machine.disk = machine.mount(["a"])["a"]
             yield machine
 
@@ -344,15 +345,33 @@ def test_closed_window():
 
 
 def test_power_loss():
-    """A power loss keeps only what was synced, or written back after 30 to 35 s"""
+    """Without torn writes, a power loss keeps only what was synced, or written back after 30 to 35 s"""
     synced = {"stream": "old", "overwritten": "old", "truncated": "old", "synchronous": "old", "renamed": ""}
     written = {"stream": "oldN", "overwritten": "oXNEW", "truncated": "oldNEW", "synchronous": "old", "renamed": "NEW"}
     for age, kept in [(28, synced), (35, written)]:
-        with new_machine() as machine:
+        with new_machine(tears_writes=False) as machine:
             same(start(machine, "Storage write").wait(), 0)
             machine.clock.sleep(age)
             machine.disk.lose_power()
             same({path.name: path.read_text() for path in Path("a").iterdir()}, kept)
+
+
+def test_torn_writes():
+    """The seed decides whether a power loss keeps nothing, a prefix or all of each file's unsynced writes"""
+
+    def survivors(seed):
+        with new_machine(seed) as machine:
+            same(start(machine, "Storage many").wait(), 0)
+            machine.disk.lose_power()
+            same(Path("a/mixed").read_text(), "NEWold")
+            return [Path("a", str(number)).read_text() for number in range(400)]
+
+    first = survivors(1)
+    counts = collections.Counter(first)
+    same(set(counts), {"old", "oldA", "oldAB", "oldABC", "olXABC", "olXYBC"})
+    between(counts["old"], 210, 270)
+    between(counts["olXYBC"], 70, 130)
+    same((survivors(1) == first, survivors(2) == first), (True, False))
 
 
 def test_failed_disk():

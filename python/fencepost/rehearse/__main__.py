@@ -132,7 +132,9 @@ def _play_inside(stage: _Stage) -> None:
 
 def _play_virtual(stage: _Stage, seed: int, inspects: bool, log_levels: list[LogLevel], keeps_disks: bool) -> None:
     script, jdk = stage.script, find_jdk(installed_homes())
-    with launch.launched(jdk, stage.kafka, hosts_of(script), seed, stage.logs / "jvm.log", log_levels) as virtual:
+    on_kafka = json.loads((stage.folder / "script.json").read_bytes()).get("on_kafka", {})
+    log, tears_writes = stage.logs / "jvm.log", on_kafka.get("torn_writes", True)
+    with launch.launched(jdk, stage.kafka, hosts_of(script), seed, log, log_levels, tears_writes) as virtual:
         with _disks_kept(stage) if keeps_disks else contextlib.nullcontext():
             cluster = stage.start_cluster(script, virtual, f" on a virtual clock, with seed {seed}")
             play = _inspect(cluster, stage.progress, stage.folder) if inspects else _boot(cluster, stage.progress).run()

@@ -23,6 +23,7 @@ public final class Storage {
   public static void main(String[] arguments) throws IOException {
     switch (arguments[0]) {
       case "write" -> writeInManyWays();
+      case "many" -> writeManyFiles();
       case "use" -> useAfterInput();
       case "append" -> Files.writeString(Path.of("a/file"), "more", CREATE, APPEND);
       case "list" -> list();
@@ -52,6 +53,21 @@ public final class Storage {
     }
     Files.writeString(Path.of("a/synchronous"), "old", CREATE, SYNC);
     Files.move(Files.writeString(Path.of("a/temporary"), "NEW"), Path.of("a/renamed"));
+  }
+
+  /** Only the lower-case letters are synced. */
+  private static void writeManyFiles() throws IOException {
+    for (int i = 0; i < 400; i++) {
+      try (RandomAccessFile file = new RandomAccessFile("a/" + i, "rw")) {
+        file.write("old".getBytes(UTF_8));
+        file.getFD().sync();
+        file.write("ABC".getBytes(UTF_8));
+        file.seek(2);
+        file.write("XY".getBytes(UTF_8));
+      }
+    }
+    Files.writeString(Path.of("a/mixed"), "NEW");
+    Files.writeString(Path.of("a/mixed"), "old", APPEND, SYNC);
   }
 
   private static void useAfterInput() throws IOException {

@@ -146,7 +146,7 @@ final class Commands {
   private static void onDisk(Disk disk, String verb, Words words) {
     switch (verb) {
       case "flush" -> disk.flush();
-      case "lose-power" -> disk.losePower();
+      case "lose-power" -> disk.losePower(words.flag());
       case "fail" -> disk.setFailed(words.flag());
       case "hang" -> disk.setHangs(words.flag());
       case "delay" -> disk.setWriteDelay(words.number(), words.number());

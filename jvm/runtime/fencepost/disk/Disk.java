@@ -14,8 +14,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import jdk.internal.access.SharedSecrets;
 
 /**
@@ -31,13 +33,17 @@ public final class Disk {
   private static final long DIRTY_EXPIRE = 30 * SECOND;
   private static final long WRITEBACK_INTERVAL = 5 * SECOND;
   private static final long SYNC_TIME = 100 * MICROSECOND;
+  // The chances that a power loss keeps all or a prefix of a file's unsynced writes. Otherwise it keeps nothing.
+  private static final int PERCENT_KEPT = 20;
+  private static final int PERCENT_TORN = 20;
 
   private final Scheduler scheduler;
   private final Path folder;
   private final Runnable onWrite;
-  // The order of these maps differs between plays, so it must decide nothing.
+  private final SplittableRandom random;
+  // Descriptors and inodes differ between plays, so their values must decide nothing.
   private final Map<Integer, OpenFile> openFiles = new HashMap<>(); // by descriptor
-  private final Map<Object, CachedFile> cachedFiles = new HashMap<>(); // by inode
+  private final Map<Object, CachedFile> cachedFiles = new LinkedHashMap<>(); // by inode
   private final Waiters blocked = new Waiters();
   private boolean hasFailed;
   private boolean hangs;
@@ -48,7 +54,8 @@ public final class Disk {
     this.scheduler = scheduler;
     this.folder = folder.toAbsolutePath().normalize();
     this.onWrite = onWrite;
-    scheduler.after(scheduler.newRandom().nextLong(WRITEBACK_INTERVAL), this::writeBack);
+    random = scheduler.newRandom();
+    scheduler.after(random.nextLong(WRITEBACK_INTERVAL), this::writeBack);
   }
 
   public boolean contains(Path path) {
@@ -82,9 +89,24 @@ public final class Disk {
     cachedFiles.values().forEach(CachedFile::makeDurable);
   }
 
-  /** Drops the page cache. The disk's process must not run again. */
-  public void losePower() {
-    for (CachedFile cached : cachedFiles.values()) Baton.withoutHooks(cached::undoWrites);
+  /**
+   * Drops the page cache. The disk's process must not run again.
+   *
+   * @param tearsWrites whether the kernel may have written back some of a file already. As with ext4's data=ordered,
+   *     a file then never has a byte that was not written. Unlike there, its data can end inside a block.
+   */
+  public void losePower(boolean tearsWrites) {
+    for (CachedFile cached : cachedFiles.values()) {
+      if (!cached.isDirty()) continue;
+      int percent = tearsWrites ? random.nextInt(100) : 100;
+      if (percent < PERCENT_KEPT) {
+        cached.makeDurable();
+      } else if (percent < PERCENT_KEPT + PERCENT_TORN) {
+        Baton.withoutHooks(() -> cached.tearWrites(random));
+      } else {
+        Baton.withoutHooks(cached::undoWrites);
+      }
+    }
   }
 
   /** Notes that the process has just opened a file or a folder of this disk. */

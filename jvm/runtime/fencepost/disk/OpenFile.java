@@ -31,9 +31,11 @@ public final class OpenFile {
 
   public void beforeWrite(long position, long count) throws IOException {
     disk.awaitWrite();
+    CachedFile cached = disk.cachedFile(inode);
+    // Undoing another descriptor's earlier write could take this one with it.
+    if (mode == Mode.SYNCHRONOUS && cached != null) cached.makeDurable();
     if (mode != Mode.WRITE || !channel.isOpen()) return;
     long now = Baton.task().scheduler().now();
-    CachedFile cached = disk.cachedFile(inode);
     Baton.withoutHooks(() -> cached.beforeWrite(position == AT_POSITION ? channel.position() : position, count, now));
   }
 

@@ -58,7 +58,13 @@ def _temporary_working_directory() -> Iterator[None]:
 
 @contextlib.contextmanager
 def launched(
-    jdk: Jdk, servers: Kafka, hosts: Sequence[str], seed: int, log: Path, log_levels: Sequence[LogLevel] = ()
+    jdk: Jdk,
+    servers: Kafka,
+    hosts: Sequence[str],
+    seed: int,
+    log: Path,
+    log_levels: Sequence[LogLevel] = (),
+    tears_writes: bool = True,
 ) -> Iterator[VirtualMachine]:
     """Changes to an empty working directory for the time of the play."""
     runtime = runtime_for(jdk)
@@ -73,7 +79,11 @@ def launched(
         properties = property_options(*write_log_settings(log_levels, Path.cwd())) if log_levels else PROPERTY_OPTIONS
         with contextlib.closing(Driver(program, seed, log, [*properties, *_OPTIONS])) as driver:
             yield VirtualMachine(
-                driver, seed, hosts, lambda kafka: "" if kafka == servers else program_of(kafka).class_path
+                driver,
+                seed,
+                hosts,
+                lambda kafka: "" if kafka == servers else program_of(kafka).class_path,
+                tears_writes,
             )
             driver.finish()
             archive_classes(program, _LOADED_CLASSES)

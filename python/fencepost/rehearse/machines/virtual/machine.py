@@ -121,9 +121,9 @@ class VirtualNetwork:
 
 
 class VirtualDisk:
-    def __init__(self, driver: Driver, address: str, folder: Path) -> None:
+    def __init__(self, driver: Driver, address: str, folder: Path, tears_writes: bool) -> None:
         self.has_failed = False
-        self._driver, self._address = driver, address
+        self._driver, self._address, self._tears_writes = driver, address, tears_writes
         driver.send("host", address, "mount", folder)
 
     def flush(self) -> None:
@@ -133,7 +133,7 @@ class VirtualDisk:
         """The JVM writes back on its own schedule."""
 
     def lose_power(self) -> None:
-        self._driver.send("disk", self._address, "lose-power")
+        self._driver.send("disk", self._address, "lose-power", self._tears_writes)
 
     def fail(self) -> None:
         self.has_failed = True
@@ -149,15 +149,25 @@ class VirtualMachine(Machine):
     network: VirtualNetwork
     is_virtual = True
 
-    def __init__(self, driver: Driver, seed: int, hosts: Sequence[str], class_path_of: Callable[[Kafka], str]) -> None:
-        """`class_path_of` gives the rewritten class path of a release, or "" for the JVM's own."""
+    def __init__(
+        self,
+        driver: Driver,
+        seed: int,
+        hosts: Sequence[str],
+        class_path_of: Callable[[Kafka], str],
+        tears_writes: bool = True,
+    ) -> None:
+        """`class_path_of` gives the rewritten class path of a release, or "" for the JVM's own.
+
+        With `tears_writes`, a power loss may keep all or a prefix of a file's unsynced writes."""
         self.clock = VirtualClock(driver)
         self.network = VirtualNetwork(driver, [*hosts, _TOOLS_HOST])
         self.random = random.Random(seed)
-        self._driver, self._class_path_of = driver, class_path_of
+        self._driver, self._class_path_of, self._tears_writes = driver, class_path_of, tears_writes
 
     def mount(self, hosts: Sequence[str]) -> Mapping[str, VirtualDisk]:
-        return {host: VirtualDisk(self._driver, self.network.addresses[host], Path(host)) for host in hosts}
+        addresses = self.network.addresses
+        return {host: VirtualDisk(self._driver, addresses[host], Path(host), self._tears_writes) for host in hosts}
 
     def start_java(self, host: str, kafka: Kafka, main: str, arguments: Sequence[str], log: Path) -> VirtualProcess:
         delay = self.random.randrange(*_START_NS)
