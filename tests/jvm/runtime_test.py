@@ -145,6 +145,27 @@ def test_interrupted_channels():
         same((process.wait(), process.lines()), (0, [closed]))
 
 
+def test_thread_states():
+    """A thread's state says what it waits for"""
+    same(output("Threads states"), ["TIMED_WAITING", "WAITING", "BLOCKED", "RUNNABLE", "TERMINATED"])
+
+
+def test_seeded_secure_random():
+    """A SHA1PRNG follows its own seed, and the play's seed only if it has none"""
+    first, again, other = (output("Threads seeded", seed) for seed in (1, 1, 2))
+    same((first == again, [a == b for a, b in zip(first, other)]), (True, [True, False]))
+
+
+def test_selections():
+    """A selection counts only keys that have changed, and sees only the interests that it began with"""
+    same(output("Channels select"), ["1 0", "true", "0 1"])
+
+
+def test_linger():
+    """A close with an SO_LINGER of 0 resets the connection"""
+    same(output("Channels linger"), ["SocketException open"])
+
+
 def test_blocking_in_map():
     """A thread may block inside ConcurrentHashMap.compute"""
     same(output("Threads map"), ["1", "2"])

@@ -10,6 +10,8 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channel;
 import java.nio.channels.FileChannel;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
@@ -27,6 +29,8 @@ public final class Channels {
     switch (arguments[0]) {
       case "blocked" -> interruptBlockedCalls(arguments[1]);
       case "flagged" -> callWithInterrupt();
+      case "select" -> select();
+      case "linger" -> closeWithoutLingering();
       case "hung" -> interrupt(file(), file -> file.force(true));
       default -> throw new IllegalArgumentException(arguments[0]);
     }
@@ -67,6 +71,32 @@ public final class Channels {
       socket.write(ByteBuffer.allocate(1));
       Files.writeString(Path.of("a/stream"), "uninterruptible");
     });
+  }
+
+  private static void select() throws Exception {
+    ServerSocketChannel listener = listener();
+    SocketChannel socket = SocketChannel.open(listener.getLocalAddress());
+    Selector selector = Selector.open();
+    SelectionKey key = socket.configureBlocking(false).register(selector, SelectionKey.OP_WRITE);
+    System.out.println(selector.select() + " " + selector.select());
+    selector.selectedKeys().clear();
+    key.interestOps(0);
+    Thread thread = Threads.start(() -> System.out.println(selector.select() + " " + selector.select()));
+    thread.join(100);
+    key.interestOps(SelectionKey.OP_READ);
+    listener.accept().write(ByteBuffer.allocate(1));
+    thread.join(100);
+    System.out.println(thread.isAlive());
+    selector.wakeup();
+  }
+
+  private static void closeWithoutLingering() throws IOException {
+    ServerSocketChannel listener = listener();
+    SocketChannel socket = SocketChannel.open(listener.getLocalAddress());
+    SocketChannel peer = listener.accept();
+    peer.socket().setSoLinger(true, 0);
+    peer.close();
+    report(socket, each -> each.read(ByteBuffer.allocate(1)));
   }
 
   private static <T extends Channel> void interrupt(T channel, Call<T> call) throws InterruptedException {

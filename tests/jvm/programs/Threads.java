@@ -2,6 +2,7 @@ package programs;
 
 import java.io.IOException;
 import java.nio.channels.Selector;
+import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -38,6 +39,8 @@ public final class Threads {
       case "chance" -> chance();
       case "monitors" -> monitors();
       case "interrupts" -> interrupts();
+      case "states" -> states();
+      case "seeded" -> seededSecureRandom();
       case "map" -> blockInMap();
       case "busy" -> busyLoops();
       case "ticks" -> ticks();
@@ -138,6 +141,29 @@ public final class Threads {
       thread.interrupt();
       thread.join();
     }
+  }
+
+  private static void states() throws InterruptedException {
+    Work enters = () -> {
+      synchronized (SHARED) {
+        Thread.yield();
+      }
+    };
+    Work waits = new CountDownLatch(1)::await;
+    synchronized (SHARED) {
+      for (Work work : List.of(() -> Thread.sleep(HOUR), waits, enters, () -> Selector.open().select(), () -> {})) {
+        Thread thread = start(work);
+        thread.join(1_000);
+        System.out.println(thread.getState());
+      }
+      System.exit(0);
+    }
+  }
+
+  private static void seededSecureRandom() throws NoSuchAlgorithmException {
+    SecureRandom random = SecureRandom.getInstance("SHA1PRNG");
+    random.setSeed(1);
+    System.out.println(random.nextLong() + "\n" + SecureRandom.getInstance("SHA1PRNG").nextLong());
   }
 
   private static void blockInMap() {

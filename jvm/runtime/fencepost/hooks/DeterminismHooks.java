@@ -12,6 +12,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -43,9 +44,17 @@ public final class DeterminismHooks {
     unsafe.putLong(random, unsafe.objectFieldOffset(SplittableRandom.class, "gamma"), newSeed() | 1);
   }
 
+  /** A SHA1PRNG that has got a seed uses no other source, so it keeps its own sequence. */
   @Hook(at = INSTEAD, of = "java.security.SecureRandom.nextBytes")
-  public static void nextBytes(Random random, byte[] bytes) {
-    Baton.task().random().nextBytes(bytes);
+  public static void nextBytes(SecureRandom random, byte[] bytes) {
+    Unsafe unsafe = Unsafe.getUnsafe();
+    Object engine = unsafe.getReference(random, unsafe.objectFieldOffset(SecureRandom.class, "secureRandomSpi"));
+    if (engine instanceof sun.security.provider.SecureRandom sha1
+        && unsafe.getReference(sha1, unsafe.objectFieldOffset(sha1.getClass(), "state")) != null) {
+      sha1.engineNextBytes(bytes);
+    } else {
+      Baton.task().random().nextBytes(bytes);
+    }
   }
 
   /** HotSpot orders the methods of a class by the addresses of their names. Overloads keep the class file's order. */

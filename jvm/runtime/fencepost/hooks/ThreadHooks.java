@@ -50,14 +50,14 @@ public final class ThreadHooks {
 
   @Hook(at = CALLS, of = "java.lang.Thread.isAlive")
   public static boolean isAlive(Thread thread) {
-    return getState(thread) == Thread.State.RUNNABLE;
+    Task task = taskOf(thread);
+    return task != null && task.isAlive();
   }
 
   @Hook(at = INSTEAD, of = "java.lang.Thread.getState")
   public static Thread.State getState(Thread thread) {
     Task task = taskOf(thread);
-    if (task == null) return Thread.State.NEW;
-    return task.isAlive() ? Thread.State.RUNNABLE : Thread.State.TERMINATED;
+    return task == null ? Thread.State.NEW : task.state();
   }
 
   @Hook(at = INSTEAD, of = "java.lang.Thread.interrupt")

@@ -80,13 +80,13 @@ public final class Endpoint {
     return total;
   }
 
-  /** The host goes on delivering what was written, unless data is unread (RFC 2525, 2.17). */
+  /** The host goes on delivering what was written, unless data is unread (RFC 2525, 2.17) or SO_LINGER is 0. */
   public void close() {
     isClosed = true;
     observer = () -> {};
     if (!isEstablished || hasSentFin && unacknowledged.isEmpty()) {
       fail("Socket closed");
-    } else if (unread.isEmpty()) {
+    } else if (unread.isEmpty() && !options.resetsAtClose()) {
       shutdownOutput();
     } else {
       abort();

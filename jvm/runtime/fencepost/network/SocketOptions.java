@@ -12,7 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** The options of a socket. A program can read back what it has set, but only the sizes of buffers have an effect. */
+/** The options of a socket. Only the sizes of the buffers and an SO_LINGER of 0 have an effect. */
 final class SocketOptions {
   // Linux's limits, see socket(7) and tcp(7). It doubles a requested size, and the JDK halves what Linux reports.
   private static final int LARGEST_REQUEST = 212_992; // wmem_max and rmem_max
@@ -56,6 +56,10 @@ final class SocketOptions {
 
   Set<SocketOption<?>> supported() {
     return DEFAULTS.keySet();
+  }
+
+  boolean resetsAtClose() {
+    return get(SO_LINGER) == 0;
   }
 
   /** Returns how many bytes may be written but not acknowledged. */

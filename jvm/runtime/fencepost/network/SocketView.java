@@ -116,7 +116,9 @@ final class SocketView extends Socket {
   public void setTcpNoDelay(boolean on) {}
 
   @Override
-  public void setSoLinger(boolean on, int seconds) {}
+  public void setSoLinger(boolean on, int seconds) {
+    channel.setOption(StandardSocketOptions.SO_LINGER, on ? seconds : -1);
+  }
 
   @Override
   public String toString() {

@@ -115,6 +115,7 @@ final class VirtualSelector extends AbstractSelector {
     requireOpen();
     if (waiter != null) throw Failure.ofCaller("selects in two threads, which is not simulated");
     waiter = Baton.task();
+    for (Key key : keys) key.polled = key.interest;
   }
 
   private int endSelection() {
@@ -126,9 +127,9 @@ final class VirtualSelector extends AbstractSelector {
     for (Key key : keys) {
       int due = key.dueOps();
       if (due == 0) continue;
-      key.ready = selected.contains(key) ? key.ready | due : due;
-      selected.add(key);
-      count++;
+      int known = selected.add(key) ? 0 : key.ready;
+      key.ready = known | due;
+      if (key.ready != known) count++;
     }
     return count;
   }
@@ -145,6 +146,7 @@ final class VirtualSelector extends AbstractSelector {
     private final Readiness readiness;
     private final int number;
     private int interest;
+    private int polled; // the interest when the selection began; a new interest counts only from the next one
     private int ready;
 
     Key(SelectableChannel channel, int number) {
@@ -193,7 +195,7 @@ final class VirtualSelector extends AbstractSelector {
     }
 
     private int dueOps() {
-      return isValid() ? interest & readiness.ops() : 0;
+      return isValid() ? polled & interest & readiness.ops() : 0;
     }
 
     private void requireValid() {

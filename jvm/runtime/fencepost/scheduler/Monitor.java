@@ -41,7 +41,9 @@ public final class Monitor {
     if (owner != null) {
       if (entering == null) entering = new Waiters();
       if (owner.group() != task.group()) limitForeignWait(task);
+      task.setState(Thread.State.BLOCKED);
       entering.await(() -> owner == null);
+      task.setState(Thread.State.RUNNABLE);
     }
     owner = task;
   }

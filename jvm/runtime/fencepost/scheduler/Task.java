@@ -31,6 +31,7 @@ public final class Task {
   private final HeldMonitors heldMonitors = new HeldMonitors();
   private TaskGroup group;
   private Event wakeUp;
+  private Thread.State state = Thread.State.RUNNABLE;
   private boolean isAlive = true;
   private boolean hasPermit;
   private boolean isInterrupted;
@@ -65,6 +66,11 @@ public final class Task {
     return isAlive;
   }
 
+  /** As in the JDK, a thread that waits for a socket or a disk is RUNNABLE. */
+  public Thread.State state() {
+    return isAlive ? state : Thread.State.TERMINATED;
+  }
+
   /** Makes the calling task a part of another process for one piece of work. Returns the group for returnTo. */
   public TaskGroup visit(TaskGroup host) {
     TaskGroup home = group;
@@ -93,7 +99,7 @@ public final class Task {
 
   /** Like await, but an interrupt ends the wait unless the condition holds. */
   public void awaitInterruptibly(long timeout, BooleanSupplier condition) throws InterruptedException {
-    await(timeout, () -> isInterrupted || condition.getAsBoolean());
+    awaitVisibly(timeout, () -> isInterrupted || condition.getAsBoolean());
     if (isInterrupted && !condition.getAsBoolean()) {
       isInterrupted = false;
       throw new InterruptedException();
@@ -123,7 +129,7 @@ public final class Task {
   }
 
   public void park(long timeout) {
-    await(timeout, () -> hasPermit || isInterrupted);
+    awaitVisibly(timeout, () -> hasPermit || isInterrupted);
     hasPermit = false;
   }
 
@@ -166,6 +172,16 @@ public final class Task {
     if (wakeUp != null && wakeUp.time() <= scheduler.now() + delay + latency) return;
     scheduler.cancel(wakeUp);
     wakeUp = scheduler.after(delay + latency, this::becomeRunnable);
+  }
+
+  void setState(Thread.State newState) {
+    state = newState;
+  }
+
+  private void awaitVisibly(long timeout, BooleanSupplier condition) {
+    state = timeout < FOREVER ? Thread.State.TIMED_WAITING : Thread.State.WAITING;
+    await(timeout, condition);
+    state = Thread.State.RUNNABLE;
   }
 
   private void becomeRunnable() {
