@@ -41,7 +41,7 @@ foreach area : called + installing
 endforeach
 
 # The player of `rehearse`, without Java.
-foreach area : ['excuses', 'invariants', 'metadata', 'overlaps', 'parts', 'saved_logs', 'virtual']
+foreach area : ['excuses', 'invariants', 'metadata', 'overlaps', 'parts', 'releases', 'saved_logs', 'virtual']
   test(
     'player_' + area,
     python,

@@ -3,16 +3,19 @@
 from __future__ import annotations
 
 import fcntl
-import os
 import re
-import shutil
 import subprocess
 import sys
+import zipfile
+import zlib
+from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
 from fencepost.rehearse.errors import RehearsalError, UnavailableError, WrongArgumentError
 from fencepost.rehearse.machines.tools import run
+from fencepost.rehearse.releases.cache import cache_folder, fill_at_once, unwritable
 
 # The release that a version without a patch number stands for. Other versions stand for their first release.
 _PATCHES = {
@@ -28,6 +31,7 @@ _BUILD_FOLDERS = [
     *(f"{project}/build/dependant-libs*" for project in ("core", "shell", "tools", "trogdor")),
 ]
 _LOG_BINDING = re.compile(r"slf4j-(reload4j|log4j12)|log4j-slf4j2?-impl")
+_ALWAYS_NEEDED = ["kafka_2.", "kafka-clients-", "scala-library-", "metrics-core-", "slf4j-api-", "reload4j-"]
 
 
 @dataclass(frozen=True)
@@ -43,10 +47,6 @@ def numbers_of(version: str) -> tuple[int, ...]:
 
 def release_of(version: str) -> str:
     return version if version.count(".") > 1 else f"{version}.{_PATCHES.get(version, 0)}"
-
-
-def cache_folder() -> Path:
-    return Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache").absolute() / "fencepost"
 
 
 def _folder_of(version: str) -> Path:
@@ -84,47 +84,79 @@ def from_home(home: Path) -> Kafka:
     return Kafka(releases[0], list(by_name.values()))
 
 
-def _fetch(release: str, folder: Path) -> None:
-    print(f"fetching Kafka {release} through Maven into {folder}", file=sys.stderr, flush=True)
-    partial = folder.with_name(f"{folder.name}.partial")
-    shutil.rmtree(partial, ignore_errors=True)
+def _damage_of(folder: Path, reads_all: bool) -> str | None:
+    """Describes a jar that is unreadable or missing. Unless it `reads_all`, it checks only each jar's directory."""
+    jars = sorted(folder.glob("*.jar"))
+    for jar in jars:
+        try:
+            if reads_all:
+                with zipfile.ZipFile(jar) as opened:
+                    is_whole = opened.testzip() is None
+            else:
+                is_whole = zipfile.is_zipfile(jar)
+        except (zipfile.BadZipFile, zlib.error, EOFError):
+            is_whole = False
+        if not is_whole:
+            return f"{jar.name} is damaged"
+    missing = (name for name in _ALWAYS_NEEDED if not any(jar.name.startswith(name) for jar in jars))
+    return next((f"{name}*.jar is missing" for name in missing), None)
+
+
+def _fetch_kafka(release: str, folder: Path) -> None:
     pom = Path(__file__).with_name("pom.xml")
     scala = "2.13" if numbers_of(release) >= (2, 4) else "2.12"
-    options = ["-q", "-B", f"-Dkafka={release}", f"-Dscala={scala}", f"-DoutputDirectory={partial}"]
+    options = ["-B", "--strict-checksums", f"-Dkafka={release}", f"-Dscala={scala}", f"-DoutputDirectory={folder}"]
     try:
-        run("mvn", "-f", pom, *options, "dependency:copy-dependencies")
+        output = run("mvn", "-f", pom, *options, "dependency:copy-dependencies")
     except RehearsalError as error:
         reason = next((line for line in str(error).splitlines() if "ERROR" in line), str(error))
         raise UnavailableError(
             f"Maven cannot fetch Kafka {release}; download Kafka and name its folder with --kafka-home\n{reason}"
         ) from error
-    partial.rename(folder)
+    # Maven only warns of a bad POM, and never checks a file again that its local repository already has.
+    bad_pom = re.search(r"The POM for \S+ is (invalid|missing)", output)
+    if damage := bad_pom[0] if bad_pom else _damage_of(folder, reads_all=True):
+        raise UnavailableError(
+            f"Maven has fetched a damaged copy of Kafka {release}; delete that artifact's folder from Maven's "
+            f"local repository, which is usually ~/.m2/repository, and try again\n{damage}"
+        )
+
+
+def _fetch_once(folder: Path, what: str, fetch: Callable[[Path], None]) -> None:
+    if folder.is_dir():
+        return
+    try:
+        folder.parent.mkdir(parents=True, exist_ok=True)
+        with (folder.parent / "fetch.lock").open("w") as lock:
+            fcntl.flock(lock, fcntl.LOCK_EX)
+            if not folder.is_dir():  # another rehearsal may have fetched it in the meantime
+                print(f"fetching {what} into {folder}", file=sys.stderr, flush=True)
+                fill_at_once(folder, folder.with_name(f"{folder.name}.partial"), fetch)
+    except OSError as error:
+        raise unwritable(folder.parent, error) from error
 
 
 def from_maven(version: str) -> Kafka:
     """Fetches the release, unless the cache has it."""
-    folder = _folder_of(version)
-    if not folder.is_dir():
-        try:
-            folder.parent.mkdir(parents=True, exist_ok=True)
-            with (folder.parent / "fetch.lock").open("w") as lock:
-                fcntl.flock(lock, fcntl.LOCK_EX)
-                if not folder.is_dir():  # another rehearsal may have fetched it in the meantime
-                    _fetch(release_of(version), folder)
-        except OSError as error:
-            raise UnavailableError(
-                f"cannot write to {folder.parent}: {error.strerror}; set XDG_CACHE_HOME to a folder of your own"
-            ) from error
-    return Kafka(release_of(version), sorted(folder.glob("*.jar")))
+    release, folder = release_of(version), _folder_of(version)
+    _fetch_once(folder, f"Kafka {release} through Maven", partial(_fetch_kafka, release))
+    if damage := _damage_of(folder, reads_all=False):
+        raise UnavailableError(f"{damage} in the cache; delete {folder}, and try again")
+    return Kafka(release, sorted(folder.glob("*.jar")))
 
 
 def confluent_kafka_folder() -> Path:
     """Has the package confluent-kafka, which contains librdkafka. pip fetches it, unless the cache has it."""
     version = "2.16.0"
-    folder = cache_folder() / f"confluent-kafka-{version}-{sys.implementation.cache_tag}"
-    if not (folder / "confluent_kafka").is_dir():
-        command = [sys.executable, "-m", "pip", "install", "-q", "--only-binary=:all:", "--target", str(folder)]
+
+    def fetch(target: Path) -> None:
+        command = [sys.executable, "-m", "pip", "install", "-q", "--only-binary=:all:", "--target", str(target)]
         done = subprocess.run([*command, f"confluent-kafka=={version}"], capture_output=True, text=True, check=False)
         if done.returncode != 0:
             raise UnavailableError(f"pip cannot fetch confluent-kafka {version}: {done.stderr.strip()}")
+
+    folder = cache_folder() / f"confluent-kafka-{version}-{sys.implementation.cache_tag}"
+    _fetch_once(folder, f"confluent-kafka {version} through pip", fetch)
+    if not (folder / "confluent_kafka").is_dir():
+        raise UnavailableError(f"confluent_kafka is missing in the cache; delete {folder}, and try again")
     return folder

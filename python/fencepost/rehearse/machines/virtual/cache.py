@@ -12,8 +12,7 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
 
-from fencepost.rehearse.errors import UnavailableError
-from fencepost.rehearse.releases.distribution import cache_folder
+from fencepost.rehearse.releases.cache import cache_folder, fill_at_once, unwritable
 
 # Each folder takes about 100 MB, and every change of --classpath makes a new one.
 _KEPT_FOLDERS = 16
@@ -51,9 +50,7 @@ def _build(folder: Path, fill: Callable[[Path], None]) -> None:
     partial = folder.with_name("partial")
     shutil.rmtree(partial, ignore_errors=True)
     _remove_unused(folder.parent)
-    partial.mkdir()
-    fill(partial)
-    partial.rename(folder)
+    fill_at_once(folder, partial, fill)
 
 
 def cached(name: str, what: str, fill: Callable[[Path], None]) -> Path:
@@ -70,7 +67,5 @@ def cached(name: str, what: str, fill: Callable[[Path], None]) -> Path:
                 print(f"preparing {what} for the virtual clock, once, in {folder}", file=sys.stderr, flush=True)
                 _build(folder, fill)
     except OSError as error:
-        raise UnavailableError(
-            f"cannot write to {folder.parent}: {error.strerror}; set XDG_CACHE_HOME to a folder of your own"
-        ) from error
+        raise unwritable(folder.parent, error) from error
     return folder

@@ -79,6 +79,11 @@ def _sources() -> Path:
     package = Path(__file__).absolute().parents[3]
     for folder in (package / "jvm", package.parents[1] / "jvm"):
         if (folder / "runtime").is_dir():
+            if os.pathsep in str(folder):
+                raise UnavailableError(
+                    f'{folder} has a "{os.pathsep}" in its path, which Java takes for a separator; '
+                    "install Fencepost in another folder"
+                )
             return folder
     raise UnavailableError("the Java sources of the virtual clock are missing; install Fencepost again")
 

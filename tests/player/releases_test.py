@@ -1,0 +1,115 @@
+#!/usr/bin/env python3
+"""Damaged downloads and unusable caches, with a script in place of Maven. Speaks TAP."""
+
+import contextlib
+import os
+import shutil
+import sys
+import tempfile
+import zipfile
+from pathlib import Path
+from unittest import mock
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
+
+from parts_test import error_of  # noqa: E402
+
+import tap  # noqa: E402
+from fencepost.rehearse.machines.virtual.jdk import Jdk  # noqa: E402
+from fencepost.rehearse.machines.virtual.runtime import runtime_for  # noqa: E402
+from fencepost.rehearse.releases import distribution  # noqa: E402
+from tap import has, same  # noqa: E402
+
+JARS = ["kafka_2.13", "kafka-clients", "kafka-raft", "scala-library", "metrics-core", "slf4j-api", "reload4j"]
+MAVEN = """#!/bin/sh
+for each; do
+  case $each in -DoutputDirectory=*) target=${each#*=} ;; -q) exec >/dev/null ;; esac
+done
+mkdir -p "$target" && cp "$MIRROR"/*.jar "$target" && cat "$MIRROR/output"
+"""
+
+
+def write_jar(path, files):
+    path.parent.mkdir(parents=True, exist_ok=True)
+    with zipfile.ZipFile(path, "w") as jar:
+        for name, content in files.items():
+            jar.writestr(name, content)
+
+
+def write_script(path, text):
+    path.parent.mkdir(parents=True, exist_ok=True)
+    path.write_text(text)
+    path.chmod(0o755)
+
+
+@contextlib.contextmanager
+def mirror_and_cache(cache="cache"):
+    with tempfile.TemporaryDirectory() as name:
+        mirror = Path(name, "mirror")
+        for jar in JARS:
+            write_jar(mirror / f"{jar}-4.4.0.jar", {"A.class": "content"})
+        (mirror / "output").touch()
+        write_script(mirror / "mvn", MAVEN)
+        path = f"{mirror}{os.pathsep}{os.environ['PATH']}"
+        with mock.patch.dict(os.environ, PATH=path, MIRROR=str(mirror), XDG_CACHE_HOME=f"{name}/{cache}"):
+            yield mirror, Path(name, cache, "fencepost")
+
+
+def test_damaged_download():
+    """A cut or changed jar and an invalid POM leave nothing in the cache, so the next download succeeds"""
+    warning = b"[WARNING] The POM for org.apache.kafka:kafka-raft:jar:4.4.0 is invalid, transitive dependencies"
+    for name, damage, words in [
+        ("kafka-raft-4.4.0.jar", lambda data: data[:50], "kafka-raft-4.4.0.jar is damaged"),
+        ("kafka-raft-4.4.0.jar", lambda data: data.replace(b"content", b"changed"), "kafka-raft-4.4.0.jar is damaged"),
+        ("output", lambda _: warning, "kafka-raft:jar:4.4.0 is invalid"),
+    ]:
+        with mirror_and_cache() as (mirror, cache):
+            whole = (mirror / name).read_bytes()
+            (mirror / name).write_bytes(damage(whole))
+            error = error_of(distribution.from_maven, "4.4")
+            has(str(error), words, "local repository")
+            same((error.exit_code, os.listdir(cache)), (69, ["fetch.lock"]))
+            (mirror / name).write_bytes(whole)
+            same(len(distribution.from_maven("4.4").jars), len(JARS))
+
+
+def test_damaged_cache():
+    """A cached release with a cut or missing jar names the folder to delete"""
+    for damage in (lambda jar: jar.write_bytes(b"PK"), Path.unlink):
+        with mirror_and_cache() as (_, cache):
+            distribution.from_maven("4.4")
+            damage(cache / "kafka-4.4.0/kafka-clients-4.4.0.jar")
+            has(str(error_of(distribution.from_maven, "4.4")), "kafka-clients-", f"delete {cache}/kafka-4.4.0,")
+
+
+def jdk_that_fails(folder, words):
+    write_script(folder / "bin/javac", f"#!/bin/sh\necho '{words}'; exit 1\n")
+    write_script(folder / "lib/modules", "")
+    return Jdk(folder, "17")
+
+
+def test_full_cache():
+    """A full cache is named, and neither Maven nor the JDK is blamed"""
+    with mirror_and_cache() as (mirror, cache):
+        full = "No space left on device"
+        write_script(mirror / "mvn", f"#!/bin/sh\necho '[ERROR] Failed'; echo '{full}'; exit 1\n")
+        has(str(error_of(distribution.from_maven, "4.4")), f"the cache {cache} has no space left")
+        has(str(error_of(runtime_for, jdk_that_fails(mirror, full))), f"the cache {cache}/virtual has no space left")
+        silent = jdk_that_fails(mirror, "error while writing")
+        usage = shutil.disk_usage(cache)
+        for free, words in [(0, "has no space left"), (1 << 30, "set JAVA_HOME")]:
+            with mock.patch("shutil.disk_usage", return_value=usage._replace(free=free)):
+                has(str(error_of(runtime_for, silent)), words)
+        same(os.listdir(cache / "virtual"), ["lock"])
+
+
+def test_colon_in_cache():
+    """A cache whose path would split a class path is named"""
+    with mirror_and_cache("a:b") as (mirror, cache):
+        for error in error_of(distribution.from_maven, "4.4"), error_of(runtime_for, jdk_that_fails(mirror, "")):
+            has(str(error), f'the cache {cache} has a ":"', "XDG_CACHE_HOME")
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
