@@ -8,10 +8,10 @@ import zipfile
 from pathlib import Path
 
 from fencepost.rehearse.errors import WrongArgumentError
-from fencepost.rehearse.releases.distribution import Kafka
+from fencepost.rehearse.releases.distribution import Kafka, refuse_separator
 
 
-def _class_files(entry: Path) -> set[str]:
+def _class_files(entry: Path, option: str = "--classpath") -> set[str]:
     if entry.is_dir():
         names = [path.relative_to(entry).as_posix() for path in entry.rglob("*.class")]
     else:
@@ -19,7 +19,7 @@ def _class_files(entry: Path) -> set[str]:
             with zipfile.ZipFile(entry) as jar:
                 names = jar.namelist()
         except (OSError, zipfile.BadZipFile) as error:
-            raise WrongArgumentError(f"--classpath: {entry} is neither a folder nor a jar") from error
+            raise WrongArgumentError(f"{option}: {entry} is neither a folder nor a jar") from error
     return {name for name in names if name.endswith(".class") and not name.endswith("module-info.class")}
 
 
@@ -38,9 +38,10 @@ def replaced_classes(kafka: Kafka) -> dict[str, str]:
     """
     if not kafka.own_classes:
         return {}
-    released = {name for jar in kafka.jars for name in _class_files(jar)}
+    released = {name for jar in kafka.jars for name in _class_files(jar, "--kafka-home")}
     digests: dict[str, str] = {}
     for entry in reversed(kafka.own_classes):
+        refuse_separator("--classpath", entry)
         digests |= _digests(entry, _class_files(entry) & released)
     if not digests:
         raise WrongArgumentError(
