@@ -26,6 +26,7 @@ from pathlib import Path
 from fencepost.rehearse.cluster.cluster import Cluster, hosts_of
 from fencepost.rehearse.cluster.settings import data_folder
 from fencepost.rehearse.errors import RehearsalError, WrongArgumentError
+from fencepost.rehearse.faults.table import needs_mounts
 from fencepost.rehearse.inspection.inspection import Inspection
 from fencepost.rehearse.machines import tools
 from fencepost.rehearse.machines.contract import Machine
@@ -72,7 +73,7 @@ def _check(paths: list[Path], home: Path | None, is_virtual: bool) -> int:
         launch.require_tools(versions)
     elif playable:
         needed = [] if all(map(distribution.is_cached, versions)) else ["mvn"]
-        if any(script.needs_disks for script in playable):
+        if any(needs_mounts(script) for script in playable):
             needed.append("mkfs.ext4")
         tools.require_tools(needed)
         refused = refusals(tools.can_mount_disks(tools.isolating_command()))
@@ -120,7 +121,7 @@ def _play(folder: Path, home: Path | None, own_classes: list[Path]) -> int:
 
 def _play_inside(stage: _Stage) -> None:
     script = stage.script
-    real = RealMachine(script, hosts_of(script), stage.kafka)
+    real = RealMachine(script, hosts_of(script), stage.kafka, needs_mounts(script))
     cluster = stage.start_cluster(with_offsets_topic(script) if script.application else script, real)
     if script.application:
         cluster.boot()
@@ -132,8 +133,8 @@ def _play_inside(stage: _Stage) -> None:
 
 def _play_virtual(stage: _Stage, seed: int, inspects: bool, log_levels: list[LogLevel], keeps_disks: bool) -> None:
     script, jdk = stage.script, find_jdk(installed_homes())
-    on_kafka = json.loads((stage.folder / "script.json").read_bytes()).get("on_kafka", {})
-    log, tears_writes = stage.logs / "jvm.log", on_kafka.get("torn_writes", True)
+    # A rehearsal is compared with the model, whose power loss takes every unsynced write.
+    log, tears_writes = stage.logs / "jvm.log", inspects and script.on_kafka.get("torn_writes", True)
     with launch.launched(jdk, stage.kafka, hosts_of(script), seed, log, log_levels, tears_writes) as virtual:
         with _disks_kept(stage) if keeps_disks else contextlib.nullcontext():
             cluster = stage.start_cluster(script, virtual, f" on a virtual clock, with seed {seed}")

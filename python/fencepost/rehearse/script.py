@@ -203,11 +203,6 @@ class Script:
         return [*self.producers, *self.consumers]
 
     @property
-    def needs_disks(self) -> bool:
-        """Whether each server needs a file system of its own."""
-        return any(step.do in ("power_loss", "fail_disk") for step in self.steps)
-
-    @property
     def processes(self) -> list[str]:
         """The names of all processes that are not clients."""
         return [*([] if self.is_kraft else [ZOOKEEPER]), *(server.name for server in self.servers)]

@@ -15,7 +15,7 @@ from fencepost.rehearse.faults.disks import DiskFaults
 from fencepost.rehearse.faults.links import LinkFaults
 from fencepost.rehearse.faults.operator_requests import Operator
 from fencepost.rehearse.faults.processes import ProcessFaults
-from fencepost.rehearse.script import Step
+from fencepost.rehearse.script import Script, Step
 
 
 class Faults:
@@ -78,3 +78,7 @@ KINDS: Mapping[str, Kind] = {
     "remove_voter": Kind("remove a voter", lambda faults: faults.operator.remove_voter),
     "move_controller": Kind("move the controller", lambda faults: faults.operator.move_controller),
 }
+
+
+def needs_mounts(script: Script) -> bool:
+    return any(KINDS[step.do].needs_mount for step in script.steps)

@@ -50,11 +50,11 @@ class RealMachine(Machine):
     network: Network
     is_virtual = False
 
-    def __init__(self, script: Script, hosts: Sequence[str], kafka: Kafka) -> None:
+    def __init__(self, script: Script, hosts: Sequence[str], kafka: Kafka, needs_disks: bool) -> None:
         self.clock = WallClock()
         self.network = Network(hosts, script.delays_packets)
         self.random = random.Random()
-        self._needs_disks = script.needs_disks
+        self._needs_disks = needs_disks
         if script.clients:
             compile_clients("javac", kafka, Path())
 
