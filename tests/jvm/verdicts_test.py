@@ -23,6 +23,7 @@ CAUGHT_BY = {
     "14417": "clients-survive",
     "14946": "no-fatal-fault",
     "15312": "controller-knows-cluster",
+    "16541": "nothing-impossible",
     "16583": "fencing-follows-life",
     "16814": "nothing-impossible",
     "19233": "group-settles",
