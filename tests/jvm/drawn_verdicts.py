@@ -69,6 +69,9 @@ def draw_scenario(seed: int) -> Json:
         faults.append({"at": f"{at_ms}ms", **fault})
         end_ms = at_ms + 1000 * int(fault.get("for", "0s")[:-1])
         free_from_ms.update(dict.fromkeys(nodes, end_ms + PAUSE_BETWEEN_FAULTS_MS))
+    if dice.random() < 0.3:  # the cluster must recover around a node that stays down
+        faults.append({"at": f"{max(free_from_ms.values())}ms", "crash": dice.choice(["b1", "b2", "b3", "r1"])})
+        free_from_ms[""] = max(free_from_ms.values()) + 1000
     until = f"{max(at_ms + PAUSE_BETWEEN_FAULTS_MS, *free_from_ms.values()) // 1000}s"
     return {"cluster": cluster, "clients": draw_clients(dice, version), "faults": faults, "until": until}
 

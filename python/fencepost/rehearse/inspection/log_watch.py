@@ -15,7 +15,11 @@ _EXCEPTION = re.compile(r'(?:Exception in thread "[^"]*" |Caused by: )?((?:\w+\.
 # Kafka's Scala code logs a fatal error at the level ERROR, so only the words tell it apart.
 _FATAL = re.compile(r"\b[Ff]atal (?:fault|error|exception)\b")
 _REFUSAL = re.compile(r"sent a heartbeat request but received error (\w+)")
-_QUOTE_LENGTH = 200
+_QUOTE_LENGTH = 240
+
+
+def _quote(text: str) -> str:
+    return text if len(text) <= _QUOTE_LENGTH else text[:_QUOTE_LENGTH].rsplit(" ", 1)[0] + " ..."
 
 
 def _entries(lines: list[str]) -> Iterator[list[str]]:
@@ -26,7 +30,7 @@ def _entries(lines: list[str]) -> Iterator[list[str]]:
 
 
 def _exception_in(lines: list[str]) -> str:
-    found = [match[1][:_QUOTE_LENGTH] for match in map(_EXCEPTION.fullmatch, lines) if match]
+    found = [_quote(match[1]) for match in map(_EXCEPTION.fullmatch, lines) if match]
     is_repeated = len(found) < 2 or found[-1].partition(":")[0] in found[0]
     return "".join(found[:1]) if is_repeated else f"{found[0]}, caused by {found[-1]}"
 
@@ -39,9 +43,7 @@ def logged_facts(node: str, lines: list[str]) -> Iterator[Fact]:
         level, message = entry.groups() if entry else ("", "")
         if level in ("ERROR", "FATAL"):
             is_fatal = level == "FATAL" or _FATAL.search(message) is not None
-            yield ErrorLogged(
-                node, time_of_line(first) or 0, message[:_QUOTE_LENGTH].strip(), _exception_in(rest), is_fatal
-            )
+            yield ErrorLogged(node, time_of_line(first) or 0, _quote(message.strip()), _exception_in(rest), is_fatal)
         if refusal := _REFUSAL.search(message):
             yield HeartbeatRefused(node, refusal[1])
 
