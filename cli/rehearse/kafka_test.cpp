@@ -43,8 +43,8 @@ KafkaSuite kafka_suite_for(const RunArguments& run) {
       suite.files.push_back(file);
     }
   }
-  std::ranges::stable_partition(suite.files,
-                                [](const std::string& file) { return !name_of(file).starts_with("bug-"); });
+  std::stable_partition(suite.files.begin(), suite.files.end(),
+                        [](const std::string& file) { return !name_of(file).starts_with("bug-"); });
   if (!later.empty()) {
     suite.left_out = reports::with_broken_lines(
         "left out, because Kafka added their behaviour later: " + reports::joined(later, ", ") + "\n", columns());
