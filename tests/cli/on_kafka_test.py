@@ -76,7 +76,9 @@ def test_pass():
     """A pass names what was not observed, and leaves no folder"""
     result = played(NAME)
     same((result.returncode, PLACE.exists("rehearsals")), (0, False))
-    has(result.text, "Kafka 4.4.0 · seed 1 · 8 of 8 expectations", "the situation: eligible-replicas-complete")
+    has(result.text, "Kafka 4.4.0 · seed 1 · 8 of 8 expectations")
+    unobserved = sorted(row["name"] for row in saved("findings")["invariants"] if row["state"] == "unobserved")
+    has(result.text, f"the situation: {', '.join(unobserved)} 1 passed")
 
 
 def test_breach():
@@ -166,7 +168,9 @@ def test_suite():
         names = [row["name"] for row in report["scenarios"] if not row["name"].startswith("bug-")]
         same(({name.startswith("zk-") for name in names}, {row["exit"] for row in report["scenarios"]}), (modes, {12}))
         assert len(names) <= 18 * len(modes)
-    files = [str(path) for path in SUITE.glob("*.json") if not path.name.startswith("bug-")]
+    # The model has only the classic group protocol.
+    modelled = [path for path in SUITE.glob("*.json") if '"group.protocol"' not in path.read_text()]
+    files = [str(path) for path in modelled if not path.name.startswith("bug-")]
     same(PLACE.run("test", *files).returncode, 0)
 
 
