@@ -263,6 +263,7 @@ constexpr auto kFaults = std::to_array<FaultWord>({
     {"start", sim::FaultKind::start, kNodeFaultKeys, read_who},
     {"pause", sim::FaultKind::pause, kNodeFaultKeys, read_who},
     {"resume", sim::FaultKind::resume, kNodeFaultKeys, read_who},
+    {"expire_session", sim::FaultKind::expire_session, kNodeFaultKeys, read_who},
     {"wipe", sim::FaultKind::wipe, kNodeFaultKeys, read_who},
     {"fail_disk", sim::FaultKind::fail_disk, kDiskFaultKeys, read_disk_fault},
     {"hang_disk", sim::FaultKind::hang_disk, kDiskFaultKeys, read_disk_fault},

@@ -26,6 +26,7 @@ _TIMEOUT_MS = 60_000  # the admin client's default.api.timeout.ms
 _CREATE_TOPICS, _ELECT_LEADERS, _ALTER_CONFIGS, _REASSIGN, _ADD_VOTER, _REMOVE_VOTER = 19, 43, 44, 45, 80, 81
 _METADATA, _OFFSET_FETCH, _BROKER_HEARTBEAT = 3, 9, 63
 _TOPIC_RESOURCE, _SET = 2, 0
+_CLOSE_SESSION = -11  # of ZooKeeper
 _NO_TAGS = b"\0"
 
 
@@ -173,10 +174,29 @@ def remove_voter(server: Connect, node_id: int, directory_id: uuid.UUID) -> int:
 
 def delete_controller_znode(zookeeper: Connect) -> int:
     """Returns ZooKeeper's error code. The layouts are those of zookeeper.jute."""
-    delete, close_session, any_version = 2, -11, -1
+    delete, any_version = 2, -1
     with closing(zookeeper(_TIMEOUT_MS / 1000)) as connection:
         _exchange(connection, _int(0) + _int(0, 8) + _int(OPERATOR_TIMEOUT_MS) + _int(0, 8) + _int(16) + bytes(16))
         response = _exchange(connection, _int(1) + _int(delete) + _text("/controller", 4) + _int(any_version))
-        _exchange(connection, _int(2) + _int(close_session))
+        _exchange(connection, _int(2) + _int(_CLOSE_SESSION))
+    response.take(4 + 8)
+    return response.integer(4)
+
+
+def _session_password(session: int) -> bytes:
+    """ZooKeeperServer.generatePasswd draws it from a java.util.Random, whose seed follows from the session's id."""
+    state, words = (session ^ 0xB3415C00 ^ 0x5DEECE66D) % 2**48, []
+    for _ in range(4):
+        state = (state * 0x5DEECE66D + 0xB) % 2**48
+        words.append((state >> 16).to_bytes(4, "little"))
+    return b"".join(words)
+
+
+def close_session(zookeeper: Connect, session: int) -> int:
+    """Resumes a broker's session and closes it, as Kafka's own tests do. The broker then learns that it has expired."""
+    with closing(zookeeper(_TIMEOUT_MS / 1000)) as connection:
+        identity = session.to_bytes(8, "big") + _int(16) + _session_password(session)
+        _exchange(connection, _int(0) + _int(0, 8) + _int(OPERATOR_TIMEOUT_MS) + identity)
+        response = _exchange(connection, _int(1) + _int(_CLOSE_SESSION))
     response.take(4 + 8)
     return response.integer(4)

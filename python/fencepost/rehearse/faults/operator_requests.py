@@ -9,7 +9,7 @@ from functools import partial
 
 from fencepost.rehearse.cluster import wire
 from fencepost.rehearse.cluster.cluster import Cluster
-from fencepost.rehearse.facts import Row
+from fencepost.rehearse.facts import BrokerRegistered, Row
 from fencepost.rehearse.faults.agenda import Agenda, Effect
 from fencepost.rehearse.script import ZOOKEEPER, Step, split_partition
 
@@ -76,6 +76,17 @@ class Operator:
 
     def move_controller(self, step: Step) -> Effect | None:
         return self._send([Request(step.text, {"what": step.do}, wire.delete_controller_znode, lambda: ZOOKEEPER)])
+
+    def expire_session(self, step: Step) -> Effect | None:
+        """ZooKeeper's log names the session of a broker only when that broker registers."""
+        cluster, requests = self._cluster, []
+        facts = (each.fact for each in cluster.observer.facts)
+        sessions = {cluster.script.name_of(f.broker): f.session for f in facts if isinstance(f, BrokerRegistered)}
+        for name in filter(cluster.state.registered.__contains__, cluster.state.resolve(step.who)):
+            if session := sessions[name]:
+                close = partial(wire.close_session, session=int(session, 16))
+                requests.append(Request(step.text, {"what": step.do, "who": [name]}, close, lambda: ZOOKEEPER))
+        return self._send(requests)
 
     def finish(self) -> None:
         """Notes each request at the time at which a server took it."""

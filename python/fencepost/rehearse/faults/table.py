@@ -77,6 +77,7 @@ KINDS: Mapping[str, Kind] = {
     "add_voter": Kind("add a voter", lambda faults: faults.operator.add_voter),
     "remove_voter": Kind("remove a voter", lambda faults: faults.operator.remove_voter),
     "move_controller": Kind("move the controller", lambda faults: faults.operator.move_controller),
+    "expire_session": Kind("end a ZooKeeper session", lambda faults: faults.operator.expire_session),
 }
 
 
