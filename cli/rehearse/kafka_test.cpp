@@ -73,7 +73,13 @@ KafkaTestResult test_on_kafka(const RehearseArguments& arguments, const std::vec
     if (!options.prints_text || (arguments.run.quiet && is_plain_pass)) return true;
     return print(reports::text_of_scenario(one.tested, is_coloured(arguments.run.colour), columns()));
   };
-  KafkaTestResult result{.exit = play_kafka_cases(cases, arguments, {judge_kafka_play, report})};
+  // Whoever adds a logger wants to read the logs, even after a pass.
+  const auto judge = [&](KafkaCase& one, const scenarios::PlayEvidence& evidence, const std::string& folder) {
+    if (judge_kafka_play(one, evidence, folder)) return true;
+    if (!arguments.logs.empty()) one.kafka.folders.push_back(folder);
+    return !arguments.logs.empty();
+  };
+  KafkaTestResult result{.exit = play_kafka_cases(cases, arguments, {judge, report})};
   for (KafkaCase& one : cases.all) result.scenarios.push_back(std::move(one.tested));
   result.text = suite.left_out + reports::text_of_kafka_totals(result.scenarios, columns());
   return result;

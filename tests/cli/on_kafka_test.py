@@ -419,7 +419,8 @@ def test_run_usage():
 
 
 def test_log():
-    """`test` passes --log on and repeats it, but asks for no disks"""
+    """`test` passes --log on, repeats it and keeps the logs of a pass, but asks for no disks"""
+    has(played(NAME, "--log", "kafka.Kafka$=DEBUG").out, "PASS", "Kafka's logs: ")
     result = played(NAME, "--log", "kafka.Kafka$=DEBUG", findings=breach("isr-complete"))
     has(result.out.split("again: ")[1], "--log 'kafka.Kafka$=DEBUG'")
     same(("--log kafka.Kafka$=DEBUG" in PLACE.read("calls"), "--keep-disks" in PLACE.read("calls")), (True, False))
