@@ -23,6 +23,7 @@ constexpr auto kSuiteRows = std::to_array<SuiteRow>({
     {"bug-refused-isr-change", "3.3.0", {"isr-complete", "acked-record-not-lost"}},
     {"bug-removed-leader", "3.9.0", {"quorum-led"}},
     {"bug-skipped-epoch", "3.3.0", {"isr-complete", "acked-record-not-lost"}},
+    {"consumer-protocol-outlives-coordinator", "4.0.0"},  // KIP-848
     {"eligible-replica-leads", "4.1.0"},
     {"isolated-controller-resigns", "3.7.0"},  // KAFKA-15489
     {"returning-voter-waits", "4.0.0"},
