@@ -153,6 +153,12 @@ def test_request_timeout():
         has(PLACE.read(f"{play['folder']}/logs/{broker}.log"), "due to request timeout")
 
 
+def test_expired_session():
+    """A leader whose session is closed loses its partition at once, and joins the ISR again"""
+    (play,) = agreeing(SCENARIOS.parents[2] / "scenarios/library/leader-without-session.json")
+    same([len(state["isr"]) for state in play["recorded"]["states"]], [3, 2, 3])
+
+
 def test_slow_disks():
     """A follower stays in the ISR with a slow disk, and leaves it while its disk hangs"""
     (play,) = agreeing(SCENARIOS / "other/slow-disks.json")

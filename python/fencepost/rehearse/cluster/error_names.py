@@ -38,4 +38,5 @@ GROUP_DELETION_FAILED STREAMS_TOPOLOGY_DESCRIPTION_UPDATE_FAILED CONTROLLER_ID_N
 
 def error_name(code: int) -> str:
     names = dict(enumerate(_FROM_MINUS_ONE.split(), start=-1))
+    names.update({-101: "ZooKeeper's NONODE", -112: "ZooKeeper's SESSIONEXPIRED"})
     return names.get(code, f"error code {code}")
