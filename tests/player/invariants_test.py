@@ -8,6 +8,7 @@ from saved_looks import GROUP, KRAFT, ZOOKEEPER, broken, conditions, judge_after
 
 import tap
 from fencepost.rehearse import facts
+from fencepost.rehearse.inspection.log_watch import logged_resets
 from fencepost.rehearse.invariants import deadlines, looks
 from fencepost.rehearse.invariants.duties import Duty, DutyClock
 from fencepost.rehearse.invariants.judge import names_for
@@ -63,6 +64,7 @@ KRAFT_EDITS = {
     "no-duplicate": [log("b1", appended=[NEW, [OFFSET + 2, EPOCH, "0:999"]]), ACK],
     "committed-reads": [log("b1", appended=[NEW]), read(OFFSET + 1, "0:999")],
     "repeatable-reads": [read(0, CONTENT)],
+    "reads-without-gaps": [read(OFFSET + 2, "0:999")],
     "nothing-impossible": [looks.Exited("b2", 1)],
     "no-fatal-fault": [looks.ErrorLogged("c1", 0, "Encountered fatal fault", is_fatal=True)],
     "clients-survive": [looks.ClientFailed("p1", "KafkaException", "Unexpected error in InitProducerIdResponse")],
@@ -111,6 +113,16 @@ def test_checkpoint():
     appended = log("b1", appended=[NEW])
     assert "isr-complete" not in broken(KRAFT, appended)
     assert "isr-complete" in broken(KRAFT, appended, looks.Checkpoint("b1", "t-0", OFFSET + 2))
+
+
+def test_reset():
+    """A consumer may jump once after each reset that it has logged, and after a restart"""
+    line = "[2026-01-01 00:00:01,000] INFO [Consumer clientId=r1, groupId=null] {} for partition t-0 at 7 (Logger)"
+    for words in ("Resetting offset", "Truncation detected"):
+        reset = list(logged_resets([line.format(words)]))
+        assert "reads-without-gaps" not in broken(KRAFT, reset, read(OFFSET, CONTENT))
+        assert "reads-without-gaps" in broken(KRAFT, reset, read(OFFSET, CONTENT), read(OFFSET, CONTENT))
+    assert "reads-without-gaps" not in broken(KRAFT, looks.ProcessStarted("r1"), read(OFFSET, CONTENT))
 
 
 def test_views():

@@ -31,7 +31,7 @@ class Inspection:
         """The cluster has not booted yet."""
         self._cluster, self._script, self._logs = cluster, cluster.script, logs
         self._judge, self._disks = Judge(cluster.script), DiskWatch(cluster.script)
-        self._errors = LogWatch(cluster.script.processes, logs)
+        self._errors = LogWatch(cluster.script, logs)
         self._survey = survey.Survey(cluster, self._judge.stored)
         self._workloads = workloads_of(cluster.script)
         self._outputs = {name: GrowingFile(output_of(logs, name)) for name in self._workloads}

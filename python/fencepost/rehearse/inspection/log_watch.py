@@ -1,4 +1,4 @@
-"""Reports the errors that the servers log."""
+"""Reports the errors that the servers log, and the resets that the consumers log."""
 
 from __future__ import annotations
 
@@ -7,14 +7,17 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from fencepost.rehearse.facts import Fact
-from fencepost.rehearse.invariants.looks import ErrorLogged, HeartbeatRefused
+from fencepost.rehearse.invariants.looks import ErrorLogged, HeartbeatRefused, PositionReset
 from fencepost.rehearse.kafka_files.text_log import GrowingFile, time_of_line
+from fencepost.rehearse.script import Script
+from fencepost.rehearse.workloads.clients import hosts_of_clients
 
 _ENTRY = re.compile(r"\[[^]]*\] (\w+) (.*?)(?: \([\w.$]+\))?")
 _EXCEPTION = re.compile(r'(?:Exception in thread "[^"]*" |Caused by: )?((?:\w+\.)+[\w$]*(?:Exception|Error)\b.*)')
 # Kafka's Scala code logs a fatal error at the level ERROR, so only the words tell it apart.
 _FATAL = re.compile(r"\b[Ff]atal (?:fault|error|exception)\b")
 _REFUSAL = re.compile(r"sent a heartbeat request but received error (\w+)")
+_RESET = re.compile(r"clientId=([^,\]]+).*\] (?:Resetting offset|Truncation detected) for partition (\S+)")
 _QUOTE_LENGTH = 240
 
 
@@ -48,11 +51,22 @@ def logged_facts(node: str, lines: list[str]) -> Iterator[Fact]:
             yield HeartbeatRefused(node, refusal[1])
 
 
+def logged_resets(lines: list[str]) -> Iterator[Fact]:
+    for line in lines:
+        if " INFO " in line and (found := _RESET.search(line)):
+            yield PositionReset(found[1], found[2])
+
+
 class LogWatch:
-    def __init__(self, nodes: list[str], logs: Path) -> None:
-        self._files = {node: GrowingFile(logs / f"{node}.log") for node in nodes}
+    def __init__(self, script: Script, logs: Path) -> None:
+        self._files = {node: GrowingFile(logs / f"{node}.log") for node in script.processes}
+        hosts = hosts_of_clients(script)
+        reading = dict.fromkeys(hosts[consumer.name] for consumer in script.consumers)
+        self._client_files = [GrowingFile(logs / f"{host}.log") for host in reading]
         self._folder = f"{Path.cwd()}/"  # it differs between two plays, and is gone afterwards
 
     def changes(self) -> Iterator[Fact]:
         for node, file in self._files.items():
             yield from logged_facts(node, [line.replace(self._folder, "") for line in file.new_lines()])
+        for file in self._client_files:
+            yield from logged_resets(file.new_lines())

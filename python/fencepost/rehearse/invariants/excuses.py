@@ -83,6 +83,12 @@ class Excuses:
         own = (taken.cause for taken in partition.lost[node].values() if taken.offset == offset)
         return next(own, partition.abandoned_offsets.get(offset))
 
+    def for_offset(self, name: str, offset: int) -> str | None:
+        """Why some replica may have no record at that offset."""
+        partition = self._partitions[name]
+        causes = (taken.cause for lost in partition.lost.values() for taken in lost.values() if taken.offset == offset)
+        return next(causes, partition.abandoned_offsets.get(offset))
+
     def last_abandoned_offset(self, name: str) -> int:
         """-1: the partition has abandoned nothing."""
         return max(self._partitions[name].abandoned_offsets, default=-1)

@@ -10,6 +10,7 @@ from fencepost.rehearse.invariants import (
     controller,
     leaders,
     log_shape,
+    positions,
     processes,
     quorum,
     records,
@@ -28,9 +29,8 @@ _OF_METADATA = {*quorum.NAMES, *log_shape.KRAFT_NAMES, *controller.NAMES}
 
 
 def names_for(is_kraft: bool) -> list[str]:
-    common = [
-        name for each in (leaders, log_shape, records, recovery, views, client_duties, processes) for name in each.NAMES
-    ]
+    checks = (leaders, log_shape, records, positions, recovery, views, client_duties, processes)
+    common = [name for each in checks for name in each.NAMES]
     if not is_kraft:
         return [*controller.NAMES, *recovery.ZOOKEEPER_NAMES, *common]
     of_kraft = [*leaders.KRAFT_NAMES, *log_shape.KRAFT_NAMES, *records.KRAFT_NAMES, *recovery.KRAFT_NAMES]
@@ -52,6 +52,7 @@ class Judge:
         self._leaders = leaders.LeaderCheck(stored, excuses, findings)
         self._shape = log_shape.LogShapeCheck(stored, excuses, findings)
         self._records = records.RecordCheck(stored, excuses, findings)
+        self._positions = positions.PositionCheck(excuses, findings)
 
     def look(self, look: Look) -> None:
         for unknown in (fact for fact in look.facts if isinstance(fact, UnknownRecord)):
@@ -68,8 +69,10 @@ class Judge:
             self.blindness = "the quorum has lost committed metadata"
             return
         # The leaders come before the records, because an unclean election excuses the loss in the same look.
-        for check in (self._leaders, self._shape, self._records, self.recovery, self._views, self.clients):
+        for check in (self._leaders, self._shape, self._records, self._positions):
             check.check(look.facts)
+        for duties in (self.recovery, self._views, self.clients):
+            duties.check(look.facts)
         for end in (fact for fact in look.facts if isinstance(fact, End)):
             self._finish(end.overdue)
 

@@ -168,6 +168,14 @@ class Read(NodeFact):
 
 
 @dataclass(frozen=True)
+class PositionReset(NodeFact):
+    """The consumer has logged that it leaves its position."""
+
+    kind = "position_reset"
+    partition: str
+
+
+@dataclass(frozen=True)
 class Owns(NodeFact):
     """A rebalance has left these partitions to a member of a group."""
 
