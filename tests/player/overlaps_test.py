@@ -58,9 +58,9 @@ def script_of(faults, node="b1"):
     return dataclasses.replace(SCRIPT, steps=steps, until_ms=40_000)
 
 
-def play(script, facts=()):
+def play(script, facts=(), on_poll=None):
     cluster = mock.Mock(script=script, servers=Machine())
-    cluster.observer.facts = facts
+    cluster.observer.facts, cluster.observer.on_poll = facts, on_poll
     cluster.observer.exits = cluster.clients.inject.return_value = []
     cluster.clients.have_failed.return_value = False
     cluster.state.resolve.return_value = ["b1"]
@@ -96,6 +96,13 @@ def test_triggered_too_late():
         step = Step("crash", "crash b1", when=FactPattern("topic_created", {}), after_ms=after_ms)
         played = play(dataclasses.replace(script_of([]), steps=[step]), [fact])
         same((len(played.faults), played.deviations), (rows, deviations))
+
+
+def test_end_after_until():
+    """An inspection, which counts the time after "until", still ends a fault in that time, but begins none"""
+    script = dataclasses.replace(script_of([("pause", 30, 12), ("crash", 43, None)]), settling_ms=5_000)
+    same([row["what"] for row in play(script).faults], ["pause"])
+    same([row["what"] for row in play(script, on_poll=print).faults], ["pause", "resume"])
 
 
 def test_refusals():

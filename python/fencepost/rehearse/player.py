@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from functools import partial
@@ -47,8 +48,10 @@ class Player:
         self._script, self._servers, self._state = cluster.script, cluster.servers, cluster.state
         self._clock = cluster.machine.clock
         self.zero = round(self._clock.time() + _LEAD, 3)
-        # A fault that began a little late still ends.
-        self.agenda = Agenda(self._clock, self.zero, self._script.until + _LEAD, progress)
+        self._last_step = self._script.until + _LEAD  # a fault that began a little late still ends
+        # An inspection goes on after "until" and counts the harms of that time, so each fault must end when it is due.
+        self._is_inspected = cluster.observer.on_poll is not None
+        self.agenda = Agenda(self._clock, self.zero, math.inf if self._is_inspected else self._last_step, progress)
         self.faults = Faults(cluster, self.agenda)
         self._triggers = [Trigger(step) for step in self._script.steps if step.at_ms is None]
         self._facts_seen = 0
@@ -68,7 +71,7 @@ class Player:
         """Returns the time at which the play has ended. The cluster still runs."""
         self._cluster.clients.begin(self.zero)
         for step in self._script.steps:
-            if step.at_ms is not None:
+            if step.at_ms is not None and step.at_ms / 1000 <= self._last_step:
                 self.agenda.plan(step.at_ms / 1000, step.text, partial(self._apply, step))
         return self.play_on(self._script.end, ends_early)
 
@@ -86,7 +89,7 @@ class Player:
     def _await_change(self, latest: float) -> None:
         before = self.agenda.now()
         is_urgent = any(trigger.fired < trigger.step.times for trigger in self._triggers)
-        if self._cluster.observer.on_poll is not None:
+        if self._is_inspected:
             if self._looks_paid < before + _LOOKS_IN_BURST * _LOOK_INTERVAL:
                 self._looks_paid = max(self._looks_paid, before) + _LOOK_INTERVAL
                 is_urgent = True
@@ -106,9 +109,9 @@ class Player:
         for trigger in self._triggers:
             is_first = trigger.fired == 0
             firings = trigger.firings(facts, self._state, self.zero, self.agenda.now())
-            if is_first and firings and min(firings) > self.agenda.last_step:
+            if is_first and firings and min(firings) > self._last_step:
                 self.agenda.deviate("late-trigger", f'"{trigger.step.text}" became due only after "until"')
-            for due in firings:
+            for due in (each for each in firings if each <= self._last_step):
                 self.agenda.plan(due, trigger.step.text, partial(self._apply, trigger.step))
         self.faults.processes.plan_postponed_starts()
         for disk in self._servers.disks.values():
@@ -153,6 +156,8 @@ class Player:
         # Kafka may exit by itself, and the model does so too. A signal comes from elsewhere.
         for ended in (each for each in observer.exits if each.code < 0 and not (each.was_told_to or each.has_halted)):
             agenda.deviate("outside-signal", f"signal {-ended.code} from outside the rehearsal ended {ended.name}")
+        for row in (each for each in agenda.rows if self._is_inspected and (each.get("until") or 0) > until + _LEAD):
+            row["until"] = None
         return Play(
             self.zero,
             until,

@@ -40,9 +40,9 @@ class Effect:
 class Agenda:
     """Times are seconds from the scenario's 0."""
 
-    def __init__(self, clock: Clock, zero: float, last_step: float, progress: Progress) -> None:
-        """`zero` is in wall-clock seconds. Nothing is planned after `last_step`."""
-        self.zero, self.last_step = zero, last_step
+    def __init__(self, clock: Clock, zero: float, latest: float, progress: Progress) -> None:
+        """`zero` is in wall-clock seconds. Nothing is planned after `latest`."""
+        self.zero, self._latest = zero, latest
         self.rows: list[Row] = []  # of a recording's "faults"
         self.deviations: list[Deviation] = []
         self._clock, self._progress = clock, progress
@@ -56,7 +56,7 @@ class Agenda:
         return self._heap[0][0] if self._heap else math.inf
 
     def plan(self, due: float, text: str, action: Action) -> None:
-        if due <= self.last_step:
+        if due <= self._latest:
             heapq.heappush(self._heap, (due, next(self._order), text, action))
 
     def perform_next(self) -> None:
@@ -79,7 +79,7 @@ class Agenda:
     def end_of(self, for_ms: int) -> float | None:
         """The member "until" of a fault that begins now. None: the fault outlasts the play."""
         end = round(self.now() + for_ms / 1000, 3)
-        return end if end <= self.last_step else None
+        return end if end <= self._latest else None
 
     def deviate(self, code: str, what: str, cure: str = "change the faults or the end") -> None:
         self.deviations.append(Deviation(code, what, cure))
