@@ -28,8 +28,8 @@ Path(PLACE.path(PLACE.write("player", FAKE_PLAYER))).chmod(0o755)
 PLACE.env.update(FENCEPOST_PYTHON=PLACE.path("player"), PLAY=PLACE.path("play"))
 
 
-def saved(name):
-    with tarfile.open(f"{ROOT}/tests/player/inspected/{NAME}.tar.xz") as files:
+def saved(name, play=NAME):
+    with tarfile.open(f"{ROOT}/tests/player/inspected/{play}.tar.xz") as files:
         return json.load(files.extractfile(f"{name}.json"))
 
 
@@ -367,6 +367,27 @@ def test_run():
     same(len({call.split(" /")[0] for call in PLACE.read("calls").splitlines()}), 1)
     assert "FAULT" not in ran(NAME, "-q").out
     has(ran(NAME, "-v").text, "not observed")
+
+
+def test_run_group():
+    """`run` gives a group's reads to the group, and does not guess the partitions of a repeated read"""
+    name = "group-outlives-coordinator"
+    recording = saved("recording", name)
+    recording["readers"]["r1"]["checked"]["repeated"] = 5
+    total = sum(reader["read"] for reader in recording["readers"].values())
+    text = ran(name, recording=recording, findings=saved("findings", name)).text
+    has(text, f"Group g reads {total} records", "with 5 read twice")
+    assert not any(words in text for words in ("r1 reads", "r2 reads", "of t-0 and t-1 again"))
+
+
+def test_run_resignations():
+    """The timeline has the resignation of a controller, but not that of a broker that only stops"""
+    name = "zk-leader-fails-over"
+    recording = saved("recording", name)
+    for node in ("b2", "b3"):
+        recording["node_facts"].append({"t": 37, "node": node, "fact": "controller_resigned", "broker": int(node[1])})
+    text = ran(name, recording=recording, findings=saved("findings", name)).text
+    same(("b2 resigns as controller" in text, "b3 resigns" in text, "b2 b3 resign" in text), (True, False, False))
 
 
 def test_run_verdicts():

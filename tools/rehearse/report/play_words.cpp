@@ -46,8 +46,16 @@ std::string leaders_line(const std::vector<sim::Leadership>& states, const model
   return joined(parts, " → ") + (states.size() == 1 ? " throughout" : "");
 }
 
-std::string reads_line(const sim::ClientOutcome& consumer, const model::ClusterConfig& config) {
-  std::string text = config.name_of(consumer.client) + " reads " + counted(consumer.read, "record");
+// The first member of a group has the ages and the harms of all members.
+std::string reads_line(sim::ClientOutcome consumer, const sim::ObservedOutcome& outcome,
+                       const model::ClusterConfig& config) {
+  const std::vector<model::NodeId> members = config.members_with(consumer.client);
+  for (const sim::ClientOutcome& other : outcome.clients) {
+    if (other.client != consumer.client && model::is_among(members, other.client)) consumer.read += other.read;
+  }
+  const std::string reader =
+      members.size() > 1 ? "group " + config.consumer(consumer.client).group_id : config.name_of(consumer.client);
+  std::string text = reader + " reads " + counted(consumer.read, "record");
   if (consumer.slowest) text += ", at most " + tenths(model::milliseconds(*consumer.slowest)) + " old";
   if (!consumer.checked || consumer.read == 0) return text;
   const sim::CheckedReads& checked = *consumer.checked;
@@ -162,17 +170,26 @@ std::vector<std::string> client_lines(const sim::ObservedOutcome& outcome, const
   std::int64_t consumers = 0;
   if (!config.producers.empty()) lines.push_back(records_line(sim::totals_of(outcome)));
   for (const sim::ClientOutcome& client : outcome.clients) {
-    if (config.is_consumer(client.client) && (is_verbose || ++consumers <= kConsumersShown))
-      lines.push_back(reads_line(client, config));
+    if (!config.is_consumer(client.client) || config.members_with(client.client).front() != client.client) continue;
+    if (is_verbose || ++consumers <= kConsumersShown) lines.push_back(reads_line(client, outcome, config));
   }
   if (consumers > kConsumersShown) lines.push_back("and " + counted(consumers - kConsumersShown, "more consumer"));
   return lines;
 }
 
+std::vector<std::string> recorded_harm_lines(const model::ClusterConfig& config, std::vector<sim::Episode> episodes) {
+  // A recording counts these for a whole topic, so a sentence would name partitions that had no harm.
+  std::erase_if(episodes, [](const sim::Episode& one) {
+    return (one.kind == sim::EpisodeKind::records_skipped || one.kind == sim::EpisodeKind::records_read_again) &&
+           one.partitions.size() > 1;
+  });
+  return harm_lines(config, episodes);
+}
+
 std::vector<std::string> outcome_lines(const sim::ObservedOutcome& outcome, const std::vector<sim::Episode>& episodes,
                                        const model::ClusterConfig& config, bool is_verbose) {
   std::vector<std::string> lines = client_lines(outcome, config, is_verbose);
-  for (std::string& line : harm_lines(config, episodes)) lines.push_back(std::move(line));
+  for (std::string& line : recorded_harm_lines(config, episodes)) lines.push_back(std::move(line));
   if (outcome.controllers.size() > 1) lines.push_back(controllers_line(outcome.controllers, config));
   add_partition_lines(outcome, config, is_verbose ? SIZE_MAX : 2, lines);
   if (lines.empty()) lines.emplace_back("there is no partition and no client");

@@ -65,9 +65,12 @@ void add_recording(const sim::Recording& recording, bool is_verbose, PlayedRun& 
   const sim::Harms& harms = run.tested.summary.worst.impact.harms;
   std::erase_if(episodes,
                 [&](const sim::Episode& one) { return harms[static_cast<std::size_t>(one.kind)].value == 0; });
-  run.answer = harm_lines(config, episodes);
+  run.answer = recorded_harm_lines(config, episodes);
   std::vector<std::string> of_clients = client_lines(outcome, config, is_verbose);
-  if (!config.producers.empty()) of_clients.front() = capitalized(of_clients.front());  // the others begin with a name
+  for (std::string& line : of_clients) {
+    const bool begins_with_name = config.producers.empty() || &line != &of_clients.front();
+    if (!begins_with_name || line.starts_with("group ")) line = capitalized(line);
+  }
   run.answer.insert(run.answer.end(), of_clients.begin(), of_clients.end());
   for (std::string& sentence : run.answer) sentence += '.';
   run.timeline = played_timeline(recording, episodes, is_verbose);

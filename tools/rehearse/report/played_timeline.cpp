@@ -137,6 +137,7 @@ class PlayedTimeline {
         if (fact.fenced) add_registration(fact, *fact.fenced ? "fenced" : "unfenced");
         return;
       case sim::StoryFact::Kind::controller_epoch:
+        open_terms_.emplace_back(fact.t, config_.name_of(fact.node));
         return add_controller(fact, fmt::format("controller, epoch {}", fact.epoch));
       case sim::StoryFact::Kind::leader_change:
         quorum_leaders_.emplace_back(fact.t, fact.node);
@@ -144,7 +145,15 @@ class PlayedTimeline {
     }
   }
 
+  // Every broker logs a resignation when it stops, even if it is not the controller.
+  bool ends_term(const sim::ShownFact& resignation) {
+    const std::string* node = sim::field_of(resignation.fields, "node");
+    const auto is_own = [&](const auto& term) { return term.first <= resignation.t && term.second == *node; };
+    return node != nullptr && std::erase_if(open_terms_, is_own) > 0;
+  }
+
   void add_shown(const sim::ShownFact& fact) {
+    if (fact.name == "controller_resigned" && !ends_term(fact)) return;
     const auto* const row = std::ranges::find(kShownWords, fact.name, &ShownWords::fact);
     if (row == kShownWords.end() || fact.t < 0) return;
     const std::string *node = sim::field_of(fact.fields, "node"), *value = sim::field_of(fact.fields, row->field);
@@ -159,6 +168,7 @@ class PlayedTimeline {
   bool lists_all_;
   std::map<model::PartitionId, std::optional<model::PartitionState>> states_;
   std::vector<std::pair<sim::Millis, model::NodeId>> quorum_leaders_;
+  std::vector<std::pair<sim::Millis, std::string>> open_terms_;  // the elections in ZooKeeper without a resignation
   std::vector<Draft> drafts_;
 };
 
