@@ -99,7 +99,8 @@ class Inspection:
         self._batches_seen += len(committed)
         entries = [entry for batch in committed for entry in entries_of(METADATA_LOG, batch)]
         of_disks = [*self._disks.changes(), *([looks.MetadataCommitted(entries)] if entries else [])]
-        of_servers = [*self._faults(), *of_disks, *(each.fact for each in facts), *self._errors.changes()]
+        errors = self._errors.changes() if self._player else []  # a failed boot explains itself, and decides nothing
+        of_servers = [*self._faults(), *of_disks, *(each.fact for each in facts), *errors]
         self._save_and_judge([*of_servers, *self._answers(), *self._processes(), *self._survey.take_answers()])
         if self._judge.blindness:
             raise RehearsalError(f"{self._judge.blindness}, so the rest of the play cannot be judged")
@@ -141,7 +142,6 @@ class Inspection:
     def _processes(self) -> Iterator[Fact]:
         exits = self._cluster.observer.exits[self._exits_seen :]
         self._exits_seen += len(exits)
-        # The boot explains its own failure.
         yield from (looks.Exited(each.name, each.code) for each in exits if self._player and not each.was_told_to)
         servers, faults = self._cluster.servers, self._player.faults if self._player else None
         conditions = looks.Conditions(

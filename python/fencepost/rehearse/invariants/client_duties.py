@@ -83,14 +83,16 @@ class ClientDuties:
             groups[consumer.config["group.id"]].append(consumer)
         for group, members in groups.items():
             if working := list(filter(self._can_work, members)):
-                has_lost_member = any(each.name in self._interrupted for each in members)
-                deadline = deadlines.for_group(self._script, members, has_lost_member)
-                if any(
-                    not topic.at_boot and topic.name == each.topic for topic in self._script.topics for each in working
-                ):
-                    deadline += deadlines.for_reads(self._script, working[0])
                 complaint = next(self._unrest_of(group, working), "")
-                yield Duty("group-settles", not complaint, working[0].name, complaint, deadline)
+                yield Duty("group-settles", not complaint, working[0].name, complaint, self._group_deadline(members))
+
+    def _group_deadline(self, members: list[Consumer]) -> float:
+        names, late_topics = {each.name for each in members}, {t.name for t in self._script.topics if not t.at_boot}
+        deadline = deadlines.for_group(self._script, members, has_lost_member=bool(names & self._interrupted))
+        deadline += deadlines.of_poll(members) if names & self._failed else 0
+        return deadline + max(
+            (deadlines.for_reads(self._script, m) for m in members if m.topic in late_topics), default=0
+        )
 
     def _unrest_of(self, group: str, members: list[Consumer]) -> Iterator[str]:
         for partition in (

@@ -147,6 +147,11 @@ def for_group(script: Script, members: list[Consumer], has_lost_member: bool) ->
     return waits + _servers(script, "group.initial.rebalance.delay.ms")
 
 
+def of_poll(members: list[Consumer]) -> float:
+    """A member whose application no longer polls keeps its partitions for this long."""
+    return _clients(members, "max.poll.interval.ms")
+
+
 def of_group_heartbeat(script: Script, members: list[Consumer]) -> float:
     """Within this time, each member learns of a rebalance."""
     return max(_clients(members, "heartbeat.interval.ms"), _servers(script, "group.consumer.heartbeat.interval.ms"))

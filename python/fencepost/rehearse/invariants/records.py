@@ -141,7 +141,8 @@ class RecordCheck:
 
     def _check_read(self, consumer: str, partition: str, offset: int, content: str) -> None:
         self._findings.observe("committed-reads")
-        for node, record, excuse in self._lacking(partition, self._stored.partitions[partition].isr, [content]):
+        state = self._stored.partitions.get(partition)
+        for node, record, excuse in self._lacking(partition, state.isr if state else [], [content]):
             what = f"{consumer} reads {record}, which {node} of the ISR lacks"
             self._findings.loss("committed-reads", partition, node, what, excuse)
         self._committed[partition].setdefault(content, False)
