@@ -97,7 +97,7 @@ TEST_CASE("tables hold a row for everything that the code knows") {
   for (const Json& row : rules["rules"]) names.insert(row["name"].text());
   const Json invariants = Json::parse(reports::json_of_invariants());
   for (const Json& row : invariants["invariants"]) {
-    CHECK_FALSE(row["broken_by"].empty());
+    CHECK(row["only_on_kafka"] == row["broken_by"].empty());  // the model has no defect for those
     for (const Json& defect : row["broken_by"]) CHECK(names.count(defect.text()) == 1);
   }
 }
