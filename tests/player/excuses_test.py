@@ -57,6 +57,8 @@ def test_leader_without_records():
     later = (OFFSET, LEADER_EPOCH + 1, "0:999")
     abandoned = [damage, leads, truncations, written(later), ack("0:999"), looks.Read("r1", "t-0", OFFSET, "0:999")]
     same(lost(*abandoned), set())
+    reports = judged(KRAFT, power_loss("b3", log("b3", removed=[0])), *abandoned).reports.values()
+    assert any(what.startswith("b1 leads without") and what.endswith("power loss of b1") for _, what in reports)
     same(lost(*abandoned, log("b2", removed=[OFFSET])), {"isr-complete"})
     retry = [written((OFFSET + 1, LEADER_EPOCH + 1, CONTENT), "b1"), ack(CONTENT)]
     same(lost(*abandoned, *retry), set())

@@ -46,6 +46,7 @@ class Findings:
         if excuse is None:
             self.breach(name, node, what, log)
             return
-        self.report(log, f"{what}, after {excuse}")
+        # An earlier, harmless fault must not stand in for the one that has lost an acknowledged record.
+        self.report(f"{log} {excuse}" if name == "acked-record-not-lost" else log, f"{what}, after {excuse}")
         if self.states[name] != "broken":
             self.states[name] = "excused"
