@@ -111,8 +111,12 @@ void warn_of_unobservable(const KafkaCase& one) {
 }
 
 std::string kafka_script(const KafkaCase& one, std::uint64_t nth_play) {
-  sim::Plan plan = sim::stopped_at_end(plan_of_play(one, nth_play));
-  for (sim::Fault& fault : plan.faults) fault.window.reset();
+  const sim::Plan drawn = plan_of_play(one, nth_play);
+  sim::Plan plan = sim::stopped_at_end(drawn);
+  for (std::size_t i = 0; i < plan.faults.size(); ++i) {
+    plan.faults[i].window.reset();
+    plan.faults[i].lasts = drawn.faults[i].lasts;  // the play goes on after "until", so a later end still counts
+  }
   return scenarios::script_of(play_name(one.path), plan, scenarios::played_scenario(plan, one.origin, one.settings))
       .text;
 }

@@ -439,6 +439,12 @@ def test_run_usage():
         has(result.err, "--on-kafka")
 
 
+def test_end_after_until():
+    """The script keeps the end of a fault that outlasts the scenario, because the harms include the recovery"""
+    played(changed(faults=[{"at": "3s", "pause": "b1", "for": "10m"}], expect=[]))
+    same([step.get("for_ms") for step in json.loads(PLACE.read("script.json"))["steps"]], [600_000])
+
+
 def test_log():
     """`test` passes --log on, repeats it and keeps the logs of a pass, but asks for no disks"""
     has(played(NAME, "--log", "kafka.Kafka$=DEBUG").out, "PASS", "Kafka's logs: ")
