@@ -54,6 +54,7 @@ def test_leader_without_records():
     damage, truncations = power_loss("b1", log("b1", removed=[OFFSET])), [log(n, removed=[OFFSET]) for n in BROKERS[1:]]
     leads = [state(leader=1), facts.BecameLeader("b1", "t-0", LEADER_EPOCH + 1)]
     same(lost(damage, truncations), {"isr-complete"})
+    same(judged(KRAFT, [*damage, conditions(down="b1")]).states["acked-record-not-lost"], "held")
     later = (OFFSET, LEADER_EPOCH + 1, "0:999")
     abandoned = [damage, leads, truncations, written(later), ack("0:999"), looks.Read("r1", "t-0", OFFSET, "0:999")]
     same(lost(*abandoned), set())

@@ -101,6 +101,8 @@ class RecordCheck:
             if contents and nodes:
                 self._findings.observe(name)
             for node, record, excuse in self._lacking(partition, nodes, contents):
+                if excuse and name == "acked-record-not-lost" and node not in self._stored.awake:
+                    continue  # the fault has also ended this leader, and its successor may have the record
                 self._findings.loss(name, partition, node, sentence.format(node, record), excuse)
 
     def _commit(self, partition: str, contents: list[str]) -> None:
