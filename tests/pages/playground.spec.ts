@@ -226,7 +226,7 @@ test('the menus restart the run, say so, and keep the comments of the text', asy
   await expect(curtain(page)).toContainText(/The run restarted.*acks=all/);
   const { path, text } = await save(page);
   expect(text).toMatch(/^\/\/ my note\n/);
-  expect(fencepost('run', path).stdout).toMatch(/kraft mode, Kafka 4\.0.*acks=all/s);
+  expect(fencepost('run', path).stdout).toMatch(/Kafka 4\.0, KRaft.*acks=all/s);
 });
 
 test('"Why?" explains an event that is no line of the story, in the lanes', async ({ page }) => {
