@@ -145,9 +145,9 @@ def _require_leaders(script: Script, stored: list[Row], believed: list[Row]) -> 
                 raise RehearsalError(f"{leader}.log has no known line that says that {leader} leads {partition}")
 
 
-def _facts_of(script: Script, play: Play, logs: Path) -> tuple[list[Row], list[Row]]:
+def _facts_of(script: Script, play: Play, logs: Path, metadata: list[Timed]) -> tuple[list[Row], list[Row]]:
     """Returns the facts of the metadata, and the facts that the nodes have logged."""
-    stored = _within_play([each.row() for each in _metadata_facts(script, logs)], play)
+    stored = _within_play([each.row() for each in metadata], play)
     logged = [f.row() for each in script.servers for f in node_facts(each.name, _lines(logs / f"{each.name}.log"))]
     believed = _within_play(sorted([*logged, *play.stops], key=lambda fact: fact["t"]), play)
     return stored, [fact for fact in believed if not _is_halt_at_start(fact, play)]
@@ -155,16 +155,17 @@ def _facts_of(script: Script, play: Play, logs: Path) -> tuple[list[Row], list[R
 
 def overload_of(script: Script, play: Play, logs: Path) -> list[str]:
     """Returns the signs of overload that the servers show, for a play without a recording."""
-    stored, believed = _facts_of(script, play, logs)
+    stored, believed = _facts_of(script, play, logs, _metadata_facts(script, logs))
     environment = {**_environment(script, play, stored, believed), "first_ack": {}}
     return signs_of_overload(script, play.faults, environment, stored)
 
 
 def make_recording(script: Script, release: str, play: Play, logs: Path) -> dict[str, Any]:
-    stored, believed = _facts_of(script, play, logs)
+    metadata = _metadata_facts(script, logs)
+    stored, believed = _facts_of(script, play, logs, metadata)
     _require_leaders(script, stored, believed)
     state = State(script)
-    for each in _metadata_facts(script, logs):
+    for each in metadata:
         if round(each.t - play.zero, 3) <= play.end:
             state.apply(each.fact)
     final_logs = _final_logs(script, play, state, logs)
