@@ -54,23 +54,26 @@ class QuorumCheck:
                 self._check_change(fact, damage.get(fact.node))
 
     def _check_change(self, change: LogChanged, damage: DiskDamaged | None) -> None:
-        node, removed = change.node, self._stored.logs[change.node, METADATA_LOG].removed
-        if damage is None:
-            self._check_truncation(node)
-            self._last_appends[node] = {offset for offset, _, _ in change.appended} or self._last_appends.get(
-                node, set()
-            )
-        for offset, entry in removed.items() if damage else []:
+        if damage is not None:
+            self._check_damage(damage)
+        else:
+            self._check_truncation(change.node)
+            if change.appended:
+                self._last_appends[change.node] = {offset for offset, _, _ in change.appended}
+        for offset, epoch, content in change.appended:
+            self._forgotten[change.node].pop((offset, Entry(epoch, content)), None)
+
+    def _check_damage(self, damage: DiskDamaged) -> None:
+        node = damage.node
+        for offset, entry in self._stored.logs[node, METADATA_LOG].removed.items():
             # A voter syncs each write before it makes the next one, and an observer need not sync. A look can see a
             # record before its sync, and then wrongly takes the record for committed.
             may_be_unsynced = node in self._slowed or offset in self._last_appends.get(node, ())
-            if damage and (damage.is_replaced or may_be_unsynced or node not in self._stored.voters):
+            if damage.is_replaced or may_be_unsynced or node not in self._stored.voters:
                 self._forgotten[node][offset, entry] = f"{damage.cause} of {node}"
-            elif damage and self._is_committed(offset, entry):
+            elif self._is_committed(offset, entry):
                 what = f"{damage.cause} takes the committed metadata record at offset {offset} from the voter {node}"
                 self._findings.breach("committed-metadata-stays", node, what)
-        for offset, epoch, content in change.appended:
-            self._forgotten[node].pop((offset, Entry(epoch, content)), None)
 
     def _is_committed(self, offset: int, entry: Entry) -> bool:
         return offset in self._committed and self._committed[offset][0] == entry
