@@ -228,7 +228,8 @@ Value time_value(model::Duration time) {
 }
 
 std::optional<sim::Plan> plan_of_tree(const Value& scenario) {
-  return load_scenario("found.json", json_of(scenario), {.mode = "", .version = "", .takes_session = true}).value;
+  const LoadOptions options{.mode = "", .version = "", .takes_session = true, .is_for_kafka = true};
+  return load_scenario("found.json", json_of(scenario), options).value;
 }
 
 Value strings_value(const std::vector<std::string>& texts) {
@@ -275,7 +276,7 @@ void write_options(const sim::Plan& plan, const LoadOptions& options, Value& sce
 std::string file_text(Value scenario, const std::string& title, const std::string& story) {
   constexpr auto kOrder =
       std::to_array<std::string_view>({"$schema", "title", "story", "note", "cluster", "defects", "clients", "faults",
-                                       "until", "seed", "check_timeouts", "expect", "exposes", "pins"});
+                                       "until", "seed", "check_timeouts", "on_kafka", "expect", "exposes", "pins"});
   member_in(scenario, "$schema") = string_value(std::string(kSchemaFile));
   member_in(scenario, "title") = string_value(title);
   member_in(scenario, "story") = string_value(story.substr(0, kStringBytesMax));
