@@ -6,6 +6,8 @@ import fencepost.machine.VirtualProcess;
 import fencepost.network.Endpoint;
 import fencepost.network.Link;
 import fencepost.network.Network;
+import fencepost.scheduler.LockDelays;
+import fencepost.scheduler.Scheduler;
 import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -20,12 +22,14 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** The commands of the driver. Hosts are IP addresses, and the caller chooses the ids. Time passes only in "run". */
 final class Commands {
   // As Python's subprocess reports a JVM's end by SIGKILL and by SIGTERM
   private static final int KILLED = -9;
   private static final int TERMINATED = 143;
+  private static final Pattern SPACE = Pattern.compile("\\s"); // would end a notice
 
   private final Machine machine;
   private final Network network;
@@ -44,7 +48,9 @@ final class Commands {
   void execute(Words words) throws IOException {
     String subject = words.text();
     switch (subject) {
-      case "run" -> notices.await(words.number(), words.flag());
+      case "run" -> run(words.number(), words.flag());
+      case "locks" -> onLocks(machine.scheduler(), words.text(), words);
+      case "count" -> notices.add("switches", "", machine.scheduler().switches());
       case "describe" -> {
         notices.add("fingerprint", "", machine.scheduler().fingerprint());
         notices.add("slowness", "", machine.scheduler().slowness());
@@ -55,6 +61,22 @@ final class Commands {
       case "link" -> onLink(network.link(words.address(), words.address()), words.text(), words);
       case "disk" -> onDisk(machine.disk(words.address()), words.text(), words);
       default -> throw new IllegalArgumentException(subject);
+    }
+  }
+
+  private void run(long timeout, boolean endsAtWrite) {
+    notices.await(timeout, endsAtWrite);
+    for (Disk disk : machine.disks()) {
+      for (Path path : disk.takeChanges()) notices.add("changed", "", SPACE.matcher(path + ":").replaceAll("?"));
+    }
+  }
+
+  /** "watch PREFIX..." learns which locks are common, and "delay" begins the delays. */
+  private static void onLocks(Scheduler scheduler, String verb, Words words) {
+    switch (verb) {
+      case "watch" -> scheduler.setLockDelays(new LockDelays(List.of(words.rest()), scheduler.newRandom()));
+      case "delay" -> scheduler.lockDelays().begin();
+      default -> throw new IllegalArgumentException(verb);
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.Map;
 import jdk.internal.org.objectweb.asm.ClassReader;
 import jdk.internal.org.objectweb.asm.Handle;
 import jdk.internal.org.objectweb.asm.Opcodes;
+import jdk.internal.org.objectweb.asm.Type;
 import jdk.internal.org.objectweb.asm.tree.AbstractInsnNode;
 import jdk.internal.org.objectweb.asm.tree.ClassNode;
 import jdk.internal.org.objectweb.asm.tree.InvokeDynamicInsnNode;
@@ -44,7 +45,10 @@ final class CallRewriter {
   /** Returns null unless the instruction is a call that a hook replaces. */
   HookTable.Row hookOf(AbstractInsnNode instruction) {
     if (!(instruction instanceof MethodInsnNode call)) return null;
-    return hookOf(call.owner, call.name, call.desc, call.getOpcode() == Opcodes.INVOKESTATIC);
+    HookTable.Row row = hookOf(call.owner, call.name, call.desc, call.getOpcode() == Opcodes.INVOKESTATIC);
+    // The hook of a lock makes a virtual call, which would lead from super.lock() back to the subclass.
+    boolean isOfLock = row != null && row.owner().startsWith("java/util/concurrent/locks/");
+    return isOfLock && call.getOpcode() == Opcodes.INVOKESPECIAL ? null : row;
   }
 
   private HookTable.Row hookOf(String owner, String name, String descriptor, boolean isStatic) {
@@ -63,7 +67,8 @@ final class CallRewriter {
     dynamic.bsmArgs[1] = row.hook();
     // A bound receiver, as in lock::notify, becomes an argument, whose type must be exactly the hook's.
     if (!dynamic.desc.startsWith("()")) {
-      dynamic.desc = "(L" + row.owner() + ";" + dynamic.desc.substring(dynamic.desc.indexOf(')'));
+      Type receiver = Type.getArgumentTypes(row.hook().getDesc())[0];
+      dynamic.desc = "(" + receiver + dynamic.desc.substring(dynamic.desc.indexOf(')'));
     }
     return true;
   }

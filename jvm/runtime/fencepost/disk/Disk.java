@@ -44,6 +44,7 @@ public final class Disk {
   // Descriptors and inodes differ between plays, so their values must decide nothing.
   private final Map<Integer, OpenFile> openFiles = new HashMap<>(); // by descriptor
   private final Map<Object, CachedFile> cachedFiles = new LinkedHashMap<>(); // by inode
+  private final Set<Path> changedPaths = new HashSet<>();
   private final Waiters blocked = new Waiters();
   private boolean hasFailed;
   private boolean hangs;
@@ -60,6 +61,19 @@ public final class Disk {
 
   public boolean contains(Path path) {
     return path.toAbsolutePath().normalize().startsWith(folder);
+  }
+
+  /** Notes that the process is about to write, create, rename or delete this file or folder. */
+  public void noteChange(Path path) {
+    changedPaths.add(path);
+  }
+
+  /** Returns the paths that were noted since the last call, relative to the parent of the disk's folder. */
+  public Set<Path> takeChanges() {
+    Set<Path> paths = new HashSet<>();
+    for (Path path : changedPaths) paths.add(folder.getParent().relativize(path.toAbsolutePath().normalize()));
+    changedPaths.clear();
+    return paths;
   }
 
   public boolean hasFailed() {
@@ -111,10 +125,11 @@ public final class Disk {
 
   /** Notes that the process has just opened a file or a folder of this disk. */
   public void opened(Path path, FileDescriptor descriptor, FileChannel channel, OpenFile.Mode mode) {
+    if (mode != OpenFile.Mode.READ) noteChange(path);
     Baton.withoutHooks(() -> {
       Object inode = Files.readAttributes(path, BasicFileAttributes.class).fileKey();
       if (mode == OpenFile.Mode.WRITE && !cachedFiles.containsKey(inode)) cachedFiles.put(inode, new CachedFile(path));
-      openFiles.put(numberOf(descriptor), new OpenFile(this, channel, inode, mode));
+      openFiles.put(numberOf(descriptor), new OpenFile(this, path, channel, inode, mode));
     });
   }
 
@@ -138,9 +153,10 @@ public final class Disk {
     if (hasFailed) throw new IOException(IO_ERROR);
   }
 
-  void awaitWrite() throws IOException {
+  void awaitWrite(Path path) throws IOException {
     if (writeDelay > 0) Baton.task().delay(writeDelay + Baton.task().random().nextLong(-writeJitter, writeJitter + 1));
     awaitResponse();
+    noteChange(path);
     onWrite.run();
   }
 

@@ -3,6 +3,7 @@ package fencepost.disk;
 import fencepost.scheduler.Baton;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Path;
 
 /** A process's descriptor of a file on a Disk. Each method may block, and throws IOException if the disk has failed. */
 public final class OpenFile {
@@ -16,10 +17,12 @@ public final class OpenFile {
   final Object inode;
 
   private final Disk disk;
+  private final Path path; // when the file was opened
   private final Mode mode;
 
-  OpenFile(Disk disk, FileChannel channel, Object inode, Mode mode) {
+  OpenFile(Disk disk, Path path, FileChannel channel, Object inode, Mode mode) {
     this.disk = disk;
+    this.path = path;
     this.channel = channel;
     this.inode = inode;
     this.mode = mode;
@@ -30,7 +33,7 @@ public final class OpenFile {
   }
 
   public void beforeWrite(long position, long count) throws IOException {
-    disk.awaitWrite();
+    disk.awaitWrite(path);
     CachedFile cached = disk.cachedFile(inode);
     // Undoing another descriptor's earlier write could take this one with it.
     if (mode == Mode.SYNCHRONOUS && cached != null) cached.makeDurable();
@@ -40,7 +43,7 @@ public final class OpenFile {
   }
 
   public void beforeTruncation() throws IOException {
-    disk.awaitWrite();
+    disk.awaitWrite(path);
   }
 
   public void sync() throws IOException {

@@ -14,20 +14,22 @@ public final class MonitorHooks {
 
   public static void enter(Object object) {
     Task task = Baton.task();
+    task.passLock(object, false);
     task.scheduler().monitors().enter(task, object);
   }
 
   public static void exit() {
     Task task = Baton.task();
-    task.scheduler().monitors().exit(task);
+    task.passLock(task.scheduler().monitors().exit(task), true);
   }
 
+  /** Class loading takes such monitors too, so they never delay a thread. */
   public static void enterIfSimulated(Object object) {
-    if (Baton.isHeld()) enter(object);
+    if (Baton.isHeld()) Baton.task().scheduler().monitors().enter(Baton.task(), object);
   }
 
   public static void exitIfSimulated() {
-    if (Baton.isHeld()) exit();
+    if (Baton.isHeld()) Baton.task().scheduler().monitors().exit(Baton.task());
   }
 
   /** Takes a lock that the JVM's own threads take too. Parking would let their timing into the play. */

@@ -80,11 +80,14 @@ public final class PathHooks {
   public static void beforeMove(Object provider, Path from, Path to, CopyOption[] options) throws IOException {
     requireWorkingDisk(from);
     requireWorkingDisk(to);
+    noteChange(from);
+    noteChange(to);
   }
 
   @Hook(at = BEFORE, of = PROVIDER + ".implDelete")
   public static void beforeDelete(Object provider, Path path, boolean mustExist) throws IOException {
     requireWorkingDisk(path);
+    noteChange(path);
   }
 
   @Hook(at = BEFORE, of = PROVIDER + ".createDirectory")
@@ -95,17 +98,21 @@ public final class PathHooks {
   @Hook(at = BEFORE, of = "java.io.File.createNewFile")
   public static void beforeCreate(File file) throws IOException {
     if (isOnFailedDisk(file)) throw new IOException(Disk.IO_ERROR);
+    noteChange(file.toPath());
   }
 
   @Hook(at = CALLS, of = "java.io.File.delete")
   public static boolean delete(File file) {
     if (isOnFailedDisk(file)) return false;
+    noteChange(file.toPath());
     return file.delete();
   }
 
   @Hook(at = CALLS, of = "java.io.File.renameTo")
   public static boolean renameTo(File file, File target) {
     if (isOnFailedDisk(file)) return false;
+    noteChange(file.toPath());
+    noteChange(target.toPath());
     return file.renameTo(target);
   }
 
@@ -122,6 +129,10 @@ public final class PathHooks {
 
   private static void opened(Path path, FileChannel channel, Mode mode) {
     VirtualProcess.current().disk().opened(path, FileHooks.descriptorOf(channel), channel, mode);
+  }
+
+  private static void noteChange(Path path) {
+    if (isOnDisk(path)) VirtualProcess.current().disk().noteChange(path);
   }
 
   private static boolean isOnDisk(Path path) {

@@ -65,6 +65,10 @@ public final class Machine {
     disks.put(host, new Disk(scheduler, folder, onServerWrite));
   }
 
+  public Iterable<Disk> disks() {
+    return disks.values();
+  }
+
   /** Returns null if the host has no disk. */
   public Disk disk(InetAddress host) {
     return disks.get(host);

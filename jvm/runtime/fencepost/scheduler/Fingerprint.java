@@ -4,7 +4,7 @@ import java.util.HexFormat;
 
 /** A hash of a whole play: which thread ran at which time, and every byte that was sent. */
 public final class Fingerprint {
-  private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+  static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
 
   private long hash;
 

@@ -17,6 +17,13 @@ public final class HeldMonitors {
     return null;
   }
 
+  boolean hasClass() {
+    for (Monitor monitor : stack) {
+      if (monitor.object instanceof Class) return true;
+    }
+    return false;
+  }
+
   void push(Monitor monitor) {
     stack.add(monitor);
   }

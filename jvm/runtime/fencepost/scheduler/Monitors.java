@@ -23,13 +23,14 @@ public final class Monitors {
     task.heldMonitors().push(monitor);
   }
 
-  /** Leaves the innermost monitor. Java and Scala always nest their monitors. */
-  public void exit(Task task) {
+  /** Leaves the innermost monitor, and returns its object. Java and Scala always nest their monitors. */
+  public Object exit(Task task) {
     Monitor monitor = task.heldMonitors().pop();
-    if (task.heldMonitors().find(monitor.object) != null) return;
+    if (task.heldMonitors().find(monitor.object) != null) return monitor.object;
     monitor.release();
     monitor.users--;
     if (monitor.users == 0) inUse.remove(inUse.lastIndexOf(monitor));
+    return monitor.object;
   }
 
   /** Processes share static fields, so another process may need a monitor that a killed thread holds. */

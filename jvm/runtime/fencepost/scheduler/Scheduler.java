@@ -33,6 +33,8 @@ public final class Scheduler {
   private long eventCount;
   private Task driver;
   private Task chosen;
+  private LockDelays lockDelays;
+  private long switches;
   // The watchdog reads these two.
   private volatile Task running;
   private volatile long turns;
@@ -79,6 +81,20 @@ public final class Scheduler {
 
   public Monitors monitors() {
     return monitors;
+  }
+
+  /** Returns null if threads switch only where they block. */
+  public LockDelays lockDelays() {
+    return lockDelays;
+  }
+
+  public void setLockDelays(LockDelays delays) {
+    lockDelays = delays;
+  }
+
+  /** Returns how often a thread other than the driver has got the baton. */
+  public long switches() {
+    return switches;
   }
 
   public SplittableRandom newRandom() {
@@ -131,6 +147,7 @@ public final class Scheduler {
     running = next;
     turns++;
     if (next != driver) {
+      switches++;
       fingerprint.add(now);
       fingerprint.add(next.number);
     }

@@ -24,6 +24,8 @@ public final class Task {
   final int number;
   boolean hasRealThread;
   Channel blockingChannel; // null outside a ChannelCall
+  long lastLocks; // LockDelays keeps these two
+  long delaysPaid;
 
   private final Scheduler scheduler;
   private final SplittableRandom random;
@@ -109,6 +111,12 @@ public final class Task {
   /** Sleeps, and ignores interrupts. */
   public void delay(long duration) {
     await(duration, () -> false);
+  }
+
+  /** The calling task is about to take the lock, or has released it. It may lose the processor here. */
+  public void passLock(Object lock, boolean isRelease) {
+    LockDelays delays = scheduler.lockDelays();
+    if (delays != null) delays.visit(this, lock, isRelease);
   }
 
   /** Lets the task check its condition again. */
