@@ -28,6 +28,7 @@ from fencepost.rehearse.cluster.settings import data_folder
 from fencepost.rehearse.errors import RehearsalError, WrongArgumentError
 from fencepost.rehearse.faults.table import needs_mounts
 from fencepost.rehearse.inspection.inspection import Inspection
+from fencepost.rehearse.invariants.judge import Judge
 from fencepost.rehearse.machines import tools
 from fencepost.rehearse.machines.contract import Machine
 from fencepost.rehearse.machines.real import isolation
@@ -156,7 +157,7 @@ def _disks_kept(stage: _Stage) -> Iterator[None]:
 
 
 def _inspect(cluster: Cluster, progress: Progress, folder: Path) -> Play:
-    inspection = Inspection(cluster, folder / "logs")
+    inspection = Inspection(cluster, folder / "logs", Judge(cluster.script))
     try:
         return inspection.play(_boot(cluster, progress))
     finally:

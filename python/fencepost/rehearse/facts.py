@@ -108,6 +108,16 @@ class VotersChanged(Fact):
 
 
 @dataclass(frozen=True)
+class MinIsrChanged(Fact):
+    """The quorum has committed a topic's min.insync.replicas. A recording leaves this out."""
+
+    kind = "min_isr_changed"
+    topic: str
+    value: int
+    offset: int
+
+
+@dataclass(frozen=True)
 class UnknownRecord(Fact):
     """A committed metadata record is neither decoded nor known to be harmless. A recording leaves it out."""
 

@@ -54,6 +54,7 @@ class Player:
         self.agenda = Agenda(self._clock, self.zero, math.inf if self._is_inspected else self._last_step, progress)
         self.faults = Faults(cluster, self.agenda)
         self._triggers = [Trigger(step) for step in self._script.steps if step.at_ms is None]
+        self.planned_steps = 0
         self._facts_seen = 0
         self._strikes: dict[int, list[Strike]] = {}  # by id of the step
         self._looks_paid = 0.0  # the time at which the looks so far would have been due
@@ -63,6 +64,18 @@ class Player:
         tries = (self._strikes.get(id(step), []) for step in self._script.steps)
         return [next((strike for strike in each if strike.effect.has_arrived()), None) for each in tries]
 
+    def plan(self, step: Step, due: float) -> None:
+        self.planned_steps += 1
+        self.agenda.plan(due, step.text, partial(self._apply, step))
+
+    def has_armed_trigger(self) -> bool:
+        return any(trigger.fired < trigger.step.times for trigger in self._triggers)
+
+    def is_busy(self) -> bool:
+        """Whether a fault awaits its end, a server shuts down, or the operator waits. Later steps do not count."""
+        is_stopping = any(map(self._servers.is_stopping, self._script.processes))
+        return self.agenda.planned() > self.planned_steps or is_stopping or self.faults.operator.is_busy
+
     def run(self) -> Play:
         """Returns when the scenario has ended and all processes are killed."""
         return self.finish(self.play_steps(lambda: False))
@@ -70,9 +83,11 @@ class Player:
     def play_steps(self, ends_early: Callable[[], bool]) -> float:
         """Returns the time at which the play has ended. The cluster still runs."""
         self._cluster.clients.begin(self.zero)
+        if self._script.delays_threads:
+            self._cluster.machine.delay_threads()
         for step in self._script.steps:
             if step.at_ms is not None and step.at_ms / 1000 <= self._last_step:
-                self.agenda.plan(step.at_ms / 1000, step.text, partial(self._apply, step))
+                self.plan(step, step.at_ms / 1000)
         return self.play_on(self._script.end, ends_early)
 
     def play_on(self, until: float, ends_early: Callable[[], bool]) -> float:
@@ -88,7 +103,7 @@ class Player:
 
     def _await_change(self, latest: float) -> None:
         before = self.agenda.now()
-        is_urgent = any(trigger.fired < trigger.step.times for trigger in self._triggers)
+        is_urgent = self.has_armed_trigger()
         if self._is_inspected:
             if self._looks_paid < before + _LOOKS_IN_BURST * _LOOK_INTERVAL:
                 self._looks_paid = max(self._looks_paid, before) + _LOOK_INTERVAL
@@ -112,7 +127,7 @@ class Player:
             if is_first and firings and min(firings) > self._last_step:
                 self.agenda.deviate("late-trigger", f'"{trigger.step.text}" became due only after "until"')
             for due in (each for each in firings if each <= self._last_step):
-                self.agenda.plan(due, trigger.step.text, partial(self._apply, trigger.step))
+                self.plan(trigger.step, due)
         self.faults.processes.plan_postponed_starts()
         for disk in self._servers.disks.values():
             disk.write_back(self.agenda.now())
@@ -130,6 +145,7 @@ class Player:
             self._progress.event(t, f"  {name_of(controller)} is the controller")
 
     def _apply(self, step: Step) -> None:
+        self.planned_steps -= 1
         at_ms, controller = round(self.agenda.now() * 1000), self._state.controller
         if (effect := self.faults.apply(step)) is not None:
             self._strikes.setdefault(id(step), []).append(Strike(at_ms, controller, effect))

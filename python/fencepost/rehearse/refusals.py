@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import difflib
 import os
 from collections.abc import Iterator
 
 from fencepost.rehearse.faults.table import KINDS
 from fencepost.rehearse.faults.triggers import OBSERVABLE_FACTS, UNOBSERVABLE_STATES
+from fencepost.rehearse.invariants.judge import names_for
 from fencepost.rehearse.machines.real.delay_line import TUN
 from fencepost.rehearse.releases.distribution import numbers_of
 from fencepost.rehearse.script import ZOOKEEPER, Script, Step, Target
@@ -115,8 +117,23 @@ def _of_virtual_machine(script: Script) -> Iterator[str]:
             yield f'"library": {client.library} cannot run on the virtual clock; use "java", or leave out --virtual'
 
 
+def _of_search(script: Script) -> Iterator[str]:
+    if script.search is None:
+        return
+    goal, names = script.search.goal, names_for(script.is_kraft)
+    if goal and goal not in names:
+        hint = "".join(f'; did you mean "{name}"?' for name in difflib.get_close_matches(goal, names, 1, 0.8))
+        yield f"--breaks: a play of this mode does not check {goal}{hint or '; docs/guide/rehearse.md has a list'}"
+    for step in (each for each in script.steps if each.do.endswith("_disk") and each.for_ms is None):
+        yield f'"{step.do}": a search needs a cluster that recovers, so give this fault an end with "for"'
+
+
 def refusals_of(script: Script, release: str, can_mount_disks: bool, is_virtual: bool = False) -> list[str]:
     """Each sentence begins with the key of the scenario that it is about. Empty: the script can be played."""
     of_steps = (sentence for step in script.steps for sentence in _of_step(script, step))
     of_machine = _of_virtual_machine(script) if is_virtual else _of_real_machine(script, can_mount_disks)
-    return list(dict.fromkeys([*_of_release(script, release), *_of_cluster(script), *of_machine, *of_steps]))
+    return list(
+        dict.fromkeys(
+            [*_of_release(script, release), *_of_cluster(script), *of_machine, *of_steps, *_of_search(script)]
+        )
+    )

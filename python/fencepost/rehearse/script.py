@@ -156,6 +156,17 @@ class Application:
 
 
 @dataclass(frozen=True)
+class Search:
+    """Makes the play a part of a search. PlayOrder in tools/rehearse/search/searched_play.h describes the members."""
+
+    goal: str
+    own_end_ms: int  # the scenario's "until"
+    draws_for_ms: int
+    failures: int
+    fixed_keys: list[str]
+
+
+@dataclass(frozen=True)
 class Script:
     name: str
     mode: str
@@ -174,6 +185,15 @@ class Script:
     latencies: list[Latency] = field(default_factory=list)
     application: Application | None = None
     on_kafka: dict[str, Any] = field(default_factory=dict)  # the scenario's keys that the model does not have
+    search: Search | None = None
+
+    @property
+    def checks_each_recovery(self) -> bool:
+        return bool(self.on_kafka.get("check_each_recovery"))
+
+    @property
+    def delays_threads(self) -> bool:
+        return bool(self.on_kafka.get("delayed_threads"))
 
     @property
     def until(self) -> float:
@@ -254,4 +274,5 @@ def read_script(path: Path) -> Script:
         latencies=[Latency(**row) for row in text.get("latencies", [])],
         application=Application(**text["application"]) if "application" in text else None,
         on_kafka=text.get("on_kafka", {}),
+        search=Search(**text["search"]) if "search" in text else None,
     )

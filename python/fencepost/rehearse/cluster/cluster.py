@@ -49,7 +49,7 @@ class Cluster:
         self.set_delays([])
         self.clients = Clients(script, releases, machine, logs)
         self.servers = Servers(script, releases[None], machine, logs)
-        self.observer = Observer(script, self.servers, machine.clock, logs)
+        self.observer = Observer(script, self.servers, machine, logs)
         self.state = self.observer.state
 
     def set_delays(self, of_faults: list[Latency]) -> None:

@@ -14,20 +14,22 @@ from fencepost.rehearse.kafka_files.node_log import node_facts
 from fencepost.rehearse.kafka_files.record_batches import Batch
 from fencepost.rehearse.kafka_files.text_log import GrowingFile
 from fencepost.rehearse.kafka_files.zookeeper_log import TransactionFollower
-from fencepost.rehearse.machines.contract import Clock
+from fencepost.rehearse.machines.contract import Machine
 from fencepost.rehearse.script import ZOOKEEPER, Script
 
 SAVED_METADATA = "metadata.bin"  # what the quorum or ZooKeeper has committed, in its own format
 
 
 class Observer:
-    def __init__(self, script: Script, servers: Servers, clock: Clock, logs: Path) -> None:
+    def __init__(self, script: Script, servers: Servers, machine: Machine, logs: Path) -> None:
         self.state = State(script)
         self.facts: list[Timed] = []  # all so far
+        self.new_lines: list[tuple[str, list[str]]] = []  # of each server's log, at the last poll
         self.exits: list[Exit] = []
         self.on_poll: Callable[[list[Timed]], None] | None = None  # gets the new facts, and wants to see every write
-        self._servers, self._clock = servers, clock
-        self._nodes = {server.name: GrowingFile(logs / f"{server.name}.log") for server in script.servers}
+        self.changed_paths: set[str] | None = None  # before the last poll, as Machine.changed_paths returns them
+        self._servers, self._machine = servers, machine
+        self._nodes = {name: GrowingFile(logs / f"{name}.log") for name in script.processes}
         self._metadata: MetadataFollower | TransactionFollower
         if script.is_kraft:
             folders = {server.id: data_folder(server.name) for server in script.servers if server.is_controller}
@@ -43,15 +45,16 @@ class Observer:
         return self._metadata.batches if isinstance(self._metadata, MetadataFollower) else []
 
     def poll(self) -> None:
-        exits, now = self._servers.exits(), self._clock.time()
-        facts = self._metadata.poll()
-        for name, log in self._nodes.items():
-            facts += node_facts(name, log.new_lines())
+        exits, now = self._servers.exits(), self._machine.clock.time()
+        self.changed_paths = self._machine.changed_paths()
+        facts = self._metadata.poll(self.changed_paths)
+        self.new_lines = [(name, lines) for name, log in self._nodes.items() if (lines := log.new_lines())]
+        facts += (fact for name, lines in self.new_lines if name != ZOOKEEPER for fact in node_facts(name, lines))
         facts += [Timed(now, Stopped(each.name)) for each in exits if each.was_told_to]
         facts += [Timed(now, Halted(each.name)) for each in exits if each.has_halted]
         for each in facts:
             self.state.apply(each.fact)
-        self.state.set_running({name for name in self._nodes if self._servers.is_running(name)})
+        self.state.set_running(set(filter(self._servers.is_running, self._nodes)) - {ZOOKEEPER})
         self.facts += facts
         self.exits += exits
         if self.on_poll is not None:

@@ -45,12 +45,16 @@ class Agenda:
         self.zero, self._latest = zero, latest
         self.rows: list[Row] = []  # of a recording's "faults"
         self.deviations: list[Deviation] = []
+        self.performed = 0  # planned actions
         self._clock, self._progress = clock, progress
         self._heap: list[tuple[float, int, str, Action]] = []
         self._order = itertools.count()
 
     def now(self) -> float:
         return self._clock.time() - self.zero
+
+    def planned(self) -> int:
+        return len(self._heap)
 
     def next_due(self) -> float:
         return self._heap[0][0] if self._heap else math.inf
@@ -61,6 +65,7 @@ class Agenda:
 
     def perform_next(self) -> None:
         due, _, text, action = heapq.heappop(self._heap)
+        self.performed += 1
         self.perform(due, text, action)
 
     def perform(self, due: float, text: str, action: Action) -> None:

@@ -34,6 +34,11 @@ class Operator:
     def __init__(self, cluster: Cluster, agenda: Agenda) -> None:
         self._cluster, self._agenda = cluster, agenda
         self.requests: list[Request] = []
+        self._ended = 0
+
+    @property
+    def is_busy(self) -> bool:
+        return self._ended < len(self.requests)
 
     def elect(self, step: Step) -> Effect | None:
         topic, number = split_partition(step.partition)
@@ -119,6 +124,10 @@ class Operator:
         return Effect(has_arrived=lambda: all(each.sent_at is not None for each in requests)) if requests else None
 
     def _deliver(self, request: Request) -> None:
+        self._repeat_until_taken(request)
+        self._ended += 1
+
+    def _repeat_until_taken(self, request: Request) -> None:
         clock = self._cluster.machine.clock
         deadline = clock.time() + _GIVE_UP
         while clock.time() < deadline:

@@ -11,8 +11,15 @@ from pathlib import Path
 
 from fencepost.rehearse.cluster.settings import data_folder
 from fencepost.rehearse.facts import Fact
-from fencepost.rehearse.invariants.looks import Checkpoint, ElectionRecord, LogChanged, QuorumState, StoredRecord
-from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG, election_in
+from fencepost.rehearse.invariants.looks import (
+    Checkpoint,
+    ElectionRecord,
+    LogChanged,
+    QuorumState,
+    StoredRecord,
+    VotersRecord,
+)
+from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG, election_in, voters_in
 from fencepost.rehearse.kafka_files.offsets_topic import is_offsets_log, partition_of_group
 from fencepost.rehearse.kafka_files.record_batches import Batch, batches_of
 from fencepost.rehearse.script import OFFSETS_TOPIC, Script
@@ -38,17 +45,11 @@ class _Segment:
         self._path = path
         self._batches: list[Batch] = []
         self._size = 0  # of the batches
-        self._stamp = (0, 0, 0)
 
     def changes(self) -> tuple[list[Batch], list[Batch]]:
         """Returns the removed and the appended batches."""
-        status = os.stat(self._path)  # pathlib would take most of the time of a look
-        stamp = (status.st_ino, status.st_size, status.st_mtime_ns)
-        if stamp == self._stamp:
-            return [], []
-        self._stamp = stamp
         removed = []
-        with Path(self._path).open("rb") as file:
+        with open(self._path, "rb", buffering=0) as file:
             while self._batches:
                 last = self._batches[-1].data
                 if os.pread(file.fileno(), len(last), self._size - len(last)) == last:
@@ -79,7 +80,9 @@ class _Log:
         except FileNotFoundError:
             return []
 
-    def changes(self) -> Iterator[Fact]:
+    def changes(self, changed_paths: set[str] | None) -> Iterator[Fact]:
+        if changed_paths is not None and self._folder not in changed_paths:
+            return
         names = self._files()
         files = [name for name in names if name.endswith(".log")]
         snapshots = [(int(found[1]), int(found[2])) for found in map(_SNAPSHOT.fullmatch, names) if found]
@@ -88,8 +91,11 @@ class _Log:
         for name in sorted(self._segments.keys() - files):
             removed += self._segments.pop(name).batches
         for name in files:
+            path = f"{self._folder}/{name}"
             if name not in self._segments:
-                self._segments[name] = _Segment(f"{self._folder}/{name}")
+                self._segments[name] = _Segment(path)
+            elif changed_paths is not None and path not in changed_paths and name != files[-1]:
+                continue
             gone, new = self._segments[name].changes()
             removed += gone
             appended += new
@@ -99,13 +105,15 @@ class _Log:
             offsets = sorted(offset for each in removed for offset in range(each.base_offset, each.end_offset))
             entries = [entry for batch in appended for entry in entries_of(self._name, batch)]
             yield LogChanged(self._node, self._name, start, offsets, entries, snapshot)
-        yield from self._elections(appended if self._name == METADATA_LOG else [])
+        yield from self._control_records(appended if self._name == METADATA_LOG else [])
 
-    def _elections(self, batches: Iterable[Batch]) -> Iterator[Fact]:
+    def _control_records(self, batches: Iterable[Batch]) -> Iterator[Fact]:
         for batch in batches:
             election = election_in(batch)
             if election is not None:
                 yield ElectionRecord(self._node, batch.leader_epoch, *election)
+            if (voters := voters_in(batch)) is not None:
+                yield VotersRecord(self._node, batch.end_offset - 1, [*voters])
 
 
 class _SmallFile:
@@ -114,8 +122,10 @@ class _SmallFile:
     def __init__(self, path: Path) -> None:
         self._path, self._data = str(path), b""
 
-    def new_text(self) -> str:
+    def new_text(self, changed_paths: set[str] | None) -> str:
         """Returns an empty text if the file is missing or unchanged."""
+        if changed_paths is not None and self._path not in changed_paths:
+            return ""
         before = self._data
         try:
             with open(self._path, "rb", buffering=0) as file:
@@ -139,13 +149,14 @@ class DiskWatch:
         self._elections = {node: _SmallFile(data_folder(node) / METADATA_LOG / "quorum-state") for node in members}
         self._checkpoints = {node: _SmallFile(data_folder(node) / "replication-offset-checkpoint") for node in brokers}
 
-    def changes(self) -> Iterator[Fact]:
+    def changes(self, changed_paths: set[str] | None) -> Iterator[Fact]:
+        """None: any file may have changed."""
         for node, file in self._elections.items():
-            if (text := file.new_text()).rstrip().endswith("}") and text.count("{") == text.count("}"):
+            if (text := file.new_text(changed_paths)).rstrip().endswith("}") and text.count("{") == text.count("}"):
                 state = json.loads(text)
                 yield QuorumState(node, state["leaderEpoch"], state["leaderId"], state["votedId"])
         for log in self._logs:
-            yield from log.changes()
+            yield from log.changes(changed_paths)
         for node, file in self._checkpoints.items():
-            for topic, number, offset in map(str.split, file.new_text().split("\n")[2:-1]):
+            for topic, number, offset in map(str.split, file.new_text(changed_paths).split("\n")[2:-1]):
                 yield Checkpoint(node, f"{topic}-{number}", int(offset))

@@ -11,6 +11,9 @@ from fencepost.rehearse.invariants.findings import Breach
 from fencepost.rehearse.invariants.judge import Judge
 from fencepost.rehearse.player import Player, Strike
 
+# The faults of a search take the cluster as they find it, so these departures from the script leave no doubt there.
+_OF_EXACT_TIMING = ("late-step", "not-halted")
+
 
 def _clock(t: float) -> str:
     return datetime.fromtimestamp(t, timezone.utc).time().isoformat("milliseconds").replace(".", ",")
@@ -20,14 +23,20 @@ def _place(t: float, zero: float) -> Row:
     return {"at_ms": round((t - zero) * 1000), "clock": _clock(t)}
 
 
+def sentence_of(breach: Breach, zero: float) -> str:
+    """Quotes the node's first error too."""
+    error = breach.error
+    if error is None or (not error.exception and error.message in breach.what):
+        return breach.what
+    kind = "exception" if error.exception else "error"
+    return f"{breach.what}; the first {kind}, at {error.t - zero:.1f} s: {error.exception or error.message}"
+
+
 def _breach_row(breach: Breach, zero: float, hosts: Mapping[str, str]) -> Row:
-    host, error = hosts.get(breach.node), breach.error
-    row = {**_place(breach.t, zero), "what": breach.what, "file": f"{host}.log" if host else "looks.jsonl"}
-    if error is not None and (error.exception or error.message not in breach.what):
-        quote = f"exception, at {error.t - zero:.1f} s: {error.exception}" if error.exception else ""
-        row["what"] += f"; the first {quote or f'error, at {error.t - zero:.1f} s: {error.message}'}"
-        if not breach.concerns_records:
-            row["clock"] = _clock(error.t)
+    host, what = hosts.get(breach.node), sentence_of(breach, zero)
+    row = {**_place(breach.t, zero), "what": what, "file": f"{host}.log" if host else "looks.jsonl"}
+    if breach.error is not None and what != breach.what and not breach.log:
+        row["clock"] = _clock(breach.error.t)
     return row
 
 
@@ -41,6 +50,7 @@ def _strike_row(strike: Strike | None) -> Row | None:
 def findings_of(judge: Judge, player: Player | None, zero: float, hosts: Mapping[str, str]) -> Row:
     """There is no player if the boot has failed. `zero` is in wall-clock seconds."""
     found = judge.findings
+    harmless = _OF_EXACT_TIMING if judge.stored.script.checks_each_recovery else ()
     refusals = [
         (each.sent_at or 0, f'Kafka refuses "{each.text}" with {error_name(each.error_code)}')
         for each in (player.faults.operator.requests if player else [])
@@ -53,7 +63,7 @@ def findings_of(judge: Judge, player: Player | None, zero: float, hosts: Mapping
     return {
         "invariants": invariants,
         "reports": [{**_place(t, zero), "what": what} for t, what in [*refusals, *found.reports.values()]],
-        "undecided": [vars(each) for each in player.agenda.deviations] if player else [],
+        "undecided": [vars(each) for each in player.agenda.deviations if each.code not in harmless] if player else [],
         "strikes": list(map(_strike_row, player.strikes())) if player else [],
         "writes_wait": bool(judge.clients.waiting_producers()),
         "reads_wait": bool(judge.clients.waiting_consumers()),

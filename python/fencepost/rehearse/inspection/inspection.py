@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 from fencepost.rehearse.cluster.cluster import Cluster
@@ -14,6 +14,7 @@ from fencepost.rehearse.inspection import survey
 from fencepost.rehearse.inspection.disk_watch import DiskWatch, entries_of
 from fencepost.rehearse.inspection.findings_file import findings_of
 from fencepost.rehearse.inspection.log_watch import LogWatch
+from fencepost.rehearse.inspection.recovery_watch import RecoveryWatch
 from fencepost.rehearse.invariants import deadlines, looks
 from fencepost.rehearse.invariants.duties import DutyClock
 from fencepost.rehearse.invariants.judge import Judge
@@ -27,16 +28,21 @@ _CHECK_INTERVAL = 1.0  # seconds between two checks of the recovery
 
 
 class Inspection:
-    def __init__(self, cluster: Cluster, logs: Path) -> None:
-        """The cluster has not booted yet."""
+    def __init__(
+        self, cluster: Cluster, logs: Path, judge: Judge, after_look: Callable[[list[Fact]], None] | None = None
+    ) -> None:
+        """The cluster has not booted yet. `after_look` gets each judged look, which is then not saved."""
         self._cluster, self._script, self._logs = cluster, cluster.script, logs
-        self._judge, self._disks = Judge(cluster.script), DiskWatch(cluster.script)
+        self._judge, self._disks = judge, DiskWatch(cluster.script)
+        self._after_look = after_look
+        self._unread_lines: list[tuple[str, list[str]]] = []
         self._errors = LogWatch(cluster.script, logs)
         self._survey = survey.Survey(cluster, self._judge.stored)
+        self.recovery = RecoveryWatch(judge, self._survey, self._save_and_judge)
         self._workloads = workloads_of(cluster.script)
         self._outputs = {name: GrowingFile(output_of(logs, name)) for name in self._workloads}
         self._player: Player | None = None
-        self._faults_seen = self._exits_seen = self._batches_seen = 0
+        self._faults_seen = self._requests_seen = self._exits_seen = self._batches_seen = 0
         self._conditions = looks.Conditions()
         self._reading = {each.name for each in cluster.script.consumers}
         self._duty_clock = DutyClock()
@@ -45,12 +51,23 @@ class Inspection:
         self._has_waited = False
         cluster.observer.on_poll = self._look
 
+    def play_steps(self, player: Player, ends_early: Callable[[], bool]) -> float:
+        """Returns the time at which the play has ended. A failed recovery ends it too."""
+        self._player = player
+
+        def is_over() -> bool:
+            if self._script.checks_each_recovery:
+                self.recovery.check(player)
+            return ends_early() or self.recovery.has_failed
+
+        return player.play_steps(is_over)
+
     def play(self, player: Player) -> Play:
         """Plays the steps, and goes on until the cluster has recovered and the clients have finished."""
-        self._player = player
-        end = player.play_steps(lambda: False)
+        end = self.play_steps(player, lambda: False)
+        self.recovery.stop_waiting()
         self._cluster.observer.poll()
-        if not self._is_over():
+        if not self.recovery.has_failed and not self._is_over():
             end = player.play_on(math.inf, self._is_over)
         if self._has_waited:
             self._judge.findings.now = player.zero + end
@@ -98,21 +115,36 @@ class Inspection:
         committed = self._cluster.observer.committed_batches[self._batches_seen :]
         self._batches_seen += len(committed)
         entries = [entry for batch in committed for entry in entries_of(METADATA_LOG, batch)]
-        of_disks = [*self._disks.changes(), *([looks.MetadataCommitted(entries)] if entries else [])]
-        errors = self._errors.changes() if self._player else []  # a failed boot explains itself, and decides nothing
+        of_disks = [
+            *self._disks.changes(self._cluster.observer.changed_paths),
+            *([looks.MetadataCommitted(entries)] if entries else []),
+        ]
+        self._unread_lines += self._cluster.observer.new_lines
+        errors: list[Fact] = []
+        if self._player:  # a failed boot explains itself, and decides nothing
+            errors, self._unread_lines = list(self._errors.changes(self._unread_lines)), []
         of_servers = [*self._faults(), *of_disks, *(each.fact for each in facts), *errors]
         self._save_and_judge([*of_servers, *self._answers(), *self._processes(), *self._survey.take_answers()])
         if self._judge.blindness:
             raise RehearsalError(f"{self._judge.blindness}, so the rest of the play cannot be judged")
 
     def _save_and_judge(self, facts: list[Fact]) -> None:
-        if facts:
+        # Timeouts and the quiet time of a group also pass while nothing happens.
+        if facts or (
+            self._script.checks_each_recovery and self._cluster.machine.clock.time() > self._judge.findings.now + 0.5
+        ):
             look = looks.Look(round(self._cluster.machine.clock.time(), 4), facts)
-            with (self._logs / "looks.jsonl").open("a", encoding="utf-8") as file:
-                file.write(look.line())
+            if self._after_look is None:
+                with (self._logs / "looks.jsonl").open("a", encoding="utf-8") as file:
+                    file.write(look.line())
             self._judge.look(look)
+            if self._after_look is not None:
+                self._after_look(facts)
 
     def _faults(self) -> Iterator[Fact]:
+        requests = self._player.faults.operator.requests[self._requests_seen :] if self._player else []
+        self._requests_seen += len(requests)
+        yield from (looks.OperatorAsked(each.row) for each in requests)
         rows = self._player.agenda.rows[self._faults_seen :] if self._player else []
         self._faults_seen += len(rows)
         for row in rows:
@@ -131,7 +163,8 @@ class Inspection:
 
     def _answers(self) -> Iterator[Fact]:
         for name, workload in self._workloads.items():
-            for event in events_of(self._outputs[name].new_lines(), 0):
+            lines = self._outputs[name].new_lines()
+            for event in events_of(lines, 0) if lines else []:
                 if event.kind == "died":
                     raise RehearsalError(f"{name} failed: {' '.join(event.words)}")
                 if event.kind == "fatal":

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from fencepost.rehearse.facts import Fact
-from fencepost.rehearse.invariants.looks import ErrorLogged, HeartbeatRefused, PositionReset
+from fencepost.rehearse.invariants.looks import Clue, ErrorLogged, HeartbeatRefused, PositionReset
 from fencepost.rehearse.kafka_files.text_log import GrowingFile, time_of_line
 from fencepost.rehearse.script import Script
 from fencepost.rehearse.workloads.clients import hosts_of_clients
@@ -18,6 +18,17 @@ _EXCEPTION = re.compile(r'(?:Exception in thread "[^"]*" |Caused by: )?((?:\w+\.
 _FATAL = re.compile(r"\b[Ff]atal (?:fault|error|exception)\b")
 _REFUSAL = re.compile(r"sent a heartbeat request but received error (\w+)")
 _RESET = re.compile(r"clientId=([^,\]]+).*\] (?:Resetting offset|Truncation detected) for partition (\S+)")
+# Each clue has a marker, which is quick to find, and a pattern.
+_CLUES = {
+    "isr request lost": ("in-flight ALTER_PARTITION", "Cancelled in-flight ALTER_PARTITION"),
+    "replica ineligible": ("INELIGIBLE_REPLICA", r"Partition (?P<partition>\S+) broker=.* INELIGIBLE_REPLICA"),
+    "isr write conflicts": ("bad ZK version", r"update ISR .* for partition (?P<partition>\S+), bad ZK version"),
+    "producer snapshot loaded": (
+        "state from snapshot file",
+        r"partition=(?P<partition>[^]]+)\].*state from snapshot file .*?(?P<offset>\d{20})\.snapshot",
+    ),
+    "sequence refused": ("Out of order sequence", r"Out of order sequence .* in partition (?P<partition>[^:]+):"),
+}
 _QUOTE_LENGTH = 240
 
 
@@ -39,7 +50,11 @@ def _exception_in(lines: list[str]) -> str:
 
 
 def logged_facts(node: str, lines: list[str]) -> Iterator[Fact]:
-    if not any(" ERROR " in line or " FATAL " in line or "heartbeat request" in line for line in lines):
+    text = "\n".join(lines)
+    for name, (marker, pattern) in _CLUES.items():
+        for found in (each.groupdict() for each in re.finditer(pattern, text)) if marker in text else []:
+            yield Clue(node, name, found.get("partition", ""), int(found.get("offset", -1)))
+    if not any(marker in text for marker in (" ERROR ", " FATAL ", "heartbeat request")):
         return
     for first, *rest in _entries(lines):
         entry = _ENTRY.fullmatch(first)
@@ -59,14 +74,13 @@ def logged_resets(lines: list[str]) -> Iterator[Fact]:
 
 class LogWatch:
     def __init__(self, script: Script, logs: Path) -> None:
-        self._files = {node: GrowingFile(logs / f"{node}.log") for node in script.processes}
         hosts = hosts_of_clients(script)
         reading = dict.fromkeys(hosts[consumer.name] for consumer in script.consumers)
         self._client_files = [GrowingFile(logs / f"{host}.log") for host in reading]
         self._folder = f"{Path.cwd()}/"  # it differs between two plays, and is gone afterwards
 
-    def changes(self) -> Iterator[Fact]:
-        for node, file in self._files.items():
-            yield from logged_facts(node, [line.replace(self._folder, "") for line in file.new_lines()])
+    def changes(self, lines_of_servers: list[tuple[str, list[str]]]) -> Iterator[Fact]:
+        for node, lines in lines_of_servers:
+            yield from logged_facts(node, [line.replace(self._folder, "") for line in lines])
         for file in self._client_files:
             yield from logged_resets(file.new_lines())

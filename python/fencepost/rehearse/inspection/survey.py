@@ -81,7 +81,8 @@ class Survey:
 
         for broker in stored.awake_brokers() if stored.script.is_kraft else []:
             _, offset = stored.logs[broker, METADATA_LOG].last_before(2**31) or (0, 0)
-            if broker in stored.active:
+            # A process that is still starting waits for the end of its old session, which a heartbeat would prolong.
+            if broker in stored.active & self._cluster.state.started:
                 code = wire.heartbeat(connect, stored.script.server(broker).id, stored.broker_epochs[broker], offset)
                 heartbeats[broker] = error_name(code)
         codes = {topic: wire.validate_change(connect, topic) for topic in sorted(stored.topics)}

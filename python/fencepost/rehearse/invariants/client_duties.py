@@ -1,4 +1,7 @@
-"""Says what the clients still have to do after the faults: write, settle their groups, read and commit."""
+"""Says what the clients still have to do after the faults: write, settle their groups, read and commit.
+
+In the middle of a play, the duties cover the records up to each producer's first one after the faults.
+"""
 
 from __future__ import annotations
 
@@ -12,11 +15,12 @@ from fencepost.rehearse.invariants.excuses import Excuses
 from fencepost.rehearse.invariants.findings import Findings
 from fencepost.rehearse.invariants.recovery import Recovery
 from fencepost.rehearse.invariants.stored import Stored
-from fencepost.rehearse.script import OFFSETS_TOPIC, Consumer
+from fencepost.rehearse.script import OFFSETS_TOPIC, Consumer, Producer
 
 NAMES = ["writes-answered", "reads-progress", "group-settles", "commits-progress"]
 # A consumer that begins at the end of the log must have its position this many seconds after its start.
 _FIRST_POSITION = 10
+_NEXT_RECORD_US = 2_000_000  # a recovery does not wait for the next record of a slower producer
 
 _Reader = tuple[str, ...]
 
@@ -35,6 +39,7 @@ class ClientDuties:
         self._recovery, self._excuses = recovery, excuses
         self._consumers = {each.name: each for each in stored.script.consumers}
         self._answers: Counter[str] = Counter()
+        self._acknowledged: dict[str, int] = {}  # the value of each producer's newest such record
         self._failed: set[str] = set()
         self._restarted: set[str] = set()
         self._interrupted: set[str] = set()  # the consumers whose processes have ended or paused at some time
@@ -48,9 +53,13 @@ class ClientDuties:
         for fact in facts:
             if isinstance(fact, (looks.Acknowledged, looks.GivenUp)):
                 self._answers[fact.node] += 1
+                if isinstance(fact, looks.Acknowledged):
+                    value = int(fact.content.partition(":")[2])
+                    self._acknowledged[fact.node] = max(value, self._acknowledged.get(fact.node, 0))
             elif isinstance(fact, looks.Read):
                 self._read[_reader_of(self._consumers[fact.node]), fact.partition].add(fact.content)
-                self._last_reads[fact.node][fact.partition] = fact
+                if self._is_awaited(fact.content):
+                    self._last_reads[fact.node][fact.partition] = fact
             elif isinstance(fact, looks.Owns):
                 self._owned[fact.node], self._rebalanced[fact.node] = fact.partitions, self._findings.now
                 for partition in self._last_reads[fact.node].keys() - fact.partitions:
@@ -68,16 +77,43 @@ class ClientDuties:
                 self._failed.add(fact.node)
                 self._interrupted.add(fact.node)
 
+    def _awaited_count(self, producer: Producer) -> int:
+        if self._stored.awaited_since is None:
+            return producer.count
+        elapsed_us = round(self._stored.awaited_since * 1e6) - producer.start_ms * 1000
+        is_soon = producer.interval_us <= _NEXT_RECORD_US
+        return min(
+            producer.count, (elapsed_us // producer.interval_us + 1 + is_soon) * producer.burst * (elapsed_us >= 0)
+        )
+
+    def _is_awaited(self, content: str) -> bool:
+        producer, value = map(int, content.split(":"))
+        return self._stored.awaited_since is None or value < self._awaited_count(self._script.producers[producer])
+
+    def _complaint_about(self, producer: Producer) -> str:
+        count, answers = self._awaited_count(producer), self._answers[producer.name]
+        if answers < count:
+            return f"{count - answers} records of {producer.name} have no answer"
+        can_write = answers < producer.count and producer.name not in self._failed
+        if (
+            can_write
+            and producer.interval_us <= _NEXT_RECORD_US
+            and self._acknowledged.get(producer.name, count) < count - 1
+        ):
+            return f"no record that {producer.name} has sent since the faults is acknowledged"
+        return ""
+
     def _can_work(self, consumer: Consumer) -> bool:
         has_coordinator = not consumer.config.get("group.id") or self._recovery.is_available(OFFSETS_TOPIC)
         is_running = consumer.name in self._stored.awake and consumer.name not in self._failed
+        since = self._stored.awaited_since
+        is_running &= since is None or since * 1000 >= consumer.start_ms
         return is_running and has_coordinator and self._recovery.is_available(consumer.topic)
 
     def of_writes_and_groups(self) -> Iterator[Duty]:
         for producer in (each for each in self._script.producers if self._recovery.is_available(each.topic)):
-            missing = producer.count - self._answers[producer.name]
-            complaint = f"{missing} records of {producer.name} have no answer"
-            yield Duty("writes-answered", missing <= 0, producer.name, complaint, deadlines.for_writes(producer))
+            complaint = self._complaint_about(producer)
+            yield Duty("writes-answered", not complaint, producer.name, complaint, deadlines.for_writes(producer))
         groups: defaultdict[str, list[Consumer]] = defaultdict(list)
         for consumer in (each for each in self._script.consumers if each.subscribes):
             groups[consumer.config["group.id"]].append(consumer)
@@ -161,7 +197,8 @@ class ClientDuties:
         leader = self._stored.leader_of(partition)
         replicas = self._stored.assignments[partition] if leader == "none" else [leader]
         entries = max((self._stored.logs[name, partition].entries for name in replicas), key=len)
-        return next(((offset, entry.content) for offset, entry in reversed(entries.items())), None)
+        newest_first = ((offset, entry.content) for offset, entry in reversed(entries.items()))
+        return next((record for record in newest_first if self._is_awaited(record[1])), None)
 
     def _awaits(self, consumer: Consumer, partition: str) -> bool:
         last = self._last_record(partition)

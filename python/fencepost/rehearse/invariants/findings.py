@@ -14,7 +14,8 @@ class Breach:
     node: str  # its log is the place to begin reading
     what: str
     error: ErrorLogged | None  # the first one of the node's latest process
-    concerns_records: bool
+    log: str = ""  # the partition whose records or leaders can no longer be trusted
+    content: str = ""  # the committed record that the node lacks, or has twice
 
 
 class Findings:
@@ -31,20 +32,19 @@ class Findings:
         if self.states[name] == "unobserved":
             self.states[name] = "held"
 
-    def breach(self, name: str, node: str, what: str, log: str = "") -> None:
-        """`log` names the partition whose records or leaders can no longer be trusted."""
+    def breach(self, name: str, node: str, what: str, log: str = "", content: str = "") -> None:
         self.states[name] = "broken"
-        self.breaches.setdefault(name, Breach(self.now, node, what, self.first_errors.get(node), bool(log)))
+        self.breaches.setdefault(name, Breach(self.now, node, what, self.first_errors.get(node), log, content))
         if log:
             self.broken_logs.add(log)
 
     def report(self, subject: str, what: str) -> None:
         self.reports.setdefault(subject, (self.now, what))
 
-    def loss(self, name: str, log: str, node: str, what: str, excuse: str | None) -> None:
+    def loss(self, name: str, log: str, node: str, what: str, excuse: str | None, content: str = "") -> None:
         """Notes a loss or a divergence of records. `excuse` names the fault that took these very records."""
         if excuse is None:
-            self.breach(name, node, what, log)
+            self.breach(name, node, what, log, content)
             return
         # An earlier, harmless fault must not stand in for the one that has lost an acknowledged record.
         self.report(f"{log} {excuse}" if name == "acked-record-not-lost" else log, f"{what}, after {excuse}")

@@ -15,12 +15,13 @@ from fencepost.rehearse.invariants import (
     quorum,
     records,
     recovery,
+    timeouts,
     views,
 )
 from fencepost.rehearse.invariants.duties import Duty
 from fencepost.rehearse.invariants.excuses import Excuses
 from fencepost.rehearse.invariants.findings import Findings
-from fencepost.rehearse.invariants.looks import End, Look
+from fencepost.rehearse.invariants.looks import Look, RecoveryEnded
 from fencepost.rehearse.invariants.stored import Stored
 from fencepost.rehearse.script import Script
 
@@ -29,7 +30,7 @@ _OF_METADATA = {*quorum.NAMES, *log_shape.KRAFT_NAMES, *controller.NAMES}
 
 
 def names_for(is_kraft: bool) -> list[str]:
-    checks = (leaders, log_shape, records, positions, recovery, views, client_duties, processes)
+    checks = (leaders, log_shape, records, positions, recovery, views, client_duties, processes, timeouts)
     common = [name for each in checks for name in each.NAMES]
     if not is_kraft:
         return [*controller.NAMES, *recovery.ZOOKEEPER_NAMES, *common]
@@ -53,6 +54,7 @@ class Judge:
         self._shape = log_shape.LogShapeCheck(stored, excuses, findings)
         self._records = records.RecordCheck(stored, excuses, findings)
         self._positions = positions.PositionCheck(excuses, findings)
+        self._timeouts = timeouts.TimeoutCheck(stored, findings)
 
     def look(self, look: Look) -> None:
         for unknown in (fact for fact in look.facts if isinstance(fact, UnknownRecord)):
@@ -69,11 +71,11 @@ class Judge:
             self.blindness = "the quorum has lost committed metadata"
             return
         # The leaders come before the records, because an unclean election excuses the loss in the same look.
-        for check in (self._leaders, self._shape, self._records, self._positions):
+        for check in (self._leaders, self._shape, self._records, self._positions, self._timeouts):
             check.check(look.facts)
         for duties in (self.recovery, self._views, self.clients):
             duties.check(look.facts)
-        for end in (fact for fact in look.facts if isinstance(fact, End)):
+        for end in (fact for fact in look.facts if isinstance(fact, RecoveryEnded)):
             self._finish(end.overdue)
 
     def has_broken_metadata(self) -> bool:
@@ -107,3 +109,4 @@ class Judge:
             elif not duty.is_done and duty.invariant in overdue and self.requires_recovery():
                 self.findings.breach(duty.invariant, duty.node, duty.complaint)
         self._leaders.finish()
+        self.findings.first_errors.clear()  # they do not explain a later breach

@@ -95,7 +95,8 @@ class LeaderCheck:
         self._findings.breach("clean-election", self._controller, what, partition)
 
     def _allows_unclean(self, partition: str) -> bool:
-        is_asked = any(step.unclean and step.partition == partition for step in self._stored.script.steps)
+        unclean = (row for row in self._stored.requests if row.get("type") == "unclean")
+        is_asked = any(f"{row['topic']}-{row['partition']}" == partition for row in unclean)
         return is_asked or "true" in self._stored.values_of(partition, "unclean.leader.election.enable", "false")
 
     def _check_role(self, node: str, partition: str, role: Role) -> None:
@@ -131,7 +132,8 @@ class LeaderCheck:
 
     def finish(self) -> None:
         """A look can miss a commit that a broker has already read, so the brokers' claims are checked last."""
-        for time, claim in self._claims:
+        now, claims, self._claims = self._findings.now, self._claims, []
+        for time, claim in claims:
             self._findings.now = time
             node, partition, epoch = claim.node, claim.partition, claim.leader_epoch
             self._findings.observe("one-leader-per-epoch")
@@ -139,3 +141,4 @@ class LeaderCheck:
             if stored != node:
                 what = f"{node} leads {partition} in leader epoch {epoch}, for which {stored} was committed"
                 self._findings.breach("one-leader-per-epoch", node, what)
+        self._findings.now = now

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from fencepost.rehearse.facts import Fact, NodeFact
+from fencepost.rehearse.facts import Fact, NodeFact, Row
 
 StoredRecord = tuple[int, int, str]  # the offset, the epoch and the content
 
@@ -65,6 +65,15 @@ class ElectionRecord(NodeFact):
 
 
 @dataclass(frozen=True)
+class VotersRecord(NodeFact):
+    """The node has stored a change of the voters, which it obeys even before the commit."""
+
+    kind = "voters_record"
+    offset: int
+    voters: list[int]
+
+
+@dataclass(frozen=True)
 class Checkpoint(NodeFact):
     kind = "checkpoint"
     log: str
@@ -107,6 +116,14 @@ class FaultStruck(Fact):
 
 
 @dataclass(frozen=True)
+class OperatorAsked(Fact):
+    """The request may take effect at any later time, or never."""
+
+    kind = "operator_asked"
+    request: Row  # as in a recording's "faults"
+
+
+@dataclass(frozen=True)
 class DiskDamaged(NodeFact):
     """The same look has the changes that the fault has made to the node's logs."""
 
@@ -143,6 +160,16 @@ class HeartbeatRefused(NodeFact):
 
     kind = "heartbeat_refused"
     error: str
+
+
+@dataclass(frozen=True)
+class Clue(NodeFact):
+    """The server has logged a step of a documented bug. inspection/log_watch.py lists the names."""
+
+    kind = "clue"
+    name: str
+    partition: str = ""
+    offset: int = -1
 
 
 # The clients.
@@ -225,6 +252,18 @@ class StoredCommits(NodeFact):
 
 
 @dataclass(frozen=True)
-class End(Fact):
-    kind = "end"
+class RecoveryAwaited(Fact):
+    """No fault is under way, but the clients go on writing. Earlier answers of the servers no longer count."""
+
+    kind = "recovery_awaited"
+    since: float | None  # seconds from the scenario's 0; None: that wait is over
+
+
+@dataclass(frozen=True)
+class RecoveryEnded(Fact):
+    kind = "recovery_ended"
     overdue: list[str]  # the invariants of recovery whose time is up
+
+
+class End(RecoveryEnded):
+    kind = "end"

@@ -6,7 +6,14 @@ from collections import defaultdict
 
 from fencepost.rehearse.facts import Fact
 from fencepost.rehearse.invariants.findings import Findings
-from fencepost.rehearse.invariants.looks import DiskDamaged, ElectionRecord, LogChanged, MetadataCommitted, QuorumState
+from fencepost.rehearse.invariants.looks import (
+    DiskDamaged,
+    ElectionRecord,
+    LogChanged,
+    MetadataCommitted,
+    QuorumState,
+    RecoveryEnded,
+)
 from fencepost.rehearse.invariants.stored import Entry, Stored
 from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
 
@@ -30,13 +37,15 @@ class QuorumCheck:
         self._committed: dict[int, tuple[Entry, int]] = {}  # by offset, with the epoch of the commit
         self._elected: set[tuple[int, int]] = set()
         self._last_appends: dict[str, set[int]] = {}  # the offsets of each member's latest write
-        self._slowed: set[str] = set()  # the disks that were slow or hung at some time
+        self._slowed: set[str] = set()  # the disks that were slow or hung since the last recovery
         self._forgotten: defaultdict[str, dict[tuple[int, Entry], str]] = defaultdict(dict)  # the cause, by record
         self._wiped_votes: defaultdict[str, dict[int, int]] = defaultdict(dict)
         self.has_lost_metadata = False
 
     def check(self, facts: list[Fact]) -> None:
         damage = {fact.node: fact for fact in facts if isinstance(fact, DiskDamaged)}
+        if any(isinstance(fact, RecoveryEnded) for fact in facts):
+            self._slowed.clear()
         self._slowed.update(self._stored.conditions.slow_disks)
         for fact in facts:
             if isinstance(fact, DiskDamaged) and fact.is_replaced:
@@ -164,7 +173,8 @@ class QuorumCheck:
         log = self._stored.logs[node, METADATA_LOG]
         self._findings.observe("committed-metadata-stays")
         for offset, entry in log.removed.items():
-            is_committed = self._is_committed(offset, entry)
+            # A deposed leader may still make its follower remove a record that only a later epoch has committed.
+            is_committed = self._is_committed(offset, entry) and self._committed[offset][1] <= self._epochs.get(node, 0)
             # A log has no segment for a moment while a snapshot replaces it.
             if is_committed and offset >= log.start and log.entries and log.entries.get(offset) != entry:
                 what = f"{node} truncates the committed metadata record at offset {offset}"

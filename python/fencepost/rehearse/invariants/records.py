@@ -32,7 +32,7 @@ KRAFT_NAMES = ["eligible-replicas-complete"]
 
 class _Lack(NamedTuple):
     node: str
-    record: str  # in words
+    content: str
     excuse: str | None
 
 
@@ -82,7 +82,7 @@ class RecordCheck:
             for content in (each for each in contents if not held[each]):
                 excuse = self._excuses.for_replica(node, partition, content, self._offsets.get(content))
                 if excuse is None or not has_excused:
-                    yield _Lack(node, self._words(partition, content), excuse)
+                    yield _Lack(node, content, excuse)
                 if excuse is None:
                     break
                 has_excused = True
@@ -100,10 +100,11 @@ class RecordCheck:
         ):
             if contents and nodes:
                 self._findings.observe(name)
-            for node, record, excuse in self._lacking(partition, nodes, contents):
+            for node, content, excuse in self._lacking(partition, nodes, contents):
                 if excuse and name == "acked-record-not-lost" and node not in self._stored.awake:
                     continue  # the fault has also ended this leader, and its successor may have the record
-                self._findings.loss(name, partition, node, sentence.format(node, record), excuse)
+                what = sentence.format(node, self._words(partition, content))
+                self._findings.loss(name, partition, node, what, excuse, content)
 
     def _commit(self, partition: str, contents: list[str]) -> None:
         for content in contents:
@@ -139,14 +140,14 @@ class RecordCheck:
         if self._producer_of(content).config.get("enable.idempotence") == "true":
             self._findings.observe("no-duplicate")
             for holder in (each for each in holders if self._stored.logs[each, partition].contents[content] > 1):
-                self._findings.loss("no-duplicate", partition, holder, f"{holder} has {record} twice", excuse)
+                self._findings.loss("no-duplicate", partition, holder, f"{holder} has {record} twice", excuse, content)
 
     def _check_read(self, consumer: str, partition: str, offset: int, content: str) -> None:
         self._findings.observe("committed-reads")
         state = self._stored.partitions.get(partition)
-        for node, record, excuse in self._lacking(partition, state.isr if state else [], [content]):
-            what = f"{consumer} reads {record}, which {node} of the ISR lacks"
-            self._findings.loss("committed-reads", partition, node, what, excuse)
+        for node, _, excuse in self._lacking(partition, state.isr if state else [], [content]):
+            what = f"{consumer} reads {self._words(partition, content)}, which {node} of the ISR lacks"
+            self._findings.loss("committed-reads", partition, node, what, excuse, content)
         self._committed[partition].setdefault(content, False)
         if (partition, offset) in self._reads:
             self._findings.observe("repeatable-reads")

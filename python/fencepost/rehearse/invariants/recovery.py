@@ -8,7 +8,7 @@ from fencepost.rehearse import facts
 from fencepost.rehearse.invariants import deadlines
 from fencepost.rehearse.invariants.duties import Duty
 from fencepost.rehearse.invariants.findings import Findings
-from fencepost.rehearse.invariants.looks import ProcessStarted, QuorumState
+from fencepost.rehearse.invariants.looks import MetadataCommitted, ProcessStarted, QuorumState, RecoveryAwaited
 from fencepost.rehearse.invariants.stored import Stored
 from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
 
@@ -22,7 +22,10 @@ class Recovery:
         self._stored, self._script, self._findings = stored, stored.script, findings
         self._leading: set[tuple[str, str]] = set()  # by broker and partition, as the brokers have logged it
         self._believers: set[str] = set()
-        self._committed_epoch = 0
+        self._committed_epoch = self._committed_end = 0
+        self._awaited_end = 0  # in the middle of a play, each metadata log must also reach this offset
+        self._starting: set[str] = set()
+        self._outside_quorum: set[str] = set()
 
     def check(self, new: list[facts.Fact]) -> None:
         for fact in new:
@@ -33,14 +36,23 @@ class Recovery:
             elif isinstance(fact, facts.BelievesController):
                 self._believers.add(fact.node)
             elif isinstance(fact, facts.QuorumRole):  # a resignation leaves no trace on the disk
+                self._outside_quorum.discard(fact.node)
                 (self._believers.add if fact.role == "leader" else self._believers.discard)(fact.node)
+            elif isinstance(fact, facts.Started):
+                self._starting.discard(fact.node)
             elif isinstance(fact, facts.ControllerResigned):
                 self._believers.discard(fact.node)
             elif isinstance(fact, ProcessStarted):
+                self._starting.add(fact.node)
+                self._outside_quorum.add(fact.node)
                 self._believers.discard(fact.node)
                 self._leading = {pair for pair in self._leading if pair[0] != fact.node}
             elif isinstance(fact, facts.LeaderChange):
                 self._committed_epoch = fact.raft_epoch
+            elif isinstance(fact, MetadataCommitted):
+                self._committed_end = fact.entries[-1][0] + 1
+            elif isinstance(fact, RecoveryAwaited):
+                self._awaited_end = 0 if fact.since is None else self._committed_end
 
     def of_controller(self) -> Iterator[Duty]:
         """There is no duty if no controller can be elected."""
@@ -60,9 +72,14 @@ class Recovery:
         complaint = f"the quorum has no leader, although {len(running)} of {len(stored.voters)} voters run"
         yield Duty("quorum-led", has_leader, self._suspect(running), complaint, deadline)
         for name in (each.name for each in self._script.servers if has_leader and each.name in stored.awake):
-            epoch, _ = stored.logs[name, METADATA_LOG].last_before(newest.epoch + 1) or (0, 0)
+            epoch, offset = stored.logs[name, METADATA_LOG].last_before(newest.epoch + 1) or (0, 0)
+            is_behind = self._awaited_end > 0 and (offset + 1 < self._awaited_end or name in self._outside_quorum)
             yield Duty(
-                "quorum-led", epoch == newest.epoch, name, f"{name} does not follow the leader {leader}", deadline
+                "quorum-led",
+                epoch == newest.epoch and not is_behind,
+                name,
+                f"{name} does not follow the leader {leader}",
+                deadline,
             )
 
     def _of_zookeeper(self) -> Iterator[Duty]:
@@ -80,6 +97,8 @@ class Recovery:
             is_awake = name in self._stored.awake
             problem = "runs, but is fenced or unregistered" if is_awake else "is down, but counts as live"
             yield Duty(invariant, is_awake == (name in self._stored.active), name, f"{name} {problem}", deadline)
+            if is_awake and name in self._starting and self._stored.awaited_since is not None:
+                yield Duty(invariant, False, name, f"{name} has not finished its start", deadline)
 
     def _is_led(self, partition: str) -> bool:
         leader = self._stored.leader_of(partition)

@@ -7,7 +7,14 @@ from dataclasses import dataclass, field
 from typing import NamedTuple
 
 from fencepost.rehearse import facts
-from fencepost.rehearse.invariants.looks import Conditions, DiskDamaged, LogChanged, QuorumState
+from fencepost.rehearse.invariants.looks import (
+    Conditions,
+    DiskDamaged,
+    LogChanged,
+    OperatorAsked,
+    QuorumState,
+    RecoveryAwaited,
+)
 from fencepost.rehearse.kafka_files.metadata_log import ANY_DIRECTORY
 from fencepost.rehearse.script import ZOOKEEPER, Script, split_partition
 
@@ -32,6 +39,10 @@ class Log:
         for offset, epoch, content in change.appended:
             self.entries[offset] = Entry(epoch, content)
             self.contents[content] += 1
+
+    @property
+    def end(self) -> int:
+        return next(reversed(self.entries), self.start - 1) + 1
 
     def last_before(self, epoch: int) -> tuple[int, int] | None:
         """The epoch and offset of the last record of an earlier epoch. A snapshot may have replaced that record."""
@@ -58,6 +69,8 @@ class Stored:
     conditions: Conditions = field(default_factory=Conditions)
     awake: set[str] = field(default_factory=set)
     voters: list[str] = field(default_factory=list)
+    requests: list[facts.Row] = field(default_factory=list)  # of the operator, so far
+    awaited_since: float | None = None  # as in RecoveryAwaited
     _voter_directories: dict[str, str] = field(default_factory=dict)
     _new_directories: dict[str, str] = field(default_factory=dict)
 
@@ -97,11 +110,12 @@ class Stored:
         return bool(now.links or self.awake.intersection([*now.slow_disks, *now.failed_disks]))
 
     def values_of(self, partition: str, key: str, default: str) -> set[str]:
-        """Every value that a topic's setting has at some time of the play, on some server."""
+        """Every value that a topic's setting may have had so far, on some server."""
         name = split_partition(partition)[0]
         own = [topic.config[key] for topic in self.script.topics if topic.name == name and key in topic.config]
         values = own or [server.config.get(key, default) for server in self.script.servers]
-        values += [step.config[key] for step in self.script.steps if step.topic == name and key in step.config]
+        changes = (pair for row in self.requests if row.get("topic") == name for pair in row.get("set", "").split(","))
+        values += [pair.partition("=")[2] for pair in changes if pair.startswith(f"{key}=")]
         return {value.strip().lower() for value in values}
 
     def apply(self, fact: facts.Fact) -> None:
@@ -114,6 +128,10 @@ class Stored:
             self._new_directories[fact.node] = fact.directory
         elif isinstance(fact, Conditions):
             self.conditions, self.awake = fact, set(fact.awake)
+        elif isinstance(fact, OperatorAsked):
+            self.requests.append(fact.request)
+        elif isinstance(fact, RecoveryAwaited):
+            self.awaited_since = fact.since
         elif not isinstance(fact, facts.NodeFact):
             self._apply_metadata(fact)
 

@@ -34,6 +34,8 @@ class ViewCheck:
                 self._controllers[fact.node] = fact
             elif isinstance(fact, looks.ReplicaFolders):
                 self._folders[fact.node] = fact.partitions
+            elif isinstance(fact, looks.RecoveryAwaited):
+                self._brokers, self._controllers, self._folders = {}, {}, {}
             elif isinstance(fact, looks.HeartbeatRefused):
                 self._refusals[fact.node] = self._findings.now, fact.error
             elif isinstance(fact, facts.AssignmentChanged) and not self._script.is_kraft:

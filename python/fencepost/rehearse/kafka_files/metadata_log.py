@@ -15,6 +15,7 @@ from fencepost.rehearse.facts import (
     BrokerUnregistered,
     Fact,
     LeaderChange,
+    MinIsrChanged,
     PartitionState,
     Timed,
     TopicCreated,
@@ -64,6 +65,7 @@ _HARMLESS = {
     29: "UnregisterControllerRecord",
 }
 _HARMLESS_CONTROL = {5: "KRaftVersionRecord"}
+_CONFIG, _TOPIC_RESOURCE = 4, 2
 _FRAME_VERSION = 1
 _LAST_PARTITION_TAG = 8  # the directories of the replicas
 _UUID = 16
@@ -100,6 +102,13 @@ def _broker_changes(kind: int, body: Reader) -> Iterator[Fact]:
             yield BrokerChanged(broker, broker_epoch, **changes)
 
 
+def _min_isr_changes(body: Reader, offset: int) -> Iterator[Fact]:
+    if not body.is_at_end() and body.integer(1) == _TOPIC_RESOURCE:
+        topic, key, value = (body.compact_text() for _ in range(3))
+        if key == "min.insync.replicas" and value:
+            yield MinIsrChanged(topic, int(value), offset)
+
+
 def _voters(body: Reader) -> dict[int, str]:
     """The directory id of each voter, in hexadecimal."""
     voters = {}
@@ -120,6 +129,15 @@ def _voters(body: Reader) -> dict[int, str]:
 def _control_body(batch: Batch, kind: int) -> Reader | None:
     records = batch.records() if batch.is_control else []
     return next((Reader(each.value) for each in records if int.from_bytes(each.key[2:4], "big") == kind), None)
+
+
+def voters_in(batch: Batch) -> dict[int, str] | None:
+    """The new voters with their directory ids, if the batch changes them."""
+    body = _control_body(batch, _KRAFT_VOTERS)
+    if body is None:
+        return None
+    body.take(2)
+    return _voters(body)
 
 
 def election_in(batch: Batch) -> tuple[int, list[int]] | None:
@@ -150,7 +168,11 @@ class MetadataDecoder:
     def facts_of(self, batch: Batch) -> Iterator[Timed]:
         for record in batch.records():
             body = Reader(record.value)
-            facts = self._control(Reader(record.key), body, batch) if batch.is_control else self._metadata(body)
+            facts = (
+                self._control(Reader(record.key), body, batch)
+                if batch.is_control
+                else self._metadata(body, record.offset)
+            )
             for fact in self._for_recording(facts) if self._is_for_recording else facts:
                 yield Timed(record.time, fact, {"offset": record.offset, "raft_epoch": batch.leader_epoch})
 
@@ -161,7 +183,7 @@ class MetadataDecoder:
                 yield replace(fact, is_recovering=None, eligible=None, last_known=None)
             elif isinstance(fact, VotersChanged):
                 yield replace(fact, directories=None)
-            elif not isinstance(fact, UnknownRecord):
+            elif not isinstance(fact, (UnknownRecord, MinIsrChanged)):
                 yield fact
 
     def _control(self, key: Reader, body: Reader, batch: Batch) -> Iterator[Fact]:
@@ -177,11 +199,13 @@ class MetadataDecoder:
             voters = _voters(body)
             yield VotersChanged([*voters], [*voters.values()])
 
-    def _metadata(self, body: Reader) -> Iterator[Fact]:
+    def _metadata(self, body: Reader, offset: int) -> Iterator[Fact]:
         frame, kind, version = (body.unsigned_varint() for _ in range(3))
         if frame != _FRAME_VERSION:
             yield UnknownRecord(f"a record of frame version {frame}")
             return
+        if (kind, version) == (_CONFIG, 0):
+            yield from _min_isr_changes(body, offset)
         if kind not in _NEWEST:
             yield from [] if kind in _HARMLESS else [UnknownRecord(f"a record of type {kind}")]
             return
@@ -269,13 +293,16 @@ class MetadataFollower:
         self._voters = dict.fromkeys(voters, ANY_DIRECTORY)
         self._directory_of, self._saved = directory_of, saved
         self._logs: dict[int, list[Batch]] = {}
+        self._unread = set(data_folders)
         self._end_offset = 0
         self._decoder = MetadataDecoder(is_for_recording=False)
         self.batches: list[Batch] = []  # all committed ones
 
     def _log_of(self, node: int) -> list[Batch]:
         try:
-            self._logs[node] = self._tails[node].read(self._end_offset)
+            if node in self._unread:
+                self._logs[node] = self._tails[node].read(self._end_offset)
+                self._unread.remove(node)
         except OSError as error:
             if error.errno != errno.EIO:  # a failed disk keeps what it had
                 raise
@@ -293,16 +320,17 @@ class MetadataFollower:
         committed = committed_batches(logs, self._end_offset)
         # A change of the voters needs only a majority of the new voters.
         for batch in (each for each in _newest(logs) if not committed and each.base_offset >= self._end_offset):
-            body = _control_body(batch, _KRAFT_VOTERS)
-            if body is not None:
-                body.take(2)
-                by_new_voters = committed_batches(self._logs_of(_voters(body)), self._end_offset)
+            if (voters := voters_in(batch)) is not None:
+                by_new_voters = committed_batches(self._logs_of(voters), self._end_offset)
                 return by_new_voters if batch in by_new_voters else []
         return committed
 
-    def poll(self) -> list[Timed]:
+    def poll(self, changed_paths: set[str] | None = None) -> list[Timed]:
+        """None: any file may have changed."""
         facts: list[Timed] = []
-        for batch in self._newly_committed():
+        changed = {n for n, tail in self._tails.items() if changed_paths is None or str(tail.folder) in changed_paths}
+        self._unread |= changed
+        for batch in self._newly_committed() if changed else []:
             if batch.base_offset != self._end_offset:
                 raise RehearsalError(f"the controllers deleted offset {self._end_offset} before it could be recorded")
             if not batch.has_valid_checksum():

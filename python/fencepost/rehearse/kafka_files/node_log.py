@@ -51,6 +51,7 @@ _RULES = [
     _Rule(facts.Started, "Kafka Server started"),
     _Rule(facts.Started, "] started (kafka.server.KafkaServer)"),
 ]
+_ANY_MARKER = re.compile("|".join(re.escape(rule.marker) for rule in _RULES))
 
 
 def _fact_of(node: str, rule: _Rule, found: re.Match[str]) -> facts.NodeFact:
@@ -66,9 +67,9 @@ def _fact_of(node: str, rule: _Rule, found: re.Match[str]) -> facts.NodeFact:
 
 
 def node_facts(node: str, lines: Iterable[str]) -> Iterator[facts.Timed]:
-    for line in lines:
+    for line in filter(_ANY_MARKER.search, lines):
         rules = [rule for rule in _RULES if rule.marker in line]
-        if not rules or (time := time_of_line(line)) is None:
+        if (time := time_of_line(line)) is None:
             continue
         # A server that is stopped during its start cannot shut down, and halts. The recording has no fact for that.
         if re.search(r"Fatal error during \w+ shutdown", line):

@@ -95,15 +95,17 @@ class LogTail:
     """Reads a growing log again and again, at a cost that does not grow with the log."""
 
     def __init__(self, folder: Path) -> None:
-        self._folder = folder
+        self.folder = folder
         self._anchors: dict[Path, tuple[int, bytes]] = {}  # the position and bytes of each segment's first wanted batch
 
     def read(self, start: float) -> list[Batch]:
         """Returns at least the last batch, and all batches from offset `start` on. `start` must never decrease."""
         batches: list[Batch] = []
-        for segment in sorted(self._folder.glob("*.log")):
+        for segment in sorted(self.folder.glob("*.log"), reverse=True):
             with contextlib.suppress(FileNotFoundError):
-                batches += self._read_segment(segment, start)
+                batches[:0] = self._read_segment(segment, start)
+            if batches and batches[0].base_offset <= start:
+                break
         return batches
 
     def _read_segment(self, segment: Path, start: float) -> list[Batch]:

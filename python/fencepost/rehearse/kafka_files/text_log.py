@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 from datetime import datetime, timezone
 from pathlib import Path
@@ -11,13 +12,16 @@ _LINE = re.compile(r"\[(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d),(\d{3})\] ")
 
 class GrowingFile:
     def __init__(self, path: Path) -> None:
-        self._path, self._position = path, 0
+        self._path, self._position = str(path), 0
 
     def new_lines(self) -> list[str]:
         """The complete lines that were appended since the last call. A file that does not exist yet has none."""
-        if not self._path.exists() or self._path.stat().st_size == self._position:
+        try:
+            if os.stat(self._path).st_size == self._position:  # pathlib would take several times as long
+                return []
+        except FileNotFoundError:
             return []
-        with self._path.open("rb") as file:
+        with open(self._path, "rb", buffering=0) as file:
             file.seek(self._position)
             data = file.read()
         data = data[: data.rfind(b"\n") + 1]

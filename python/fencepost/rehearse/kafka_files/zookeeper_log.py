@@ -153,8 +153,10 @@ class TransactionFollower:
         self._positions: dict[Path, int] = {}
         self._decoder = TransactionDecoder()
 
-    def poll(self) -> list[Timed]:
+    def poll(self, changed_paths: set[str] | None = None) -> list[Timed]:
         facts: list[Timed] = []
+        if changed_paths is not None and str(self._folder) not in changed_paths:
+            return facts
         for path in sorted(self._folder.glob("log.*"), key=lambda path: int(path.suffix[1:], 16)):
             with path.open("rb") as log:
                 log.seek(self._positions.setdefault(path, _FILE_HEADER))

@@ -114,9 +114,19 @@ class Machine(ABC):
     def hold_connections(self, directions: set[Direction]) -> None:
         """Lets new connections in these directions wait until the next call, if the machine can do that."""
 
+    def changed_paths(self) -> set[str] | None:
+        """The files and folders of the disks that processes have changed since the last call, with their parents.
+
+        The paths are relative to the working directory. None: anything may have changed."""
+        return None
+
     # Only one of the machines has each of the following abilities. refusals.py keeps scripts away from the other.
 
     def start_program(self, host: str, command: Sequence[str], log: Path) -> Process:
+        raise NotImplementedError
+
+    def delay_threads(self) -> None:
+        """From now on, threads lose the processor at locks."""
         raise NotImplementedError
 
     def reset_connections(self, directions: set[Direction]) -> None:

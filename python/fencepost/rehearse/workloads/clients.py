@@ -30,6 +30,8 @@ def _host_name(clients: list[str]) -> str:
 
 def hosts_of_clients(script: Script) -> dict[str, str]:
     """The host of each client, by the client's name."""
+    if script.checks_each_recovery:  # a search does not know its faults in advance
+        return {client.name: client.name for client in script.clients}
     sides = [side for step in script.steps for side in (step.sources, step.to)]
 
     def traits_of(client: Producer | Consumer) -> object:

@@ -19,6 +19,7 @@ from fencepost.rehearse.releases.distribution import Kafka
 _START_NS = (1_000_000_000, 2_000_000_000)
 _EXIT_PATIENCE = 600  # seconds
 _TOOLS_HOST = "(tools)"
+_ANY_CHANGE = ("any-change", "")  # the player's own notice that it has changed files
 
 
 class VirtualProcess:
@@ -127,13 +128,16 @@ class VirtualDisk:
         driver.send("host", address, "mount", folder)
 
     def flush(self) -> None:
+        """The player calls this after it has put files on the disk."""
         self._driver.send("disk", self._address, "flush")
+        self._driver.notices[_ANY_CHANGE] = ""
 
     def write_back(self, _now: float) -> None:
         """The JVM writes back on its own schedule."""
 
     def lose_power(self) -> None:
         self._driver.send("disk", self._address, "lose-power", self._tears_writes)
+        self._driver.notices[_ANY_CHANGE] = ""
 
     def fail(self) -> None:
         self.has_failed = True
@@ -196,6 +200,23 @@ class VirtualMachine(Machine):
         by_us, jitter_us = sum(by for by, _ in delays), sum(jitter for _, jitter in delays)
         self._driver.send("disk", self.network.addresses[host], "delay", by_us * 1000, jitter_us * 1000)
         self._driver.send("disk", self.network.addresses[host], "hang", hangs)
+
+    def changed_paths(self) -> set[str] | None:
+        paths = self._driver.notices.pop(("changed", ""), "").split(":")[:-1]
+        if self._driver.notices.pop(_ANY_CHANGE, None) is not None:
+            return None
+        return {*paths, *(path.rpartition("/")[0] for path in paths)}
+
+    def watch_locks(self, packages: Sequence[str]) -> None:
+        """Must precede `delay_threads`, which then delays only the code whose classes have one of these prefixes."""
+        self._driver.send("locks", "watch", *packages)
+
+    def delay_threads(self) -> None:
+        self._driver.send("locks", "delay")
+
+    def thread_switches(self) -> int:
+        self._driver.send("count")
+        return int(self._driver.notices.pop(("switches", "")))
 
     def identity(self) -> dict[str, object]:
         """Returns the fingerprint so far, and how slow the seed has made the threads."""
