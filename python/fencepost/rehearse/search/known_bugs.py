@@ -1,0 +1,50 @@
+"""Recognises the bugs of docs/evidence/kafka-bugs.md by their causes. Only a search asks; a test still fails.
+
+A signature requires the steps that lead to Kafka's flawed decision, on the node and the record of the breach. Each has
+a planted defect with the same symptom, which it must not hide (tests/jvm/known_bugs_test.py).
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from typing import Protocol
+
+from fencepost.rehearse.facts import Fact
+from fencepost.rehearse.invariants.findings import Breach
+from fencepost.rehearse.invariants.stored import Stored
+from fencepost.rehearse.search import controller_bugs, quorum_bugs, replication_bugs
+
+
+class Signature(Protocol):
+    def note(self, fact: Fact) -> None:
+        """`Stored` has all facts of the look already."""
+
+    def explains(self, invariant: str, breach: Breach) -> bool:
+        """The breach belongs to the latest look."""
+
+
+SIGNATURES: Mapping[str, Callable[[Stored], Signature]] = {
+    "skipped-epoch": replication_bugs.SkippedEpoch,
+    "eligible-replica": replication_bugs.EligibleReplica,
+    "raised-min-isr": replication_bugs.RaisedMinIsr,
+    "refused-isr-change": replication_bugs.RefusedIsrChange,
+    "removed-leader": quorum_bugs.RemovedLeader,
+    "added-voter": quorum_bugs.AddedVoter,
+    "producer-snapshot": replication_bugs.ProducerSnapshot,
+    "removed-voter-answers": quorum_bugs.RemovedVoterAnswers,
+    "closed-metadata-log": quorum_bugs.ClosedMetadataLog,
+    "gap-pending-isr-change": controller_bugs.PendingIsrChange,
+}
+
+
+class KnownBugs:
+    def __init__(self, stored: Stored) -> None:
+        self._signatures = {name: make(stored) for name, make in SIGNATURES.items()}
+
+    def note(self, facts: list[Fact]) -> None:
+        for signature in self._signatures.values():
+            for fact in facts:
+                signature.note(fact)
+
+    def cause_of(self, invariant: str, breach: Breach) -> str | None:
+        return next((name for name, each in self._signatures.items() if each.explains(invariant, breach)), None)

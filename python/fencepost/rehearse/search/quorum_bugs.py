@@ -1,0 +1,96 @@
+"""The signatures of the documented bugs of the KRaft quorum."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+
+from fencepost.rehearse import facts
+from fencepost.rehearse.invariants import looks
+from fencepost.rehearse.invariants.findings import Breach
+from fencepost.rehearse.invariants.stored import Stored
+from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
+
+_OF_DEATH = ("no-fatal-fault", "nothing-impossible")
+
+
+class _VoterOutsideItsOwnSet:
+    """The quorum has no leader, and a majority needs a voter whose own log says that it is no voter."""
+
+    def __init__(self, stored: Stored) -> None:
+        self._stored = stored
+        self._records: defaultdict[str, list[looks.VotersRecord]] = defaultdict(list)  # that each log still has
+        self._committed_end = 0
+
+    def note(self, fact: facts.Fact) -> None:
+        if isinstance(fact, looks.VotersRecord):
+            self._records[fact.node].append(fact)
+        elif isinstance(fact, looks.MetadataCommitted):
+            self._committed_end = fact.entries[-1][0] + 1
+        elif isinstance(fact, looks.LogChanged) and fact.log == METADATA_LOG and fact.removed:
+            truncated = {offset for offset in fact.removed if offset >= fact.start}
+            self._records[fact.node] = [each for each in self._records[fact.node] if each.offset not in truncated]
+
+    def _needed_outsiders(self, invariant: str, breach: Breach) -> list[looks.VotersRecord]:
+        stored, running = self._stored, self._stored.awake_voters()
+        if invariant != "quorum-led" or "has no leader" not in breach.what:
+            return []
+        newest = (record for name in running for record in self._records[name][-1:])
+        outsiders = [record for record in newest if record.node not in stored.names(record.voters)]
+        return outsiders if 2 * (len(running) - len(outsiders)) <= len(stored.voters) else []
+
+
+class RemovedLeader(_VoterOutsideItsOwnSet):
+    """That voter has an uncommitted removal of itself, and the longest log."""
+
+    def explains(self, invariant: str, breach: Breach) -> bool:
+        return any(record.offset >= self._committed_end for record in self._needed_outsiders(invariant, breach))
+
+
+class AddedVoter(_VoterOutsideItsOwnSet):
+    """That voter has not read its committed addition, and still follows its last leader."""
+
+    def explains(self, invariant: str, breach: Breach) -> bool:
+        return any(
+            record.offset < self._committed_end and self._stored.quorum_states[record.node].leader >= 0
+            for record in self._needed_outsiders(invariant, breach)
+        )
+
+
+class RemovedVoterAnswers:
+    """A leader dies of the answer to BeginQuorumEpoch from a voter that its own log has removed."""
+
+    def __init__(self, _stored: Stored) -> None:
+        self._voters: dict[str, list[int]] = {}
+        self._victims: set[str] = set()
+
+    def note(self, fact: facts.Fact) -> None:
+        if isinstance(fact, looks.VotersRecord):
+            self._voters[fact.node] = fact.voters
+        elif isinstance(fact, looks.ErrorLogged) and fact.is_fatal and fact.node in self._voters:
+            found = re.search(r"Unexpected acknowledgement from non-voter (\d+)", fact.exception)
+            if found and int(found[1]) not in self._voters[fact.node]:
+                self._victims.add(fact.node)
+
+    def explains(self, invariant: str, breach: Breach) -> bool:
+        return invariant in _OF_DEATH and breach.node in self._victims
+
+
+class ClosedMetadataLog:
+    """A server that is shutting down still reads the metadata log, which it has closed."""
+
+    def __init__(self, _stored: Stored) -> None:
+        self._stopping: set[str] = set()
+        self._victims: set[str] = set()
+
+    def note(self, fact: facts.Fact) -> None:
+        if isinstance(fact, looks.FaultStruck) and fact.what == "stop":
+            self._stopping.update(fact.who)
+        elif isinstance(fact, looks.ProcessStarted):
+            self._stopping.discard(fact.node)
+        elif isinstance(fact, looks.ErrorLogged) and fact.is_fatal and fact.node in self._stopping:
+            is_read = "Failed to read records" in fact.exception or "MetadataLoader" in fact.message
+            self._victims.update([fact.node] if is_read and "ClosedChannelException" in fact.exception else [])
+
+    def explains(self, invariant: str, breach: Breach) -> bool:
+        return invariant in _OF_DEATH and breach.node in self._victims
