@@ -14,6 +14,10 @@ namespace {
 // A new key needs one row here. The loader, `describe on_kafka` and the schema (ACCEPT=1) read this table.
 constexpr auto kKafkaOnlyKeys = std::to_array<KafkaKey>({
     {"torn_writes", Value::Kind::boolean, "true", "A power loss may keep a part of an unsynced write."},
+    {"delayed_threads", Value::Kind::boolean, "false",
+     "The seed delays threads for up to 50 ms where they take or release a lock."},
+    {"check_each_recovery", Value::Kind::boolean, "false",
+     "The cluster must recover after each group of faults, and not only at the end."},
 });
 
 bool has_its_type(const KafkaKey& key, const Value& value, Problems& problems) {

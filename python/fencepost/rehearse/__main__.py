@@ -3,6 +3,7 @@
 check SCRIPT...  starts nothing, and prints {"refused": [...]} with one list of sentences for each script
 play FOLDER      plays FOLDER/script.json, and writes FOLDER/recording.json and FOLDER/logs
                  (FOLDER/result.json instead of the recording, if the script has an application,
+                 FOLDER/searched.json if it is a part of a search,
                  and FOLDER/failure.txt if the play has failed)
 
 With --virtual, both calls are about the virtual clock, and `play` takes a --seed. With --inspect as well, `play`
@@ -18,6 +19,7 @@ import argparse
 import contextlib
 import dataclasses
 import json
+import struct
 import sys
 from collections.abc import Iterator
 from datetime import datetime, timezone
@@ -34,8 +36,9 @@ from fencepost.rehearse.machines.contract import Machine
 from fencepost.rehearse.machines.real import isolation
 from fencepost.rehearse.machines.real.machine import RealMachine
 from fencepost.rehearse.machines.virtual import launch
-from fencepost.rehearse.machines.virtual.jdk import find_jdk, installed_homes
+from fencepost.rehearse.machines.virtual.jdk import Jdk, find_jdk, installed_homes
 from fencepost.rehearse.machines.virtual.kept_disks import keep_disks
+from fencepost.rehearse.machines.virtual.machine import VirtualMachine
 from fencepost.rehearse.player import Play, Player
 from fencepost.rehearse.progress import Progress
 from fencepost.rehearse.recordings.recording import make_recording, save_final_logs, text_of
@@ -44,8 +47,11 @@ from fencepost.rehearse.releases import distribution
 from fencepost.rehearse.releases.distribution import Kafka
 from fencepost.rehearse.releases.log_levels import LogLevel, parse_log_level
 from fencepost.rehearse.releases.own_classes import replaced_classes
-from fencepost.rehearse.script import Script, read_script
+from fencepost.rehearse.script import Script, Search, read_script
+from fencepost.rehearse.search.searched_play import SearchedPlay
 from fencepost.rehearse.workloads.application import play_application, with_offsets_topic
+
+_DELAYED_CODE = ["kafka.", "org.apache.kafka.", "org.apache.zookeeper.", "scala.", "Clients"]
 
 
 def _client_versions(script: Script) -> set[str]:
@@ -132,11 +138,36 @@ def _play_inside(stage: _Stage) -> None:
         _record(stage, _boot(cluster, stage.progress).run())
 
 
-def _play_virtual(stage: _Stage, seed: int, inspects: bool, log_levels: list[LogLevel], keeps_disks: bool) -> None:
-    script, jdk = stage.script, find_jdk(installed_homes())
+@contextlib.contextmanager
+def _launched(
+    stage: _Stage, jdk: Jdk, seed: int, inspects: bool, log_levels: list[LogLevel]
+) -> Iterator[VirtualMachine]:
+    script = stage.script
     # A rehearsal is compared with the model, whose power loss takes every unsynced write.
     log, tears_writes = stage.logs / "jvm.log", inspects and script.on_kafka.get("torn_writes", True)
     with launch.launched(jdk, stage.kafka, hosts_of(script), seed, log, log_levels, tears_writes) as virtual:
+        if script.delays_threads:
+            virtual.watch_locks(_DELAYED_CODE)
+        yield virtual
+
+
+def _search(stage: _Stage, search: Search, seed: int) -> None:
+    play, has_machine = SearchedPlay(stage.script, search, seed), False
+    try:
+        with _launched(stage, find_jdk(installed_homes()), seed, True, []) as virtual:
+            has_machine = True
+            play.run(stage.start_cluster(stage.script, virtual), virtual, stage.logs)
+    # A changed Kafka can write files that no reader expects.
+    except (RehearsalError, LookupError, ValueError, struct.error) as error:
+        if not has_machine:
+            raise
+        play.cut_off(error)
+    (stage.folder / "searched.json").write_text(json.dumps(play.result()))
+
+
+def _play_virtual(stage: _Stage, seed: int, inspects: bool, log_levels: list[LogLevel], keeps_disks: bool) -> None:
+    script, jdk = stage.script, find_jdk(installed_homes())
+    with _launched(stage, jdk, seed, inspects, log_levels) as virtual:
         with _disks_kept(stage) if keeps_disks else contextlib.nullcontext():
             cluster = stage.start_cluster(script, virtual, f" on a virtual clock, with seed {seed}")
             play = _inspect(cluster, stage.progress, stage.folder) if inspects else _boot(cluster, stage.progress).run()
@@ -193,7 +224,10 @@ def _call(arguments: argparse.Namespace) -> int:
     if arguments.virtual:
         isolation.interrupt_at_end_of_parent()
         stage = _prepare(folder, home, own_classes)
-        _play_virtual(stage, arguments.seed, arguments.inspect, log_levels, arguments.keep_disks)
+        if stage.script.search:
+            _search(stage, stage.script.search, arguments.seed)
+        else:
+            _play_virtual(stage, arguments.seed, arguments.inspect, log_levels, arguments.keep_disks)
     elif arguments.call == "play-inside":
         isolation.settle_inside(folder)
         _play_inside(_prepare(folder, home, own_classes))

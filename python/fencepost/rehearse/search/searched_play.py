@@ -1,0 +1,163 @@
+"""Conducts one play of a search, and makes the result that tools/rehearse/search/searched_play.cpp reads."""
+
+from __future__ import annotations
+
+import math
+import re
+from pathlib import Path
+
+from fencepost.rehearse.cluster.cluster import Cluster
+from fencepost.rehearse.errors import RehearsalError
+from fencepost.rehearse.facts import Fact, Row
+from fencepost.rehearse.inspection.findings_file import sentence_of
+from fencepost.rehearse.inspection.inspection import Inspection
+from fencepost.rehearse.invariants.findings import Breach
+from fencepost.rehearse.invariants.judge import Judge
+from fencepost.rehearse.invariants.looks import ErrorLogged
+from fencepost.rehearse.machines.virtual.machine import VirtualMachine
+from fencepost.rehearse.player import Player
+from fencepost.rehearse.progress import Progress
+from fencepost.rehearse.script import Script, Search
+from fencepost.rehearse.search.episodes import Episodes
+from fencepost.rehearse.search.known_bugs import KnownBugs
+
+# The budgets count thread switches, so that a play ends alike on every machine.
+_SWITCHES_PER_SECOND = 1_500  # of the time for drawing; no episode begins after their sum
+_SWITCHES_WITHOUT_RECOVERY = 1_000_000
+_LAST_WAIT = 35  # seconds after the last action, if a fault lasts for ever
+_EXCEPTION = re.compile(r"\w+(?:Exception|Error)\b")
+_GIVING_UP = ("nothing-impossible", "no-fatal-fault", "clients-survive")
+
+
+class SearchedPlay:
+    def __init__(self, script: Script, search: Search, seed: int) -> None:
+        self._script, self._search, self._seed = script, search, seed
+        self._judge = Judge(script)
+        self._known_bugs = KnownBugs(self._judge.stored)
+        self._episodes: Episodes | None = None
+        self._new_facts: list[Fact] = []
+        self._ending: Row = {}
+        self._judged: set[str] = set()
+        self._zero: float | None = None
+        self._now = self._last_count = self._last_activity = 0.0
+        self._draws_until: float | None = None  # None: the scenario's own faults go on
+        self._switches = self._switches_at_recovery = self._recovered_episodes = 0
+
+    def run(self, cluster: Cluster, machine: VirtualMachine, logs: Path) -> None:
+        inspection = Inspection(cluster, logs, self._judge, self._after_look)
+        cluster.boot()
+        player = Player(cluster, Progress(math.inf))
+        self._zero = player.zero
+        self._episodes = episodes = Episodes(cluster, player, self._judge.stored, self._search, self._seed)
+
+        def is_over() -> bool:
+            self._now = max(player.agenda.now(), 0)
+            if self._ending or inspection.recovery.has_failed or self._judge.has_broken_metadata():
+                return True
+            self._check_budget(machine, inspection.recovery.has_recovered)
+            return not self._goes_on(player, episodes, inspection)
+
+        inspection.play_steps(player, is_over)
+        if self._now >= self._script.until:
+            raise RehearsalError("the cluster did not come to rest")
+
+    def cut_off(self, error: Exception) -> None:
+        """A breach before the error still counts. The reason names no file, because the search keeps no logs."""
+        reason = str(error) if isinstance(error, RehearsalError) else f"the player failed with {error!r}"
+        lines = [re.sub(r"; see .*", "", line) for line in reason.splitlines()[:2]]
+        self._ending = self._ending or {"cut_off": ": ".join(lines)[:400]}
+
+    def result(self) -> Row:
+        episodes, end_ms = self._episodes, math.ceil(max(self._now, self._time_of_last_look()) * 1000)
+        # A producer closes after its last record, which must not happen before the end of this play.
+        margin = max((each.interval_us for each in self._script.producers), default=0) / 1e6 + 1
+        return {
+            "episodes": episodes.count if episodes and "cut_off" not in self._ending else self._recovered_episodes,
+            "switches": self._switches,
+            "end_ms": end_ms,
+            "until_ms": math.ceil(end_ms / 1000 + margin) * 1000,
+            "faults": episodes.faults if episodes else [],
+            "topics": {
+                each.name: {"partitions": each.assignment} for each in (episodes.draw.new_topics if episodes else [])
+            },
+            "invariants": self._judge.findings.states,
+            **self._ending,
+        }
+
+    def _time_of_last_look(self) -> float:
+        return 0 if self._zero is None else self._judge.findings.now - self._zero
+
+    def _check_budget(self, machine: VirtualMachine, has_recovered: bool) -> None:
+        if self._now >= self._last_count + 1:
+            self._last_count, self._switches = self._now, machine.thread_switches()
+        if has_recovered:
+            self._switches_at_recovery = self._switches
+        if self._switches - self._switches_at_recovery > _SWITCHES_WITHOUT_RECOVERY:
+            raise RehearsalError(
+                f"its threads switched {_SWITCHES_WITHOUT_RECOVERY:,} times without a recovery, so a node spins or the "
+                "load is too high"
+            )
+
+    def _goes_on(self, player: Player, episodes: Episodes, inspection: Inspection) -> bool:
+        new, self._new_facts, watch = self._new_facts, [], inspection.recovery
+        if math.isfinite(player.agenda.next_due()) or watch.is_waiting or player.faults.operator.is_busy:
+            self._last_activity = self._now
+        is_stuck = self._now > self._last_activity + _LAST_WAIT
+        if self._draws_until is None:
+            has_ended = self._now >= self._search.own_end_ms / 1000
+            if player.planned_steps > 0 or (player.has_armed_trigger() and not has_ended):
+                return True
+            is_impaired = self._judge.stored.is_impaired() and not player.is_busy()
+            if not (watch.has_recovered or is_stuck or (has_ended and is_impaired)):
+                return True
+            if not self._search.draws_for_ms:
+                # A finding can come after the recovery, and a proposal can still have the end of a longer play.
+                return not has_ended and self._now < self._last_activity + 10
+            self._draws_until, self._last_activity = self._now + self._search.draws_for_ms / 1000, self._now
+            episodes.end_own_faults()
+            return True
+        episodes.advance(new)
+        if watch.has_recovered and not episodes.is_under_way:
+            self._recovered_episodes, self._last_activity = episodes.count, self._now
+            is_spent = self._switches > _SWITCHES_PER_SECOND * self._search.draws_for_ms // 1000
+            if episodes.count > 0 and (self._now >= self._draws_until or is_spent):
+                return False
+            episodes.begin()
+            episodes.advance([])
+        elif is_stuck and not episodes.is_under_way:
+            raise RehearsalError("a fault lasts for ever, so the cluster cannot recover")
+        return True
+
+    def _after_look(self, new: list[Fact]) -> None:
+        self._new_facts += new
+        self._known_bugs.note(new)
+        breaches = {name: each for name, each in self._judge.findings.breaches.items() if name not in self._judged}
+        if self._ending or not breaches:
+            return
+        self._judged.update(breaches)
+        bugs = {name: self._known_bugs.cause_of(name, breach) for name, breach in breaches.items()}
+        wanted = [name for name, bug in bugs.items() if bug is None and self._search.goal in ("", name)]
+        if wanted:
+            self._ending = {"breach": {**self._row_of(wanted[0], breaches[wanted[0]], new), "broken": wanted}}
+        elif bug := next(filter(None, bugs.values()), None):
+            self._ending = {"known": bug}
+
+    def _row_of(self, invariant: str, breach: Breach, look: list[Fact]) -> Row:
+        """Faults cause many harmless errors, so the first error of a node is quoted only for want of a better cause."""
+        fatal = [
+            each.exception
+            for each in look
+            if isinstance(each, ErrorLogged) and each.is_fatal and each.node == breach.node
+        ]
+        sentence = breach.what
+        if any(fatal):
+            sentence += f": {next(filter(None, fatal))}"
+        elif not breach.log and breach.error is not None and (breach.error.exception or invariant in _GIVING_UP):
+            sentence = sentence_of(breach, breach.t if self._zero is None else self._zero)
+        exceptions = _EXCEPTION.findall(sentence) if invariant in _GIVING_UP else []
+        return {
+            "invariant": invariant,
+            "what": sentence,
+            "exception": "".join(exceptions[-1:]),
+            "episode": self._episodes.count if self._episodes else 0,
+        }
