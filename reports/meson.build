@@ -103,6 +103,7 @@ reports_sources = with_nodes + with_rules + files(
   'scene/moments.cpp',
   'scene/move_words.cpp',
   'search/coverage.cpp',
+  'search/kafka_search.cpp',
   'search/search_report.cpp',
   'state/page_columns.cpp',
   'story/change_words.cpp',

@@ -15,16 +15,17 @@ std::string text_of_coverage(const sim::SearchRecord& record) {
   std::vector<std::string> idle;
   std::vector<std::pair<std::int64_t, std::string>> suspended;
   const std::vector<std::string> asked = sim::asked_invariants(record);
+  const char* run = record.kafka ? "play" : "run";
   std::string text;
   for (const auto& [name, runs] : coverage.invariants) {
     if (std::ranges::count(asked, name) > 0)
-      text += fmt::format("{} exercised {}.\n", counted(runs.exercised, "run"), one_line(name));
+      text += fmt::format("{} exercised {}.\n", counted(runs.exercised, run), one_line(name));
     if (!record.invariant.empty() && name != record.invariant) continue;
     if (runs.exercised == 0) idle.push_back(one_line(name));
     if (runs.suspended > 0) suspended.emplace_back(runs.suspended, one_line(name));
   }
   if (record.invariant.empty() && coverage.runs > 0) {
-    text += fmt::format("The runs exercised {} of {} invariants{}.\n", coverage.invariants.size() - idle.size(),
+    text += fmt::format("The {}s exercised {} of {} invariants{}.\n", run, coverage.invariants.size() - idle.size(),
                         coverage.invariants.size(), idle.empty() ? "" : ", but not " + listed(idle));
   }
   std::ranges::stable_sort(suspended, std::greater{}, [](const auto& entry) { return entry.first; });

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "reports/search/coverage.h"
+#include "reports/search/kafka_search.h"
 #include "reports/text/escape.h"
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"
@@ -42,6 +43,7 @@ void write_discovery(JsonWriter& json, const sim::Discovery& found, const std::s
   json.member("faults_before", found.faults_before);
   json.list("faults", found.faults);
   json.member("scenario", folder + found.file);
+  if (found.kafka.until_us > 0) write_kafka_member(json, found.kafka);
   if (with_lines) {
     std::vector<std::string_view> lines;
     for (std::string_view rest = found.scenario; !rest.empty(); rest.remove_prefix(lines.back().size() + 1)) {
@@ -206,6 +208,8 @@ std::string goal_words(const sim::Goal& goal) {
 std::string text_of_search(const sim::SearchRecord& record,
                            const std::function<std::string(const char*, const std::string&)>& call,
                            std::size_t columns) {
+  if (record.kafka)
+    return with_broken_lines(text_of_kafka_search(record, *record.kafka, call) + unfinished_shards(record), columns);
   std::string text;
   const std::vector<sim::Discovery> findings = sim::findings_in(record);
   for (const sim::Discovery& found : findings) {
@@ -273,6 +277,7 @@ std::string json_of_search(const sim::SearchRecord& record, const std::string& f
   json.member("unrelated_runs", record.unrelated_runs);
   json.member("events", record.events);
   json.member("simulated_us", record.simulated_us);
+  if (record.kafka) write_kafka_member(json, *record.kafka);
   write_coverage(json, record);
   json.key("findings");
   json.begin_array();

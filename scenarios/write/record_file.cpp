@@ -59,9 +59,24 @@ sim::Discovery read_discovery(const RecordFields& fields) {
   found.times = fields.number("times");
   found.faults_before = fields.number("faults_before");
   found.is_unsafe = fields.flag("unsafe");
+  if (fields.has("kafka")) {
+    const RecordFields kafka{fields.get("kafka", Value::Kind::object), fields.problems};
+    found.kafka = {kafka.number("episode"), kafka.number("until_us"), kafka.text("exception"), kafka.text("replay"),
+                   kafka.text("unchanged")};
+  }
   for (const std::string& line : fields.texts("lines")) found.scenario += line + "\n";
   found.file = file_name_for(found.cause, found.scenario);  // no file says where we write
   return found;
+}
+
+sim::KafkaSearch read_kafka_search(const RecordFields& fields) {
+  sim::KafkaSearch search{fields.text("release"), fields.text("kafka_home"), fields.text("classpath"),
+                          fields.number("episodes")};
+  for (const Value& item : fields.get("cut_off", Value::Kind::array).items) {
+    const RecordFields row{item, fields.problems};
+    sim::add_cut_off_plays(search, {{row.number("play"), row.text("reason"), row.text("file")}});
+  }
+  return search;
 }
 
 void read_coverage(const RecordFields& fields, sim::SearchRecord& record) {
@@ -111,6 +126,7 @@ Result<sim::SearchRecord> read_search_record(std::string_view file_name, std::st
     if (fields.has("bounds")) record.bounds = fields.texts("bounds");
     if (fields.has("unrelated_runs")) record.unrelated_runs = fields.number("unrelated_runs");
     if (fields.has("checked")) read_coverage(fields, record);
+    if (fields.has("kafka")) record.kafka = read_kafka_search({fields.get("kafka", Value::Kind::object), problems});
     record.blocks = fields.number("blocks");
     record.runs = fields.number("runs");
     record.events = fields.number("events");

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/invariants/invariant.h"
+#include "sim/kernel/kafka_invariants.h"
 #include "sim/run/exit_codes.h"
 
 namespace sim {
@@ -15,7 +16,7 @@ bool is_simpler(const Discovery& a, const Discovery& b) {
 }
 
 bool are_alike(const Discovery& a, const Discovery& b) {
-  return a.mode == b.mode && severity_of(a.broken) == severity_of(b.broken);
+  return a.mode == b.mode && a.kafka.exception == b.kafka.exception && severity_of(a.broken) == severity_of(b.broken);
 }
 
 template <typename T>
@@ -52,8 +53,8 @@ void Coverage::add(const Coverage& more) {
 std::vector<std::string> asked_invariants(const SearchRecord& record) {
   std::vector<std::string> names;
   for (const auto& [name, runs] : record.coverage.invariants) {
-    if (record.invariant.empty() ? model::find_invariant(name) == nullptr : name == record.invariant)
-      names.push_back(name);
+    const bool is_own = model::find_invariant(name) == nullptr && !find_kafka_invariant(name);
+    if (record.invariant.empty() ? is_own : name == record.invariant) names.push_back(name);
   }
   return names;
 }
@@ -92,6 +93,12 @@ void add_discovery(SearchRecord& record, Discovery found) {
   all.insert(place, std::move(found));
 }
 
+void add_cut_off_plays(KafkaSearch& search, const std::vector<CutOffPlay>& plays) {
+  constexpr std::size_t kPlaysNamed = 5;
+  unite(search.cut_off, plays);
+  search.cut_off.resize(std::min(search.cut_off.size(), kPlaysNamed));
+}
+
 void merge_records(SearchRecord& record, const SearchRecord& other) {
   unite(record.shards_seen, other.shards_seen);
   unite(record.shards_done, other.shards_done);
@@ -103,6 +110,9 @@ void merge_records(SearchRecord& record, const SearchRecord& other) {
   record.events += other.events;
   record.simulated_us += std::min(other.simulated_us, INT64_MAX - record.simulated_us);
   for (const Discovery& found : other.discoveries) add_discovery(record, found);
+  if (!record.kafka || !other.kafka) return;
+  record.kafka->episodes += other.kafka->episodes;
+  add_cut_off_plays(*record.kafka, other.kafka->cut_off);
 }
 
 std::vector<Discovery> findings_in(const SearchRecord& record) {

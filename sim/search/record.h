@@ -3,12 +3,23 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
 namespace sim {
 
 inline constexpr std::int64_t kShardsMax = 10'000;
+
+// What only a finding in Kafka's own code has.
+struct KafkaDiscovery {
+  std::int64_t episode = 0;  // 0: before the first drawn fault
+  std::int64_t until_us = 0;
+  std::string exception{};  // the class with which a process gave up; it tells the causes of one invariant apart
+  // Each is "fails", "passes" or "undecided". Empty: that play has not been made.
+  std::string replay{};     // the saved scenario
+  std::string unchanged{};  // the same without --classpath and --kafka-home
+};
 
 struct Discovery {
   std::string cause, sentence;      // as in Reached
@@ -20,6 +31,7 @@ struct Discovery {
   std::int64_t faults_before = 0;   // shrinking
   bool is_unsafe = false;
   std::string mode{};  // of a random cluster; empty in a record of an older release
+  KafkaDiscovery kafka{};
 };
 
 struct InvariantRuns {
@@ -39,6 +51,20 @@ struct Coverage {
   void add(const Coverage& more);
 };
 
+struct CutOffPlay {
+  std::int64_t play = 0;
+  std::string reason, file;
+  auto operator<=>(const CutOffPlay&) const = default;
+};
+
+// A search of Kafka's own code. Its runs are plays, its events are thread switches, and its known causes are Kafka's
+// documented bugs. Its undecided runs were cut off, and its unrelated runs broke another invariant than the goal's.
+struct KafkaSearch {
+  std::string release, kafka_home, classpath;  // the last two as they were typed
+  std::int64_t episodes = 0;                   // that were judged to their end
+  std::vector<CutOffPlay> cut_off{};           // the first few, ascending
+};
+
 struct SearchRecord {
   std::string campaign;  // equal for searches of the same plan, goal, budget and release of Fencepost
   std::string goal;      // in words: "loses records that were acknowledged with acks=all"
@@ -55,6 +81,7 @@ struct SearchRecord {
   Coverage coverage;
   std::string invariant;                      // that the goal names; may be empty
   std::map<std::string, std::int64_t> known;  // by cause: the runs whose hit the baseline has too
+  std::optional<KafkaSearch> kafka;
 };
 
 // 2: committed records are lost or changed; 1: another safety invariant is broken; 0: neither.
@@ -64,6 +91,7 @@ int severity_of(const std::vector<std::string>& broken);
 // Whether a run would be the one that stands for its cause.
 bool is_best(const SearchRecord& record, const Discovery& found);
 void add_discovery(SearchRecord& record, Discovery found);
+void add_cut_off_plays(KafkaSearch& search, const std::vector<CutOffPlay>& plays);
 // Of two records of one campaign that have no shard in common.
 void merge_records(SearchRecord& record, const SearchRecord& other);
 // One mistake of a protocol breaks several invariants, and not always the same one first. Discoveries that have a
