@@ -14,11 +14,6 @@ namespace {
 
 sim::Time found_time(const Value& row) { return sim::time_of(part_or_null(row, "at_ms").integer); }
 
-std::optional<model::InvariantId> invariant_named(const std::string& name) {
-  const model::Invariant* of_model = model::find_invariant(name);
-  return of_model != nullptr ? id_of(*of_model) : sim::find_kafka_invariant(name);
-}
-
 PlayDoubt doubt_of_unknown(const Value& row) {
   const std::string& what = part_or_null(row, "what").text;
   return {"unknown-invariant",
@@ -65,6 +60,11 @@ sim::RecordedFault found_fault(std::size_t row, const Value& strike, const model
 }
 
 }  // namespace
+
+std::optional<model::InvariantId> invariant_named(const std::string& name) {
+  const model::Invariant* of_model = model::find_invariant(name);
+  return of_model != nullptr ? id_of(*of_model) : sim::find_kafka_invariant(name);
+}
 
 std::optional<KafkaFindings> read_kafka_findings(const std::string& text, const sim::Plan& plan,
                                                  const std::string& logs) {

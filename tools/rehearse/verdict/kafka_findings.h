@@ -30,6 +30,9 @@ struct KafkaFindings {
   bool reads_wait = false;                 // at the end, a consumer had not read the last record of a partition
 };
 
+// Knows the invariants of the model, and those that only a play checks.
+std::optional<model::InvariantId> invariant_named(const std::string& name);
+
 // `logs` is the folder of Kafka's logs. nullopt: the text does not have the findings of this plan.
 std::optional<KafkaFindings> read_kafka_findings(const std::string& text, const sim::Plan& plan,
                                                  const std::string& logs);

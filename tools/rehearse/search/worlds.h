@@ -1,0 +1,28 @@
+// Draws the world of one play of `find --on-kafka`: its cluster, its clients and its settings. The player draws the
+// faults, because they depend on the cluster's state. No draw may aim at a known bug.
+#pragma once
+
+#include <cstdint>
+#include <set>
+#include <string>
+
+#include "scenarios/json/json_value.h"
+#include "sim/kernel/plan.h"
+
+namespace scenarios {
+
+// Raise this number when a seed gives another world or other faults, so that no search resumes across the change.
+inline constexpr std::int64_t kWorldGenerator = 1;
+
+// Returns a scenario with servers, topics and clients, but without faults. The release must have that mode.
+Value random_world(std::uint64_t seed, bool is_kraft, const std::string& version);
+
+// Adds clients for the first topic of `plan`, which was read from `scenario`.
+void add_random_clients(std::uint64_t seed, const sim::Plan& plan, Value& scenario);
+
+// Draws the settings that neither the scenario nor `typed_keys` name. A scenario with faults keeps its timeouts,
+// because the times of its faults depend on them. `plan` was read from `scenario`, which the writer has made.
+void add_random_settings(std::uint64_t seed, const sim::Plan& plan, const std::set<std::string>& typed_keys,
+                         Value& scenario);
+
+}  // namespace scenarios
