@@ -427,6 +427,11 @@ std::string changes_of(const RunArguments& arguments) {
   return text;
 }
 
+std::string on_kafka_words(const std::string& kafka_home, const std::string& classpath) {
+  return " --on-kafka" + (kafka_home.empty() ? "" : " --kafka-home " + shell_word(kafka_home)) +
+         (classpath.empty() ? "" : " --classpath " + shell_word(classpath));
+}
+
 std::string repeat_command(const RunArguments& arguments, std::string_view command, const std::string& path,
                            std::uint64_t seed) {
   // A name that begins with a dash would be taken for an option.

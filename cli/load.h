@@ -60,6 +60,8 @@ std::optional<sim::Plan> reloaded_plan(const std::string& path, RunArguments arg
 std::string shell_word(const std::string& word);  // for a shell
 // " --mode kraft --set acks=1": what the command line changes in a scenario, but for its seed, quoted for a shell.
 std::string changes_of(const RunArguments& arguments);
+// " --on-kafka --classpath my-change", quoted for a shell. An empty value is left out.
+std::string on_kafka_words(const std::string& kafka_home, const std::string& classpath);
 // A command that repeats one run, quoted for a shell.
 std::string repeat_command(const RunArguments& arguments, std::string_view command, const std::string& path,
                            std::uint64_t seed);

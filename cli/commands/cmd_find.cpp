@@ -7,15 +7,25 @@
 #include "cli/arguments/shared_options.h"
 #include "cli/commands/campaign.h"
 #include "cli/commands/commands.h"
+#include "cli/kafka_search/kafka_search.h"
 #include "cli/output.h"
+#include "cli/rehearse/kafka_options.h"
+#include "cli/standard_input.h"
+#include "reports/search/coverage.h"
 #include "reports/search/search_report.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
+#include "scenarios/plan/release.h"
 
 namespace cli {
 namespace {
 
 constexpr int kExhaustiveFailuresMax = 3, kRandomRuns = 100'000;
+constexpr int kEpisodeFailures = 5, kKafkaPlays = 30;
+
+struct FindCall : FindArguments {
+  RehearseArguments kafka;
+};
 
 // Text that accompanies the result must not mix with JSON on standard output.
 bool print_remark(const SearchArguments& arguments, const std::string& text) {
@@ -25,11 +35,34 @@ bool print_remark(const SearchArguments& arguments, const std::string& text) {
   return true;
 }
 
-int find_command(const FindArguments& find) {
+Campaign campaign_on_kafka(const PreparedSearch& prepared) {
+  const std::vector<std::string>& files = prepared.search.run.files;
+  Campaign campaign;
+  campaign.name = files.empty() || files.front().empty() ? "kafka" : stem_for_results(files.front());
+  if (prepared.search.goal.breaks != "any") campaign.goal.own_invariant = prepared.search.goal.breaks;
+  campaign.subject = prepared.subject;
+  campaign.record.budget = prepared.search.runs;
+  return campaign;
+}
+
+int continue_plays(const PreparedSearch& prepared, const std::string& folder, const std::string& path,
+                   sim::SearchRecord& record) {
+  const auto put = [](const std::string& file, const std::string& text) { return put_scenario("find", file, text); };
+  const auto save = [&] { return replace_file(path, reports::json_of_search(record, folder)); };
+  const int exit = continue_on_kafka(prepared, {folder, put, save}, record);
+  if (exit == kGood && prepared.search.run.verbose) print_error(reports::table_of_coverage(record.coverage));
+  return exit;
+}
+
+int find_command(const FindCall& find) {
   const SearchArguments& arguments = find.search;
   int exit = kGood;
-  const std::optional<Campaign> campaign =
-      find.has_file() ? campaign_of_file(find, exit) : campaign_of_random_clusters(arguments, exit);
+  const std::optional<PreparedSearch> on_kafka =
+      arguments.run.is_on_kafka ? prepare_search(arguments, find.kafka, exit) : std::nullopt;
+  if (exit != kGood) return exit;
+  const std::optional<Campaign> campaign = on_kafka          ? campaign_on_kafka(*on_kafka)
+                                           : find.has_file() ? campaign_of_file(find, exit)
+                                                             : campaign_of_random_clusters(arguments, exit);
   if (!campaign) return exit;
   const auto folder = made_folder(arguments.out.empty() ? campaign->name + "-found" : arguments.out);
   if (!folder) return kUsage;
@@ -42,12 +75,17 @@ int find_command(const FindArguments& find) {
   if (std::filesystem::exists(path, error)) {
     record = load_record(path);
     if (!record) return kBadScenario;
-    print_error(
-        fmt::format("fencepost find: continuing after {} of {}\n", reports::counted(record->runs, "run"), path));
+    print_error(fmt::format("fencepost find: continuing after {} of {}\n",
+                            reports::counted(record->runs, on_kafka ? "play" : "run"), path));
     if (std::exchange(record->generator, campaign->record.generator) != campaign->record.generator)
       print_error("fencepost find: those runs had another generator of random clusters; the rest uses this build's\n");
   }
-  if (!continue_search(arguments, *campaign, *folder, path, *record)) return kUsage;
+  if (on_kafka) {
+    exit = continue_plays(*on_kafka, *folder, path, *record);
+    if (exit != kGood) return exit;
+  } else if (!continue_search(arguments, *campaign, *folder, path, *record)) {
+    return kUsage;
+  }
   record->shards_done = record->shards_seen;
   if (!replace_file(path, reports::json_of_search(*record, *folder))) return kUsage;
   exit = report_search(arguments, *record, *folder);
@@ -70,6 +108,10 @@ clusters too, and looks for a broken invariant. The defaults are then --failures
 --exhaustive needs a scenario whose faults cause an election. It adds each fault between every two
 steps of that election. The default is then --failures 1, and the number of runs has no limit.
 
+--on-kafka searches Kafka's own code for a broken invariant. Each run is a play with its own cluster
+and settings, as far as FILE and the options leave them open. A play begins episodes of up to
+--failures faults for four virtual minutes (--until). The defaults are --failures 5 and --runs 30.
+
 The result does not depend on --jobs. After an interruption, the same command continues the search.
 
 The command exits with 10 if it finds lost records or a broken safety invariant, and with 11 if it
@@ -83,9 +125,10 @@ Examples:
   fencepost find leader-crash --offline 60s --failures 3
   fencepost find leader-crash --defect commits-alone --breaks isr-complete
   fencepost find --defect elr-survives-unclean-shutdown
+  fencepost find --on-kafka --kafka-version 4.4 --classpath my-change
   fencepost find election-of-controller --exhaustive)";
 
-void add_find_options(Options& options, FindArguments& arguments) {
+void add_find_options(Options& options, FindCall& arguments) {
   Texts& texts = options.texts;
   SearchArguments& find = arguments.search;
   add_one_run(options, find.run);
@@ -93,6 +136,8 @@ void add_find_options(Options& options, FindArguments& arguments) {
   add_goal(options, find.goal);
   add_invariants(options, find.run);
   add_baseline(options, find.baseline);
+  options.add({"--on-kafka", &find.run.is_on_kafka, "", "search Kafka's own code on a virtual clock"});
+  add_kafka_options(options, arguments.kafka);
   options.add({"--exhaustive", &arguments.is_exhaustive, "", "try each fault between every two steps of an election"});
   options.add({"--failures", &texts.failures, "N", "add at most N faults (default 2)"});
   options.add({"--runs,--budget", &texts.runs, "N", "stop after N runs, counted over all shards (default 10000)"});
@@ -105,14 +150,34 @@ void add_find_options(Options& options, FindArguments& arguments) {
                "print counts for each invariant and gap, and the speed, on standard error"});
 }
 
-Wrong read_find(const Texts& texts, FindArguments& find) {
+Wrong read_find_on_kafka(FindCall& find) {
+  const SearchArguments& search = find.search;
+  RunArguments& run = find.search.run;
+  if (search.goal.lost)
+    return "--lost also counts losses by design; with --on-kafka, use --breaks acked-record-not-lost";
+  if ((search.goal.count() > 0 && search.goal.breaks.empty()) || !run.invariants.empty())
+    return "--on-kafka looks only for broken invariants of Kafka (--breaks); test --on-kafka checks your own limits";
+  if (find.is_exhaustive) return "--exhaustive needs the steps of the model, so it does not go with --on-kafka";
+  if (!search.baseline.empty())
+    return "--baseline is about the model; with --on-kafka, put changed classes into --classpath";
+  if (!run.files.empty() || run.has_cluster_files() || !run.broker_racks.empty()) return choose_scenario(run);
+  if (run.version.empty()) run.version = run.mode == "zookeeper" ? "3.9" : scenarios::known_versions().back();
+  return std::nullopt;
+}
+
+Wrong read_find(const Texts& texts, FindCall& find) {
   SearchArguments& search = find.search;
   if (find.is_exhaustive) search.failures = 1;
-  if (!find.has_file()) {
+  if (search.run.is_on_kafka) {
+    search.failures = kEpisodeFailures;
+    search.runs = kKafkaPlays;
+  } else if (!find.has_file()) {
     search.failures = kRandomFailures;
     search.runs = kRandomRuns;
   }
   if (Wrong wrong = read_search(texts, search)) return wrong;
+  if (Wrong wrong = read_on_kafka(search.run, find.kafka)) return wrong;
+  if (search.run.is_on_kafka) return read_find_on_kafka(find);
   if (Wrong wrong = find.has_file() ? choose_scenario(search.run) : Wrong()) return wrong;
   const bool looks_for_any = search.goal.count() == 0 || search.goal.breaks == "any";
   if (!search.baseline.empty() && !looks_for_any && search.goal.breaks.empty())
@@ -132,7 +197,7 @@ Wrong read_find(const Texts& texts, FindArguments& find) {
 
 }  // namespace
 
-constexpr Command kFindCommand = make_command<FindArguments, add_find_options, read_find, find_command>(
+constexpr Command kFindCommand = make_command<FindCall, add_find_options, read_find, find_command>(
     {"find", Task::check_a_cluster, "search for the smallest set of faults that reaches a goal", kFindHelp});
 
 }  // namespace cli

@@ -1,6 +1,11 @@
 #include "cli/rehearse/folders.h"
 
+#include <unistd.h>
+
 #include <algorithm>
+#include <cerrno>
+#include <cstdlib>
+#include <cstring>
 #include <filesystem>
 #include <system_error>
 
@@ -32,6 +37,21 @@ std::optional<std::string> make_play_folder(const std::string& out, const std::s
   }
   print_error("fencepost rehearse: cannot make a folder in " + out + ": " + error.message() + "\n");
   return std::nullopt;
+}
+
+TemporaryFolder::TemporaryFolder() {
+  std::error_code error;
+  const std::filesystem::path parent = std::filesystem::temp_directory_path(error);
+  path_ = std::filesystem::absolute(parent / ("fencepost-" + std::string(6, 'X')), error).string();
+  if (mkdtemp(path_.data()) != nullptr) return;
+  const std::string reason = std::strerror(errno);
+  print_error("fencepost rehearse: cannot make a temporary folder: " + reason + "; set TMPDIR\n");
+  path_.clear();
+}
+
+TemporaryFolder::~TemporaryFolder() {
+  std::error_code error;
+  if (!path_.empty()) std::filesystem::remove_all(path_, error);
 }
 
 }  // namespace cli

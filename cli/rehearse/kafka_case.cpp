@@ -56,9 +56,8 @@ void sort_settings(KafkaCase& one, const scenarios::Value& played) {
 }
 
 std::string kafka_command(const KafkaCase& one, const RehearseArguments& arguments, std::string_view name) {
-  std::string command = repeat_command(arguments.run, name, one.path, one.summary.worst_moment.seed) + " --on-kafka";
-  if (!arguments.kafka_home.empty()) command += " --kafka-home " + shell_word(arguments.kafka_home);
-  if (!arguments.classpath.empty()) command += " --classpath " + shell_word(arguments.classpath_text);
+  std::string command = repeat_command(arguments.run, name, one.path, one.summary.worst_moment.seed) +
+                        on_kafka_words(arguments.kafka_home, arguments.classpath_text);
   for (const std::string& log : arguments.logs) command += " --log " + shell_word(log);
   if (arguments.out != kPlaysFolder) command += " --out " + shell_word(arguments.out);
   return command;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <csignal>
+#include <filesystem>
 #include <utility>
 
 #include "cli/output.h"
@@ -13,8 +14,8 @@ constexpr model::Duration kSupervisionInterval = model::milliseconds(10);
 
 }  // namespace
 
-PlayQueue::PlayQueue(Player player, const RehearseArguments& arguments, int jobs)
-    : player_(std::move(player)), arguments_(arguments), jobs_(jobs) {}
+PlayQueue::PlayQueue(Player player, const RehearseArguments& arguments, int jobs, std::string temporary_folder)
+    : player_(std::move(player)), arguments_(arguments), jobs_(jobs), temporary_folder_(std::move(temporary_folder)) {}
 
 PlayQueue::~PlayQueue() {
   for (const Entry& entry : entries_) entry.process->stop_at_limit();
@@ -40,6 +41,8 @@ std::optional<EndedPlay> PlayQueue::poll() {
     for (const Entry& entry : entries_) entry.process->interrupt(*signal);
     await_players();
     entries_.clear();
+    std::error_code error;
+    if (!temporary_folder_.empty()) std::filesystem::remove_all(temporary_folder_, error);
     signals_.reset();
     if (signal->number != SIGINT) std::raise(signal->number);
     return EndedPlay{{}, kInterrupted};

@@ -22,7 +22,8 @@ struct EndedPlay {
 class PlayQueue {
  public:
   // A player's messages are held back if it inspects, or if there is more than one job.
-  PlayQueue(Player player, const RehearseArguments& arguments, int jobs);
+  // `temporary_folder` is deleted before a signal ends the program, because no destructor runs then.
+  PlayQueue(Player player, const RehearseArguments& arguments, int jobs, std::string temporary_folder = "");
   ~PlayQueue();  // stops the remaining players, and waits until they have cleaned up
   PlayQueue(const PlayQueue&) = delete;
   PlayQueue& operator=(const PlayQueue&) = delete;
@@ -48,6 +49,7 @@ class PlayQueue {
   Player player_;
   const RehearseArguments& arguments_;
   int jobs_;
+  std::string temporary_folder_;
   std::optional<HeldSignals> signals_;  // while there are entries
   std::deque<Entry> entries_;
 };

@@ -11,6 +11,7 @@
 #include "cli/output.h"
 #include "cli/paths.h"
 #include "cli/process/process.h"
+#include "cli/rehearse/folders.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/source.h"
 
@@ -117,17 +118,8 @@ std::optional<Player> find_player(const std::string& kafka_home, const std::vect
 }
 
 PlayerRefusals check_scripts(const Player& player, const std::vector<std::string>& scripts) {
-  std::error_code error;
-  std::string folder =
-      absolute_path((std::filesystem::temp_directory_path(error) / ("fencepost-" + std::string(6, 'X'))).string());
-  if (mkdtemp(folder.data()) == nullptr) {
-    const std::string reason = std::strerror(errno);
-    print_error("fencepost rehearse: cannot make a temporary folder: " + reason + "; set TMPDIR\n");
-    return {kUsage, {}};
-  }
-  PlayerRefusals refusals = check_in_folder(player, scripts, folder);
-  std::filesystem::remove_all(folder, error);
-  return refusals;
+  const TemporaryFolder folder;
+  return folder.path().empty() ? PlayerRefusals{kUsage, {}} : check_in_folder(player, scripts, folder.path());
 }
 
 int play_script(const Player& player, const std::string& folder) {

@@ -1,0 +1,47 @@
+#!/usr/bin/env python3
+"""Plants each defect of kafka_edits.py in Kafka's bytecode, and searches with seed 1 until the first finding.
+
+`searched_defects.py PROGRAM FOLDER [DEFECT...]` keeps the classes and the findings in FOLDER. It prints each finding
+with its CPU time, which includes preparing the classes, and skips the shrinking.
+"""
+
+import os
+import signal
+import subprocess
+import sys
+from pathlib import Path
+
+from kafka_edits import KRAFT_DEFECTS, ZOOKEEPER_DEFECTS, write_classes
+
+PLAYS = 9
+
+
+def cpu_seconds() -> float:
+    return os.times().children_user + os.times().children_system
+
+
+def is_found(program: str, folder: Path, defect: str) -> bool:
+    version, mode = ("4.4", "kraft") if defect in KRAFT_DEFECTS else ("3.9", "zookeeper")
+    classes = write_classes(version, (KRAFT_DEFECTS | ZOOKEEPER_DEFECTS)[defect], str(folder / defect / "classes"))
+    command = [program, "find", "--on-kafka", "--kafka-version", version, "--mode", mode, "--classpath", classes]
+    command += ["--runs", str(PLAYS), "--jobs", "1", "--out", str(folder / defect)]
+    before, lines, has_found = cpu_seconds(), [], False
+    with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True) as search:
+        assert search.stderr is not None
+        for line in search.stderr:
+            if has_found := line.startswith("shrinking"):
+                search.send_signal(signal.SIGTERM)
+                break
+            lines.append(line)
+    result = f"{'found' if has_found else 'MISSED'} in {cpu_seconds() - before:.0f} CPU s"
+    print(f"== {defect}: {result}\n{''.join(lines[1:])}", end="", flush=True)
+    return has_found
+
+
+def main(program: str, folder: str, *chosen: str) -> None:
+    defects = chosen or [*KRAFT_DEFECTS, *ZOOKEEPER_DEFECTS]
+    print(f"{sum(is_found(program, Path(folder), defect) for defect in defects)} of {len(defects)} found")
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])
