@@ -40,7 +40,16 @@ NEW, ACK = [OFFSET + 1, EPOCH, "0:999"], looks.Acknowledged("p1", "t-0", "0:999"
 SHORTER_C1 = log("c1", METADATA_LOG, range(COMMITTED - 5, COMMITTED + 9))
 C1_WINS = looks.ElectionRecord("c1", 50, 101, [101, 102])
 CONTROLLER = last(KRAFT, looks.ControllerView)
+
+
+def cut(node, *others):
+    return [looks.FaultStruck("cut", [], [*others], [node]), conditions(links=[(each, node) for each in others])]
+
+
+RECOVERED = looks.RecoveryEnded([])
+LAGGING = [RECOVERED, cut("b1", "b3"), log("b1", appended=[NEW])]
 KRAFT_EDITS = {
+    "timeouts-kept": [*LAGGING, 60],
     "one-quorum-leader-per-epoch": [vote("c1", 50, leader=101), vote("c2", 50, leader=102)],
     "one-vote-per-epoch": [vote("c1", 50, 102), vote("c1", 50, 103)],
     "vote-on-disk": [vote("c1", 50, 101), C1_WINS],
@@ -113,6 +122,55 @@ def test_checkpoint():
     appended = log("b1", appended=[NEW])
     assert "isr-complete" not in broken(KRAFT, appended)
     assert "isr-complete" in broken(KRAFT, appended, looks.Checkpoint("b1", "t-0", OFFSET + 2))
+
+
+def test_timeouts():
+    """A leader is late only if nothing else has delayed it, and only in a release that has the timeout"""
+    proposal, pause = facts.IsrShrinkProposed("b1", "t-0", [1, 2, 3], [1, 2]), looks.FaultStruck("pause", ["b1"])
+    same([broken(KRAFT, *LAGGING, *edits) for edits in ([1], [proposal, 60], [pause, 60])], [set()] * 3)
+    same(judged(KRAFT, *LAGGING, proposal).states["timeouts-kept"], "held")
+    others = [name for name in ("c1", "c2", "c3") if name != CONTROLLER.node]
+    alone = [RECOVERED, cut(CONTROLLER.node, *others), 5]
+    same(broken(KRAFT, *alone), {"timeouts-kept"})
+    same(broken(KRAFT, *alone, script=replace(saved(KRAFT)[0], version="3.6.2")), set())
+    same(broken(KRAFT, RECOVERED, cut(CONTROLLER.node, others[0]), 60), set())
+
+
+def test_deposed_leader():
+    """A member may remove a record that a later epoch has committed, but not once it is in that epoch"""
+    record = [COMMITTED + 20, RAFT_EPOCH, "old"]
+    committed = [
+        log("b1", METADATA_LOG, appended=[record]),
+        looks.MetadataCommitted([record, [COMMITTED + 21, 50, "new"]]),
+    ]
+    removal = log("b1", METADATA_LOG, [COMMITTED + 20])
+    assert "committed-metadata-stays" not in broken(KRAFT, *committed, vote("b1", 49), removal)
+    assert "committed-metadata-stays" in broken(KRAFT, *committed, vote("b1", 50), removal)
+
+
+def test_request_counts_from_its_time():
+    """An operator's request permits only a later unclean election"""
+    request = looks.OperatorAsked({"what": "elect", "topic": "t", "partition": 0, "type": "unclean"})
+    election = [state(isr=[1]), looks.FaultStruck("crash", ["b1"]), state(leader=2, isr=[2])]
+    assert "clean-election" not in broken(KRAFT, request, *election)
+    assert "clean-election" in broken(KRAFT, *election, request)
+
+
+def test_recovery_in_the_middle():
+    """A recovery needs new answers, a finished start and an acknowledged record, but no record that is due later"""
+    script = saved(KRAFT)[0]
+    endless = replace(script, producers=[replace(each, count=10**6) for each in script.producers])
+    answers = [
+        CONTROLLER,
+        *(last(KRAFT, kind, node=f"b{n}") for kind in (looks.BrokerView, looks.ReplicaFolders) for n in "123"),
+    ]
+    early, late = looks.RecoveryAwaited(5), looks.RecoveryAwaited(script.until + 1)
+    same(broken(KRAFT, early, answers, script=endless), set())
+    has(broken(KRAFT, early, script=endless), "metadata-arrives")
+    restart = [looks.ProcessStarted("b2"), last(KRAFT, facts.QuorumRole, node="b2")]
+    same(broken(KRAFT, restart, early, answers, script=endless), {"fencing-follows-life"})
+    refusals = [looks.GivenUp("p1")] * 1000
+    has(judged(KRAFT, late, answers, refusals, script=endless).breaches["writes-answered"].what, "is acknowledged")
 
 
 def test_reset():

@@ -15,11 +15,13 @@ from fencepost.rehearse.invariants.excuses import Excuses
 from fencepost.rehearse.invariants.findings import Findings
 from fencepost.rehearse.invariants.recovery import Recovery
 from fencepost.rehearse.invariants.stored import Stored
+from fencepost.rehearse.releases.distribution import numbers_of
 from fencepost.rehearse.script import OFFSETS_TOPIC, Consumer, Producer
 
 NAMES = ["writes-answered", "reads-progress", "group-settles", "commits-progress"]
 # A consumer that begins at the end of the log must have its position this many seconds after its start.
 _FIRST_POSITION = 10
+_FIRST_REBOOTSTRAP = (4, 0)  # by default (KIP-1102)
 _NEXT_RECORD_US = 2_000_000  # a recovery does not wait for the next record of a slower producer
 
 _Reader = tuple[str, ...]
@@ -48,8 +50,11 @@ class ClientDuties:
         self._owned: dict[str, list[str]] = {}
         self._rebalanced: dict[str, float] = {}  # when each member last did
         self._commits: dict[str, dict[str, int]] = {}  # by group and partition
+        self._broker_lists: set[frozenset[str]] = set()  # that the metadata of a client can have
 
     def check(self, facts: list[Fact]) -> None:
+        if self._stored.topics and self._stored.active:
+            self._broker_lists.add(frozenset(self._stored.active))
         for fact in facts:
             if isinstance(fact, (looks.Acknowledged, looks.GivenUp)):
                 self._answers[fact.node] += 1
@@ -90,11 +95,19 @@ class ClientDuties:
         producer, value = map(int, content.split(":"))
         return self._stored.awaited_since is None or value < self._awaited_count(self._script.producers[producer])
 
+    def _may_be_stranded(self, client: Producer | Consumer) -> bool:
+        """A client that never returns to its bootstrap servers may know only brokers that are down now."""
+        is_default = numbers_of(client.version or self._script.version) >= _FIRST_REBOOTSTRAP
+        strategy = client.config.get("metadata.recovery.strategy", "rebootstrap" if is_default else "none")
+        return strategy == "none" and any(map(self._stored.awake.isdisjoint, self._broker_lists))
+
     def _complaint_about(self, producer: Producer) -> str:
         count, answers = self._awaited_count(producer), self._answers[producer.name]
         if answers < count:
             return f"{count - answers} records of {producer.name} have no answer"
-        can_write = answers < producer.count and producer.name not in self._failed
+        can_write = (
+            answers < producer.count and producer.name not in self._failed and not self._may_be_stranded(producer)
+        )
         if (
             can_write
             and producer.interval_us <= _NEXT_RECORD_US
@@ -108,7 +121,12 @@ class ClientDuties:
         is_running = consumer.name in self._stored.awake and consumer.name not in self._failed
         since = self._stored.awaited_since
         is_running &= since is None or since * 1000 >= consumer.start_ms
-        return is_running and has_coordinator and self._recovery.is_available(consumer.topic)
+        return (
+            is_running
+            and has_coordinator
+            and not self._may_be_stranded(consumer)
+            and self._recovery.is_available(consumer.topic)
+        )
 
     def of_writes_and_groups(self) -> Iterator[Duty]:
         for producer in (each for each in self._script.producers if self._recovery.is_available(each.topic)):

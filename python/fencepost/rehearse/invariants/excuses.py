@@ -72,7 +72,10 @@ class Excuses:
     def for_replica(self, node: str, name: str, content: str, offset: int | None) -> str | None:
         """Why the replica may lack the record, which other replicas have at that offset."""
         taken = self._partitions[name].lost[node].get(content)
-        in_its_place = None if offset is None else self._stored.logs[node, name].entries.get(offset)
+        log = self._stored.logs[node, name]
+        if offset is not None and offset >= log.end and offset in self._partitions[name].abandoned_offsets:
+            offset = log.end - 1  # a follower that still ends with abandoned records can truncate only whole batches
+        in_its_place = None if offset is None else log.entries.get(offset)
         if in_its_place is not None and (cause := self.for_record(name, in_its_place.content)):
             return cause
         return taken.cause if taken else self.for_record(name, content)

@@ -26,6 +26,7 @@ _TIMEOUTS = [
     _Timeout("initial.broker.registration.timeout.ms", "unable to register with the controller quorum"),
     _Timeout("server.max.startup.time.ms", "Timed out while waiting for"),
     _Timeout("zookeeper.connection.timeout.ms", "ZooKeeperClientTimeoutException"),
+    _Timeout("zookeeper.connection.timeout.ms", "for FeatureCache to be updated"),
     _Timeout("zookeeper.session.timeout.ms", "SessionExpiredException"),
 ]
 

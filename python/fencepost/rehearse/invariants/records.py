@@ -136,7 +136,10 @@ class RecordCheck:
         self._findings.observe("acks-all-earned")
         if len(holders) < min(least, self._fewest_replicas.get(split_partition(partition)[0], 1)):
             what = f"{record} is acknowledged with only {len(holders)} of the {least} copies of min.insync.replicas"
-            self._findings.loss("acks-all-earned", partition, node, what, excuse)
+            # A leader that lost records can take a follower's copy of one of them for a copy of this record.
+            lacks = self._lacking(partition, self._stored.partitions[partition].isr, [content])
+            in_its_place = next(filter(None, (each.excuse for each in lacks)), None)
+            self._findings.loss("acks-all-earned", partition, node, what, excuse or in_its_place)
         if self._producer_of(content).config.get("enable.idempotence") == "true":
             self._findings.observe("no-duplicate")
             for holder in (each for each in holders if self._stored.logs[each, partition].contents[content] > 1):

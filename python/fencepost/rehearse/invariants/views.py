@@ -12,6 +12,7 @@ from fencepost.rehearse.invariants.stored import Stored
 from fencepost.rehearse.script import ZOOKEEPER
 
 NAMES = ["metadata-arrives", "controller-knows-cluster", "only-assigned-replicas"]
+_NOTICE_OF_REGISTRATION = 1.0  # seconds, within which the controller may still take a returned broker for dead
 
 
 class ViewCheck:
@@ -24,6 +25,7 @@ class ViewCheck:
         # In ZooKeeper mode, the controller tells a broker only once to delete a replica. By broker and partition:
         self._assigned = {(name, partition) for partition, names in stored.assignments.items() for name in names}
         self._removals: dict[tuple[str, str], tuple[float, str | None]] = {}  # the time, and the controller
+        self._registered_at: dict[str, float] = {}
         self._untold: set[tuple[str, str]] = set()
 
     def check(self, new: list[facts.Fact]) -> None:
@@ -38,6 +40,8 @@ class ViewCheck:
                 self._brokers, self._controllers, self._folders = {}, {}, {}
             elif isinstance(fact, looks.HeartbeatRefused):
                 self._refusals[fact.node] = self._findings.now, fact.error
+            elif isinstance(fact, facts.BrokerRegistered):
+                self._registered_at[self._script.name_of(fact.broker)] = self._findings.now
             elif isinstance(fact, facts.AssignmentChanged) and not self._script.is_kraft:
                 self._note_assignment(fact.partition, self._stored.names(fact.replicas))
         for (broker, partition), (t, controller) in list(self._removals.items()):
@@ -60,7 +64,8 @@ class ViewCheck:
         is_cut = any({*link} <= {*ends, ZOOKEEPER} for link in stored.conditions.links)
         is_slow = bool(ends.intersection([*stored.conditions.slow_disks, *stored.conditions.failed_disks]))
         is_hit = any(isinstance(each, looks.FaultStruck) and ends.intersection(each.who) for each in new)
-        return not (is_cut or is_slow or is_hit)
+        is_new = self._findings.now - self._registered_at.get(broker, 0) < _NOTICE_OF_REGISTRATION
+        return not (is_cut or is_slow or is_hit or is_new)
 
     def duties(self) -> Iterator[Duty]:
         """The stored metadata is complete, and the faults have ended."""
