@@ -14,6 +14,7 @@ from jsonschema import Draft202012Validator
 
 import tap
 from audited import write_nodes, write_topics
+from kafka_search_test import CHANGED, MIXED, find
 from on_kafka_test import played_bug, ran
 from place import LIBRARY, ROOT, Place, commands_in, source
 from rehearsing import LATE_CUT, LOSSY_FAULTS, library, rehearse, rehearse_client, simulated_play, skipped_epoch
@@ -162,7 +163,8 @@ def documents_of(section):
             ["--from", *with_weak_defaults(), "--kafka-version", "3.9"]])),
         "find": lambda: each(["find", "s/good.json", "--defect", "controller-epoch-reused", "--shard", "1/1"],
                              ["merge", "good-found"], ["find", "--defect", "controller-epoch-skips"],
-                             ["find", "election-of-controller", "--exhaustive"]),
+                             ["find", "election-of-controller", "--exhaustive"])
+                        + [json.loads(find(MIXED, *CHANGED, "--all", "--runs=12", "--format=json").out)],
         "twice": lambda: each(["twice", "s/good.json"]),
         "serve": lambda: served() + served_lines()[-1:],
         "serve_ready": lambda: served_lines()[:1],

@@ -1,4 +1,4 @@
-"""Reports the errors that the servers log, and the resets that the consumers log."""
+"""Reports the errors that the servers log, the resets that the consumers log, and the clues to documented bugs."""
 
 from __future__ import annotations
 
@@ -25,8 +25,12 @@ _CLUES = {
     "isr write conflicts": ("bad ZK version", r"update ISR .* for partition (?P<partition>\S+), bad ZK version"),
     "producer snapshot loaded": (
         "state from snapshot file",
-        r"partition=(?P<partition>[^]]+)\].*state from snapshot file .*?(?P<offset>\d{20})\.snapshot",
+        r"partition=(?P<partition>[^]]+)\].*state from snapshot file .*?(?P<number>\d{20})\.snapshot",
     ),
+    "metadata updated": ("UpdateMetadata request sent", r"UpdateMetadata request sent by .* id (?P<number>\d+)"),
+    "controller ready": ("Ready to serve as", "Ready to serve as the new controller"),
+    "replica deleted": ("is renamed to", r"Log for partition (?P<partition>\S+) is renamed to \S+-delete"),
+    "sequence reset": ("Resetting sequence", r"Resetting sequence number .* for partition (?P<partition>\S+)"),
     "sequence refused": ("Out of order sequence", r"Out of order sequence .* in partition (?P<partition>[^:]+):"),
 }
 _QUOTE_LENGTH = 240
@@ -49,11 +53,15 @@ def _exception_in(lines: list[str]) -> str:
     return "".join(found[:1]) if is_repeated else f"{found[0]}, caused by {found[-1]}"
 
 
-def logged_facts(node: str, lines: list[str]) -> Iterator[Fact]:
-    text = "\n".join(lines)
+def _clues(node: str, text: str) -> Iterator[Fact]:
     for name, (marker, pattern) in _CLUES.items():
         for found in (each.groupdict() for each in re.finditer(pattern, text)) if marker in text else []:
-            yield Clue(node, name, found.get("partition", ""), int(found.get("offset", -1)))
+            yield Clue(node, name, found.get("partition", ""), int(found.get("number", -1)))
+
+
+def logged_facts(node: str, lines: list[str]) -> Iterator[Fact]:
+    text = "\n".join(lines)
+    yield from _clues(node, text)
     if not any(marker in text for marker in (" ERROR ", " FATAL ", "heartbeat request")):
         return
     for first, *rest in _entries(lines):
@@ -68,19 +76,19 @@ def logged_facts(node: str, lines: list[str]) -> Iterator[Fact]:
 
 def logged_resets(lines: list[str]) -> Iterator[Fact]:
     for line in lines:
-        if " INFO " in line and (found := _RESET.search(line)):
+        if found := _RESET.search(line):
             yield PositionReset(found[1], found[2])
 
 
 class LogWatch:
     def __init__(self, script: Script, logs: Path) -> None:
-        hosts = hosts_of_clients(script)
-        reading = dict.fromkeys(hosts[consumer.name] for consumer in script.consumers)
-        self._client_files = [GrowingFile(logs / f"{host}.log") for host in reading]
+        self._client_files = {host: GrowingFile(logs / f"{host}.log") for host in hosts_of_clients(script).values()}
         self._folder = f"{Path.cwd()}/"  # it differs between two plays, and is gone afterwards
 
     def changes(self, lines_of_servers: list[tuple[str, list[str]]]) -> Iterator[Fact]:
         for node, lines in lines_of_servers:
             yield from logged_facts(node, [line.replace(self._folder, "") for line in lines])
-        for file in self._client_files:
-            yield from logged_resets(file.new_lines())
+        for host, file in self._client_files.items():
+            if lines := [line for line in file.new_lines() if " INFO " in line]:
+                yield from logged_resets(lines)
+                yield from _clues(host, "\n".join(lines))

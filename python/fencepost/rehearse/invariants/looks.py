@@ -164,12 +164,12 @@ class HeartbeatRefused(NodeFact):
 
 @dataclass(frozen=True)
 class Clue(NodeFact):
-    """The server has logged a step of a documented bug. inspection/log_watch.py lists the names."""
+    """The host has logged a step of a documented bug. inspection/log_watch.py lists the names."""
 
     kind = "clue"
     name: str
     partition: str = ""
-    offset: int = -1
+    number: int = -1  # an offset or a correlation id
 
 
 # The clients.

@@ -89,7 +89,7 @@ class FaultDraw:
 
     def _can_hit(self, kind: str, name: str) -> bool:
         if name == ZOOKEEPER:  # the judge reads the metadata from its disk, and cannot tell what is synced there
-            return kind in ("crash", "stop", "pause")
+            return kind in ("crash", "pause")
         # Raft guarantees nothing once a voter has lost its disk.
         server = self._script.server(name)
         loses_disk = kind == "wipe" or (server.ephemeral and kind not in ("pause", "slow_disk", "hang_disk"))

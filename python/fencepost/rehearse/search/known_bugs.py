@@ -1,4 +1,6 @@
-"""Recognises the bugs of docs/evidence/kafka-bugs.md by their causes. Only a search asks; a test still fails.
+"""Recognises Kafka's documented bugs by their causes. Only a search asks; a test still fails.
+
+A name is that of a report in docs/bugs, or of a gap in `fencepost describe fidelity`.
 
 A signature requires the steps that lead to Kafka's flawed decision, on the node and the record of the breach. Each has
 a planted defect with the same symptom, which it must not hide (tests/jvm/known_bugs_test.py).
@@ -12,7 +14,7 @@ from typing import Protocol
 from fencepost.rehearse.facts import Fact
 from fencepost.rehearse.invariants.findings import Breach
 from fencepost.rehearse.invariants.stored import Stored
-from fencepost.rehearse.search import controller_bugs, quorum_bugs, replication_bugs
+from fencepost.rehearse.search import controller_bugs, quorum_bugs, replication_bugs, zookeeper_bugs
 
 
 class Signature(Protocol):
@@ -31,9 +33,19 @@ SIGNATURES: Mapping[str, Callable[[Stored], Signature]] = {
     "removed-leader": quorum_bugs.RemovedLeader,
     "added-voter": quorum_bugs.AddedVoter,
     "producer-snapshot": replication_bugs.ProducerSnapshot,
+    "expired-batch": replication_bugs.ExpiredBatch,
     "removed-voter-answers": quorum_bugs.RemovedVoterAnswers,
+    "unlisted-leader": quorum_bugs.UnlistedLeader,
     "closed-metadata-log": quorum_bugs.ClosedMetadataLog,
-    "gap-pending-isr-change": controller_bugs.PendingIsrChange,
+    "gap-late-registration": controller_bugs.LateRegistration,
+    "gap-new-disk": controller_bugs.NewDisk,
+    "gap-given-up-leader": zookeeper_bugs.GivenUpLeader,
+    "gap-late-metadata": zookeeper_bugs.LateMetadata,
+    "gap-pending-isr-change": zookeeper_bugs.PendingIsrChange,
+    "gap-reassignment": zookeeper_bugs.EarlyTargetReplicas,
+    "gap-removed-but-admitted": zookeeper_bugs.RemovedButAdmitted,
+    "gap-revived-replica": zookeeper_bugs.RevivedReplica,
+    "gap-vacancy-missed": zookeeper_bugs.MissedVacancy,
 }
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
+from typing import ClassVar
 
 from fencepost.rehearse import facts
 from fencepost.rehearse.invariants import looks
@@ -57,8 +58,10 @@ class AddedVoter(_VoterOutsideItsOwnSet):
         )
 
 
-class RemovedVoterAnswers:
-    """A leader dies of the answer to BeginQuorumEpoch from a voter that its own log has removed."""
+class _DeathOverNonVoter:
+    """A member dies of an exception about a node that its own log does not list as a voter."""
+
+    exception: ClassVar[str]  # a pattern, whose group is the id of that node
 
     def __init__(self, _stored: Stored) -> None:
         self._voters: dict[str, list[int]] = {}
@@ -68,12 +71,22 @@ class RemovedVoterAnswers:
         if isinstance(fact, looks.VotersRecord):
             self._voters[fact.node] = fact.voters
         elif isinstance(fact, looks.ErrorLogged) and fact.is_fatal and fact.node in self._voters:
-            found = re.search(r"Unexpected acknowledgement from non-voter (\d+)", fact.exception)
+            found = re.search(self.exception, fact.exception)
             if found and int(found[1]) not in self._voters[fact.node]:
                 self._victims.add(fact.node)
 
     def explains(self, invariant: str, breach: Breach) -> bool:
         return invariant in _OF_DEATH and breach.node in self._victims
+
+
+class RemovedVoterAnswers(_DeathOverNonVoter):
+    exception = r"Unexpected acknowledgement from non-voter (\d+)"
+
+
+class UnlistedLeader(_DeathOverNonVoter):
+    exception = (
+        r"Expected to be Follower, but the current state is Unattached\w*\(epoch=\d+, leaderId=OptionalInt\[(\d+)"
+    )
 
 
 class ClosedMetadataLog:

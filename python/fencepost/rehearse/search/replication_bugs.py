@@ -11,9 +11,9 @@ from fencepost.rehearse.invariants.findings import Breach
 from fencepost.rehearse.invariants.stored import Stored
 from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
 from fencepost.rehearse.script import split_partition
+from fencepost.rehearse.search.symptoms import OF_LACK
 
 _Replica = tuple[str, str]  # a broker and a partition
-_OF_LACK = ("isr-complete", "eligible-replicas-complete", "acked-record-not-lost", "committed-reads")
 
 
 class SkippedEpoch:
@@ -45,7 +45,7 @@ class SkippedEpoch:
 
     def explains(self, invariant: str, breach: Breach) -> bool:
         epoch = self._truncated.get((breach.node, breach.content))
-        return invariant in _OF_LACK and any(
+        return invariant in OF_LACK and any(
             replica[1] == breach.log and epoch in skipped and self._stored.logs[replica].contents[breach.content] > 0
             for replica, skipped in self._skipped.items()
         )
@@ -139,7 +139,7 @@ class RefusedIsrChange:
 
     def explains(self, invariant: str, breach: Breach) -> bool:
         earlier = self._admitted.get((breach.node, breach.log))
-        return invariant in _OF_LACK and earlier is not None and breach.content not in earlier
+        return invariant in OF_LACK and earlier is not None and breach.content not in earlier
 
 
 class ProducerSnapshot:
@@ -153,7 +153,7 @@ class ProducerSnapshot:
 
     def note(self, fact: facts.Fact) -> None:
         if isinstance(fact, looks.Clue) and fact.name == "producer snapshot loaded":
-            self._loaded[fact.node, fact.partition] = fact.offset
+            self._loaded[fact.node, fact.partition] = fact.number
         elif isinstance(fact, looks.Clue) and fact.name == "sequence refused":
             end, entries = (
                 self._loaded.get((fact.node, fact.partition), 0),
@@ -166,3 +166,28 @@ class ProducerSnapshot:
 
     def explains(self, invariant: str, breach: Breach) -> bool:
         return invariant == "no-duplicate" and breach.content in self._forgotten
+
+
+class ExpiredBatch:
+    """The producer has given up a record and renumbered its open batches, of which this is the first to succeed."""
+
+    def __init__(self, stored: Stored) -> None:
+        self._producers = stored.script.producers
+        self._given_up: set[str] = set()
+        self._renumbered: dict[tuple[str, str], list[str]] = {}  # the later acknowledgements, by producer and partition
+
+    def note(self, fact: facts.Fact) -> None:
+        if isinstance(fact, looks.GivenUp):
+            self._given_up.add(fact.node)
+        elif isinstance(fact, looks.Clue) and fact.name == "sequence reset":
+            self._renumbered[fact.node, fact.partition] = []
+        elif isinstance(fact, looks.Acknowledged) and (fact.node, fact.partition) in self._renumbered:
+            self._renumbered[fact.node, fact.partition].append(fact.content)
+        elif isinstance(fact, looks.RecoveryEnded):
+            self._given_up.intersection_update(node for (node, _), acks in self._renumbered.items() if not acks)
+
+    def explains(self, invariant: str, breach: Breach) -> bool:
+        if invariant != "no-duplicate":
+            return False
+        producer = self._producers[int(breach.content.partition(":")[0])].name
+        return producer in self._given_up and breach.content in self._renumbered.get((producer, breach.log), [])[:1]

@@ -24,6 +24,7 @@ from fencepost.rehearse.search.known_bugs import KnownBugs
 # The budgets count thread switches, so that a play ends alike on every machine.
 _SWITCHES_PER_SECOND = 1_500  # of the time for drawing; no episode begins after their sum
 _SWITCHES_WITHOUT_RECOVERY = 1_000_000
+_MOST_FAULTS = 850  # before the last episode; a scenario may have 1,000
 _LAST_WAIT = 35  # seconds after the last action, if a fault lasts for ever
 _EXCEPTION = re.compile(r"\w+(?:Exception|Error)\b")
 _GIVING_UP = ("nothing-impossible", "no-fatal-fault", "clients-survive")
@@ -120,6 +121,7 @@ class SearchedPlay:
         if watch.has_recovered and not episodes.is_under_way:
             self._recovered_episodes, self._last_activity = episodes.count, self._now
             is_spent = self._switches > _SWITCHES_PER_SECOND * self._search.draws_for_ms // 1000
+            is_spent |= len(episodes.faults) + len(self._script.steps) > _MOST_FAULTS
             if episodes.count > 0 and (self._now >= self._draws_until or is_spent):
                 return False
             episodes.begin()

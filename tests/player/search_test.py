@@ -1,0 +1,80 @@
+#!/usr/bin/env python3
+"""The faults that a search draws, without Java: `search_test.py PROGRAM`; speaks TAP."""
+
+import json
+import random
+import sys
+from dataclasses import replace
+from pathlib import Path
+from unittest import mock
+
+import saved_looks  # noqa: F401  (it extends the path)
+
+import tap
+from fencepost.rehearse.cluster.state import Partition, State
+from fencepost.rehearse.faults.holds import Hold, Holds
+from fencepost.rehearse.faults.table import KINDS
+from fencepost.rehearse.invariants.stored import Stored
+from fencepost.rehearse.refusals import refusals_of
+from fencepost.rehearse.script import read_script
+from fencepost.rehearse.search.drawn_faults import DRAWN, FaultDraw
+from fencepost.rehearse.search.saved_faults import fault_of
+from kafka_search_test import PLACE, find
+from tap import has, same
+
+CLUSTERS = [
+    {"mode": "zookeeper"},
+    {"mode": "kraft", "controllers": ["b1", "b2", "b3"], "config": {"kraft.version": 1}},
+    {"mode": "kraft", "controllers": 4, "voters": ["c1", "c2", "c3"], "config": {"kraft.version": 1}},
+]
+
+
+def script_of(cluster, faults=(), topics=()):
+    topics = {"t": {"partitions": 3}} | {each.name: {"partitions": each.assignment} for each in topics}
+    clients = [{"producer": "p1", "topic": "t", "rate": "1/s"}, {"consumer": "r1", "topic": "t"}]
+    scenario = {"cluster": {**cluster, "topics": topics}, "clients": clients, "faults": [*faults], "until": "10h"}
+    result = find(["none"], PLACE.write("drawn.json", json.dumps(scenario)), "--runs", "1")
+    assert result.scripts, result.err
+    return read_script(Path(PLACE.path(PLACE.write("script.json", json.dumps(result.scripts[0])))))
+
+
+def drawn(script, rounds):
+    state, holds = State(script, holder="b2", registered={"b1", "b2"}), Holds()
+    state.partitions = {"t-0": Partition("b2", ["b1", "b2"]), "t-1": Partition(None, ["b3"])}
+    holds.add(Hold("pause", ["b3"], ["b3"]), has_end=True)
+    holds.add(Hold("crash", ["c4"], ["c4"]), has_end=True)
+    cluster, faults = mock.Mock(script=script, state=state), mock.Mock(processes=mock.Mock(holds=holds))
+    cluster.servers.is_stopping = cluster.servers.has_failed_disk = lambda _: False
+    faults.links.impaired = lambda: {("b1", "p1")}
+    draw, steps = FaultDraw(cluster, faults, Stored(script), script.search, random.Random(1)), []
+    for _ in range(rounds):
+        draw.begin_episode()
+        steps += [step for kind in DRAWN for step in draw.draw(kind, [])]
+    return [replace(step, at_ms=100_001 * number) for number, step in enumerate(steps)], draw.new_topics
+
+
+def test_saved_faults():
+    """Every kind of fault is drawn, and the program turns each saved fault back into the same step"""
+
+    def plain(step):
+        return replace(step, text="", sources={*step.sources}, to={*step.to})
+
+    kinds = set()
+    for cluster in CLUSTERS:
+        steps, topics = drawn(script_of(cluster), 15)
+        again = script_of(cluster, map(fault_of, steps), topics)
+        same([*map(plain, again.steps)], [*map(plain, steps)])
+        same(refusals_of(again, "3.9.1", can_mount_disks=True, is_virtual=True), [])
+        kinds |= {step.do for step in steps}
+    same(kinds, {*KINDS})
+
+
+def test_refusals():
+    """A search refuses a goal that no play checks, and a disk that never recovers"""
+    script = script_of(CLUSTERS[0], ["hang_disk b1 at 1s"])
+    reasons = refusals_of(replace(script, search=replace(script.search, goal="isr-complet")), "3.9.1", True, True)
+    has(" ".join(reasons), 'did you mean "isr-complete"', '"hang_disk": a search needs a cluster that recovers')
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
