@@ -103,6 +103,25 @@ def test_seed():
     has(first[0], "-1156638823 ")
 
 
+def test_delayed_threads():
+    """A delay at a lock shows a race, lasts at most 50 ms, repeats with its seed, and spares other packages"""
+
+    def race(lock, seed, package="programs."):
+        with new_machine(seed) as machine:
+            machine.watch_locks([package])
+            machine.delay_threads()
+            process = start(machine, f"Races {lock}")
+            same(process.wait(), 0)
+            return [*map(int, process.lines()), machine.thread_switches()]
+
+    for lock in ("monitor", "lock"):
+        results = [race(lock, seed) for seed in (1, 2, 3)]
+        assert any(lost > 0 for lost, _, _ in results), results
+        between(max(wait for _, wait, _ in results), 1, 50)
+        same(race(lock, 1), results[0])
+        same((race(lock, 1, "other.")[:2], output(f"Races {lock}")), ([0, 0], ["0", "0"]))
+
+
 def test_fingerprint():
     """The fingerprint and the slowness follow the seed, and not how often the player looks"""
 
