@@ -18,11 +18,16 @@ struct SuiteRow {
 // The other expectations of a bug's file bound its harm, and must hold.
 constexpr auto kSuiteRows = std::to_array<SuiteRow>({
     {"bug-added-voter", "3.9.0", {"quorum-led"}},
+    {"bug-closed-metadata-log", "3.3.0", {"no-fatal-fault", "nothing-impossible"}},
     {"bug-eligible-replica", "4.1.0", {"eligible-replicas-complete", "isr-complete", "acked-record-not-lost"}},
+    {"bug-expired-batch", "3.3.0", {"no-duplicate"}},
+    {"bug-producer-snapshot", "3.3.0", {"no-duplicate"}},
     {"bug-raised-min-isr", "4.1.0", {"eligible-replicas-complete", "isr-complete", "acked-record-not-lost"}},
     {"bug-refused-isr-change", "3.3.0", {"isr-complete", "acked-record-not-lost"}},
     {"bug-removed-leader", "3.9.0", {"quorum-led"}},
+    {"bug-removed-voter-answers", "3.9.0", {"no-fatal-fault", "nothing-impossible"}},
     {"bug-skipped-epoch", "3.3.0", {"isr-complete", "acked-record-not-lost"}},
+    {"bug-unlisted-leader", "3.9.0", {"no-fatal-fault", "nothing-impossible"}},
     {"consumer-protocol-outlives-coordinator", "4.0.0"},  // KIP-848
     {"eligible-replica-leads", "4.1.0"},
     {"isolated-controller-resigns", "3.7.0"},  // KAFKA-15489
