@@ -21,7 +21,7 @@ namespace cli {
 namespace {
 
 constexpr int kExhaustiveFailuresMax = 3, kRandomRuns = 100'000;
-constexpr int kEpisodeFailures = 5, kKafkaPlays = 30;
+constexpr int kEpisodeFailures = 5, kKafkaPlays = 10;
 
 struct FindCall : FindArguments {
   RehearseArguments kafka;
@@ -110,7 +110,7 @@ steps of that election. The default is then --failures 1, and the number of runs
 
 --on-kafka searches Kafka's own code for a broken invariant. Each run is a play with its own cluster
 and settings, as far as FILE and the options leave them open. A play begins episodes of up to
---failures faults for four virtual minutes (--until). The defaults are --failures 5 and --runs 30.
+--failures faults for four virtual minutes (--until). The defaults are --failures 5 and --runs 10.
 
 The result does not depend on --jobs. After an interruption, the same command continues the search.
 
