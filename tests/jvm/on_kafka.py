@@ -1,8 +1,10 @@
-"""Calls `test --on-kafka` for the tests of this folder."""
+"""Calls `test --on-kafka` and `find --on-kafka` for the tests of this folder."""
 
+import itertools
 import json
 import subprocess
 import sys
+import tempfile
 from pathlib import Path
 from typing import Any
 
@@ -27,3 +29,16 @@ def broken_in(result: Any) -> set[str]:
 def broken(*arguments: str) -> set[str]:
     (result,) = results(*arguments)
     return broken_in(result)
+
+
+def first_play(arguments: list[str]) -> Any:
+    """Returns the record of a search of one play. A finding stays as it was played."""
+    with tempfile.TemporaryDirectory() as folder:
+        command = [PLACE.program, "find", "--on-kafka", "--runs", "1", "--shard", "1/1", "--out", folder, *arguments]
+        with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True) as search:
+            assert search.stderr is not None
+            messages = list(itertools.takewhile(lambda line: not line.startswith("shrinking"), search.stderr))
+            search.terminate()
+        records = list(Path(folder).glob("*.campaign"))
+        assert records, messages
+        return json.loads(records[0].read_text())

@@ -22,9 +22,9 @@ import jdk.internal.org.objectweb.asm.tree.VarInsnNode;
 /**
  * `EditMethod FOLDER CLASS METHOD EDIT...` writes a copy of a class of the class path, in which one method is changed.
  *
- * <p>The edits are `return VALUE`, `parameter INDEX VALUE`, `call NAME VALUE` for the result of each such call,
- * `rename NAME OTHER` to call another method instead, `skip NAME` for a call without arguments and result, and
- * `one VALUE` for each constant 1. A value is a number, `empty` for an Optional, or `void`.
+ * <p>The edits are `return VALUE`, `throw CLASS`, `parameter INDEX VALUE`, `call NAME VALUE` for the result of each
+ * such call, `rename NAME OTHER` to call another method instead, `skip NAME` for a call without arguments and result,
+ * and `one VALUE` for each constant 1. A value is a number, `empty` for an Optional, or `void`.
  */
 public final class EditMethod {
   private EditMethod() {}
@@ -42,6 +42,7 @@ public final class EditMethod {
       case "call" -> replaceResults(method, arguments[4], value);
       case "rename" -> calls(method, arguments[4]).forEach(call -> call.name = value);
       case "skip" -> calls(method, value).forEach(call -> method.instructions.set(call, new InsnNode(Opcodes.POP)));
+      case "throw" -> throwInstead(method, value.replace('.', '/'));
       case "one" -> replaceOnes(method, value);
       default -> throw new IllegalArgumentException("unknown edit " + arguments[3]);
     }
@@ -61,11 +62,23 @@ public final class EditMethod {
     };
   }
 
-  private static void replaceBody(MethodNode method, String value) {
-    Type result = Type.getReturnType(method.desc);
+  private static void removeBody(MethodNode method) {
     method.instructions.clear();
     method.tryCatchBlocks.clear();
     method.localVariables = null;
+  }
+
+  private static void throwInstead(MethodNode method, String exception) {
+    removeBody(method);
+    method.visitTypeInsn(Opcodes.NEW, exception);
+    method.visitInsn(Opcodes.DUP);
+    method.visitMethodInsn(Opcodes.INVOKESPECIAL, exception, "<init>", "()V", false);
+    method.visitInsn(Opcodes.ATHROW);
+  }
+
+  private static void replaceBody(MethodNode method, String value) {
+    Type result = Type.getReturnType(method.desc);
+    removeBody(method);
     method.instructions.add(push(result, value));
     method.instructions.add(new InsnNode(result.getOpcode(Opcodes.IRETURN)));
   }

@@ -1,0 +1,169 @@
+#!/usr/bin/env python3
+"""A search counts each documented bug as known, but finds a nearby defect: `known_bugs_test.py PROGRAM [BUG...]`.
+
+Each defect in the bytecode breaks the bug's invariant, in a variant of the bug's scenario. Speaks TAP."""
+
+import json
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from functools import cache
+from typing import NamedTuple
+
+from kafka_edits import CONTROLLER, KRAFT_DEFECTS, RAFT, write_classes
+from on_kafka import PLACE, first_play
+
+import tap
+from fencepost.rehearse.search.known_bugs import SIGNATURES
+from place import source
+from tap import has, same
+
+IGNORES_MINIMUM = "kafka.cluster.Partition effectiveMinIsr return 1"
+FORGETS_BATCHES = "org.apache.kafka.storage.internals.log.ProducerStateEntry findDuplicateBatch return empty"
+KEEPS_DEAD_LEADER = f"{RAFT}.FollowerState hasFetchTimeoutExpired return 0"
+KEEPS_REMOVED_REPLICA = "kafka.controller.KafkaController stopRemovedReplicasOfReassignedPartition return void"
+GAPS, LATE_METADATA = "tests/random/gaps", "tests/jvm/scenarios/known/late-metadata.json"
+
+
+class Nearby(NamedTuple):
+    defect: str
+    invariant: str
+    faults: list  # a number is a fault of the bug's scenario
+    options: tuple = ()
+    scenario: str = ""  # default: the bug's test in the suite
+    # How many of the scenario's faults show the bug; a later one would cure it. With 0, no short scenario shows the
+    # bug, and tests/player/signatures_test.py gives the signature its facts.
+    faults_of_bug: int = 99
+
+
+NEARBY = {
+    "skipped-epoch": Nearby("kafka.cluster.Partition truncateTo parameter 0 0", "isr-complete", [*range(8)]),
+    "eligible-replica": Nearby(
+        IGNORES_MINIMUM,
+        "eligible-replicas-complete",
+        [{"at": "0s", "reassign": "t-0", "to": [4, 2]}, "stop b2 at 3s"],
+    ),
+    "raised-min-isr": Nearby(IGNORES_MINIMUM, "eligible-replicas-complete", [0, 2, 3, 6]),
+    "refused-isr-change": Nearby(
+        KRAFT_DEFECTS["joins-isr-at-once"],
+        "isr-complete",
+        [*range(7), {"at": "12s", "slow_disk": "b2", "by": "300ms", "for": "4s"}],
+        ("--set=replica.fetch.max.bytes=1", "--set=batch.size=0"),
+    ),
+    "removed-leader": Nearby(
+        KEEPS_DEAD_LEADER,
+        "quorum-led",
+        [{"at": "6s", "isolate": "c1", "for": "10s"}, 2, "crash c1 at 9s"],
+    ),
+    "added-voter": Nearby(KEEPS_DEAD_LEADER, "quorum-led", [1, 2]),
+    "producer-snapshot": Nearby(
+        FORGETS_BATCHES,
+        "no-duplicate",
+        ["stop b1 at 0.5s for 1s", {"at": "20s", "cut": [["b1"], ["p1"]], "one_way": True, "for": "35s"}],
+        ("--rate=5/s",),
+    ),
+    "expired-batch": Nearby(FORGETS_BATCHES, "no-duplicate", [0], ("--set=delivery.timeout.ms=60000",)),
+    "unlisted-leader": Nearby(f"{RAFT}.QuorumState initialize call isEmpty 1", "no-fatal-fault", [2]),
+    "closed-metadata-log": Nearby(
+        "org.apache.kafka.image.MetadataDelta getOrCreateTopicsDelta throw java.nio.channels.ClosedChannelException",
+        "no-fatal-fault",
+        [0, 1],
+    ),
+    "removed-voter-answers": Nearby(
+        f"{RAFT}.VoterSet removeVoter throw java.lang.IllegalArgumentException", "no-fatal-fault", [0, 1]
+    ),
+    "gap-late-registration": Nearby(
+        f"{CONTROLLER}.BrokerHeartbeatManager findOneStaleBroker return empty",
+        "fencing-follows-life",
+        ["pause b1 at 2s"],
+        scenario=f"{GAPS}/new-disk-wide.json",
+        faults_of_bug=0,
+    ),
+    "gap-new-disk": Nearby(
+        f"{CONTROLLER}.ReplicationControlManager$LeaderAcceptor test return 0",
+        "partition-led",
+        [0, 2],
+        scenario=f"{GAPS}/new-disk-wide.json",
+        faults_of_bug=3,
+    ),
+    "gap-given-up-leader": Nearby(
+        "kafka.controller.KafkaController moveReassignedPartitionLeaderIfRequired return void",
+        "partition-led",
+        [1],
+        scenario=f"{GAPS}/given-up-leader-wide.json",
+    ),
+    "gap-late-metadata": Nearby(
+        "kafka.controller.ControllerContext removeLiveBrokers return void",
+        "metadata-arrives",
+        [0, "crash b4 at 5s"],
+        ("--set=request.timeout.ms=30000",),
+        scenario=LATE_METADATA,
+    ),
+    "gap-pending-isr-change": Nearby(
+        "kafka.cluster.Partition isFollowerInSync return 0",
+        "isr-recovers",
+        [1],
+        scenario=LATE_METADATA,
+        faults_of_bug=0,
+    ),
+    "gap-reassignment": Nearby(
+        KEEPS_REMOVED_REPLICA,
+        "isr-complete",
+        [{"at": "3s", "reassign": "t-0", "to": [2, 3]}],
+        scenario=f"{GAPS}/removed-but-admitted-wide.json",
+        faults_of_bug=0,
+    ),
+    "gap-removed-but-admitted": Nearby(
+        KEEPS_REMOVED_REPLICA,
+        "partition-led",
+        [{"at": "12s", "reassign": "t-0", "to": [2]}, "crash b2 at 12.3s"],
+        scenario=f"{GAPS}/removed-but-admitted-wide.json",
+    ),
+    "gap-revived-replica": Nearby(
+        KEEPS_REMOVED_REPLICA,
+        "only-assigned-replicas",
+        [1],
+        scenario=f"{GAPS}/revived-replica-wide.json",
+    ),
+    "gap-vacancy-missed": Nearby(
+        "kafka.controller.KafkaController processReelect return void",
+        "one-controller",
+        [{"at": "3s", "move_controller": True}],
+        scenario=f"{GAPS}/vacancy-missed-wide.json",
+        faults_of_bug=2,
+    ),
+}
+
+
+@cache
+def classes_with(version, defect):
+    return write_classes(version, defect, PLACE.path(f"defect-{classes_with.cache_info().currsize}"))
+
+
+def check(bug):
+    row = NEARBY[bug]
+    scenario = json.loads(source(row.scenario or f"scenarios/kafka/bug-{bug}.json"))
+
+    def file_with(faults, name):
+        return PLACE.path(PLACE.write(f"{name}-{bug}.json", json.dumps({**scenario, "faults": faults, "expect": []})))
+
+    faults = [scenario["faults"][each] if isinstance(each, int) else each for each in row.faults]
+    classes = classes_with(scenario["cluster"]["version"], row.defect)
+    searches = [[file_with(faults, "near"), "--classpath", classes, *row.options]]
+    searches += [[file_with(scenario["faults"][: row.faults_of_bug], "bug")]] if row.faults_of_bug else []
+    with ThreadPoolExecutor(2) as pool:
+        nearby, *released = pool.map(first_play, searches)
+    for record in released:
+        same((record["known"], record["findings"]), ([{"cause": bug, "runs": 1}], []))
+    has([name for finding in nearby["findings"] for name in finding["broken"]], row.invariant)
+
+
+def case_of(bug):
+    def case():
+        check(bug)
+
+    case.__doc__ = f"The signature of {bug} hides no nearby defect"
+    return case
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main([case_of(bug) for bug in sys.argv[2:] or SIGNATURES]))
