@@ -109,8 +109,9 @@ clusters too, and looks for a broken invariant. The defaults are then --failures
 steps of that election. The default is then --failures 1, and the number of runs has no limit.
 
 --on-kafka searches Kafka's own code for a broken invariant. Each run is a play with its own cluster
-and settings, as far as FILE and the options leave them open. A play begins episodes of up to
---failures faults for four virtual minutes (--until). The defaults are --failures 5 and --runs 10.
+and settings, as far as FILE and the options leave them open. An episode has up to --failures faults,
+and ends when the cluster has recovered. A play begins episodes for four virtual minutes (--until),
+and then completes the last one. The defaults are --failures 5 and --runs 10.
 
 The result does not depend on --jobs. After an interruption, the same command continues the search.
 

@@ -1,11 +1,11 @@
 #include "cli/kafka_search/kafka_search.h"
 
 #include <fmt/format.h>
+#include <sys/resource.h>
 
+#include <algorithm>
 #include <filesystem>
-#include <fstream>
 #include <set>
-#include <sstream>
 
 #include "cli/kafka_search/play_orders.h"
 #include "cli/load.h"
@@ -14,6 +14,7 @@
 #include "reports/search/search_report.h"
 #include "reports/text/escape.h"
 #include "reports/text/words.h"
+#include "scenarios/json/file_hash.h"
 #include "scenarios/json/json_edits.h"
 #include "scenarios/write/writer.h"
 #include "tools/rehearse/search/smaller_plays.h"
@@ -38,9 +39,7 @@ std::uint64_t hash_of_code(const std::filesystem::path& path, bool takes_classes
     }
     return sum;
   }
-  std::ostringstream bytes;
-  if (std::filesystem::is_regular_file(path, error)) bytes << std::ifstream(path, std::ios::binary).rdbuf();
-  return model::hash_of(bytes.str());
+  return std::filesystem::is_regular_file(path, error) ? scenarios::hash_of_file(path.string()) : 0;
 }
 
 void set_scenario(const scenarios::Value& scenario, sim::Discovery& found) {
@@ -55,6 +54,14 @@ void set_scenario(const scenarios::Value& scenario, sim::Discovery& found) {
   found.cluster = reports::cluster_words(*loaded.value);
   found.faults = scenarios::fault_lines(*loaded.value);
   found.kafka.until_us = loaded.value->until.us;
+}
+
+void print_speed(std::int64_t episodes) {
+  rusage players{};
+  getrusage(RUSAGE_CHILDREN, &players);
+  const std::int64_t seconds = std::max<std::int64_t>(players.ru_utime.tv_sec + players.ru_stime.tv_sec, 1);
+  print_error(fmt::format("{} in {} s of CPU time, or {} per CPU minute\n", reports::counted(episodes, "episode"),
+                          seconds, episodes * 60 / seconds));
 }
 
 bool fails_alike(const scenarios::SearchedPlay& play, const sim::Discovery& found) {
@@ -86,8 +93,7 @@ class SearchOnKafka {
   // An interruption leaves the finding as it was, so the same command shrinks it in the same way.
   int conclude(sim::Discovery& stored) {
     sim::Discovery found = stored;
-    print_error(fmt::format("shrinking the {} of play {}, with at most {} plays\n",
-                            reports::counted(found.faults_before, "fault"), found.run, kShrinkingPlays));
+    print_error(fmt::format("shrinking the scenario of play {}, with at most {} plays\n", found.run, kShrinkingPlays));
     if (const int exit = shrink(found); exit != kGood) return exit;
     if (found.kafka.replay.empty()) {
       const auto fails = [&](const scenarios::SearchedPlay& play) { return fails_alike(play, found); };
@@ -116,8 +122,8 @@ class SearchOnKafka {
     record_.unrelated_runs += play.has_other_breach ? 1 : 0;
     record_.coverage.add(play.coverage);
     kafka_.episodes += play.episodes;
-    print_error(fmt::format("play {} of {}: {} in {} s\n", number, record_.budget,
-                            reports::counted(play.episodes, "episode"), play.simulated_us / 1'000'000));
+    print_error(fmt::format("play {} of {}: {} in {} s of virtual time\n", number, record_.budget,
+                            reports::counted(play.episodes, "episode"), (play.simulated_us + 999'999) / 1'000'000));
     if (play.breach) return take_breach(*play.breach, play.scenario, number);
     if (!play.known.empty()) {
       ++record_.known[play.known];
@@ -137,7 +143,8 @@ class SearchOnKafka {
     set_scenario(scenario, found);
     found.faults_before = std::ssize(found.faults);
     if (!files_.put_scenario(files_.folder + found.file, found.scenario)) return false;
-    print_error(fmt::format("  {}\n  saved as {}{}\n", reports::one_line(found.sentence), files_.folder, found.file));
+    print_error(fmt::format("  {}\n  the whole play is saved as {}{}\n", reports::one_line(found.sentence),
+                            files_.folder, found.file));
     add_discovery(record_, std::move(found));
     return true;
   }
@@ -175,7 +182,8 @@ class SearchOnKafka {
         found.sentence = play.breach->sentence;
         found.kafka.replay = "fails";
         set_scenario(play.scenario, found);
-        print_error("  it also fails with " + reports::counted(std::ssize(found.faults), "fault") + "\n");
+        print_error("  a smaller scenario fails too; it has " + reports::counted(std::ssize(found.faults), "fault") +
+                    "\n");
         return false;
       });
       if (exit != kGood) return exit;
@@ -240,7 +248,9 @@ int continue_on_kafka(const PreparedSearch& prepared, const SearchFiles& files, 
   if (!record.kafka) record.kafka = {prepared.release, prepared.kafka.kafka_home, prepared.kafka.classpath_text};
   print_error("searching Kafka " + prepared.release + "; the first play of a build also prepares its classes\n");
   SearchOnKafka search(prepared, files, record, *record.kafka);
+  const std::int64_t episodes_before = record.kafka->episodes;
   int exit = search.play_all();
+  if (prepared.search.run.verbose) print_speed(record.kafka->episodes - episodes_before);
   for (sim::Discovery& found : record.discoveries) {
     if (exit == kGood && found.kafka.replay.empty()) exit = search.conclude(found);
   }

@@ -39,6 +39,11 @@ std::string text_without_finding(const sim::SearchRecord& record, const std::str
       record.known.empty() ? "" : "else ", one_line(record.goal), tried, text_of_coverage(record));
 }
 
+std::string searched_build(const sim::KafkaSearch& kafka) {
+  return "Kafka " + kafka.release + (kafka.kafka_home.empty() ? "" : " from " + kafka.kafka_home) +
+         (kafka.classpath.empty() ? "" : " changed by " + kafka.classpath);
+}
+
 }  // namespace
 
 std::string headline_of_play(const sim::Discovery& found) {
@@ -54,9 +59,10 @@ std::string text_of_kafka_search(const sim::SearchRecord& record, const sim::Kaf
     text += text_of_played_finding(found, kafka.release) + "again: " + call("run", found.file) + "\n\n";
   for (const auto& [bug, plays] : record.known)
     text += fmt::format("KNOWN  Kafka's documented bug {} ended {}.\n", one_line(bug), counted(plays, "play"));
-  const std::string tried = fmt::format(
-      "{} of Kafka {}, with {} and {} s of virtual time", counted(record.runs, "play"), one_line(kafka.release),
-      counted(kafka.episodes, "episode"), grouped(static_cast<std::uint64_t>(record.simulated_us / 1'000'000)));
+  const std::string tried =
+      fmt::format("{} of {}, with {} and {} s of virtual time", counted(record.runs, "play"),
+                  one_line(searched_build(kafka)), counted(kafka.episodes, "episode"),
+                  grouped(static_cast<std::uint64_t>((record.simulated_us + 999'999) / 1'000'000)));
   text += findings.empty() ? text_without_finding(record, tried)
                            : counted(std::ssize(findings), "finding") + " in " + tried + ".\n";
   if (record.unrelated_runs > 0)

@@ -13,6 +13,8 @@
 #include <memory>
 #include <utility>
 
+#include "model/base/value.h"
+#include "scenarios/json/file_hash.h"
 #include "scenarios/json/source.h"
 
 namespace scenarios {
@@ -217,6 +219,17 @@ bool is_binary_file(const std::string& path) {
   start.resize(std::fread(start.data(), 1, start.size(), file));
   std::fclose(file);
   return start.find('\0') != std::string::npos && !start.starts_with("\xFF\xFE") && !start.starts_with("\xFE\xFF");
+}
+
+std::uint64_t hash_of_file(const std::string& path) {
+  std::FILE* file = std::fopen(path.c_str(), "rb");
+  if (file == nullptr) return 0;
+  std::uint64_t hash = 0;
+  std::string block(65'536, ' ');
+  while (const std::size_t size = std::fread(block.data(), 1, block.size(), file))
+    hash = model::hash_of(std::to_string(hash) + block.substr(0, size));
+  std::fclose(file);
+  return hash;
 }
 
 }  // namespace scenarios

@@ -37,7 +37,7 @@ def test_finding():
     same(result.returncode, 10)
     has(result.text, "FOUND play 1, episode 3: b2 lacks it (isr-complete)", "at 11 s: crash b2 for 1 s")
     has(result.text, "1 fault and 14 s, shrunk from 4 faults", "unchanged Kafka 4.4 breaks no invariant")
-    has(result.text, ".json --on-kafka --classpath 'my change'")
+    has(result.text, ".json --on-kafka --classpath 'my change'", "of Kafka 4.4 changed by my change")
     saved = [json.loads(each.read_text()) for each in Path(PLACE.path("kafka-found")).glob("isr-complete-*")]
     same(sorted((len(each["faults"]), "new" in each["cluster"]["topics"]) for each in saved), [(1, False), (4, True)])
     assert all(each["on_kafka"]["check_each_recovery"] for each in saved)

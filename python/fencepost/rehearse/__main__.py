@@ -252,7 +252,7 @@ def main() -> int:
     try:
         return _call(arguments)
     except (RehearsalError, OSError) as error:
-        print(f"fencepost {'test' if arguments.inspect else 'rehearse'}: {error}", file=sys.stderr)
+        print(f"fencepost{'' if arguments.inspect else ' rehearse'}: {error}", file=sys.stderr)
         if arguments.call != "check":
             with contextlib.suppress(OSError):
                 (arguments.paths[0] / "failure.txt").write_text(f"{error}\n", encoding="utf-8", errors="replace")

@@ -114,7 +114,7 @@ def _of_real_machine(script: Script, can_mount_disks: bool) -> Iterator[str]:
 def _of_virtual_machine(script: Script) -> Iterator[str]:
     for client in script.clients:
         if client.library != "java":
-            yield f'"library": {client.library} cannot run on the virtual clock; use "java", or leave out --virtual'
+            yield f'"library": {client.library} cannot run on the virtual clock; use "java", or real processes'
 
 
 def _of_search(script: Script) -> Iterator[str]:
@@ -123,7 +123,7 @@ def _of_search(script: Script) -> Iterator[str]:
     goal, names = script.search.goal, names_for(script.is_kraft)
     if goal and goal not in names:
         hint = "".join(f'; did you mean "{name}"?' for name in difflib.get_close_matches(goal, names, 1, 0.8))
-        yield f"--breaks: a play of this mode does not check {goal}{hint or '; docs/guide/rehearse.md has a list'}"
+        yield f"--breaks: these plays check no invariant {goal}{hint or '; docs/guide/rehearse.md has a list'}"
     for step in (each for each in script.steps if each.do.endswith("_disk") and each.for_ms is None):
         yield f'"{step.do}": a search needs a cluster that recovers, so give this fault an end with "for"'
 

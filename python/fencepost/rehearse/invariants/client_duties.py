@@ -82,6 +82,10 @@ class ClientDuties:
                 self._failed.add(fact.node)
                 self._interrupted.add(fact.node)
 
+    def unacknowledged_producers(self) -> list[str]:
+        """Each of these producers has given up a record, and has no acknowledgement at all."""
+        return [name for name, count in self._answers.items() if count > 0 and name not in self._acknowledged]
+
     def _awaited_count(self, producer: Producer) -> int:
         if self._stored.awaited_since is None:
             return producer.count

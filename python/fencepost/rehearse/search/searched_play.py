@@ -61,6 +61,8 @@ class SearchedPlay:
         inspection.play_steps(player, is_over)
         if self._now >= self._script.until:
             raise RehearsalError("the cluster did not come to rest")
+        if names := self._judge.clients.unacknowledged_producers():
+            raise RehearsalError(f"no record of {names[0]} was acknowledged, so the play has not tested its writes")
 
     def cut_off(self, error: Exception) -> None:
         """A breach before the error still counts. The reason names no file, because the search keeps no logs."""
