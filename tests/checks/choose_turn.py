@@ -23,6 +23,7 @@ COVERED = {
     ),
     "kafka-bugs": ("scenarios/kafka/fixed/", "python/fencepost/rehearse/inspection/", "tests/jvm/scenarios/verdicts/"),
     "kafka-suite": ("scenarios/kafka/", "python/fencepost/rehearse/invariants/", "tools/rehearse/verdict/"),
+    "known-bugs": ("python/fencepost/rehearse/search/", "tests/jvm/known_bugs_test"),
     "linters": ("tests/lint",),
     "macos": ("tests/build-for-macos", "subprojects/"),
     "packages": ("packaging/", "pyproject.toml", "tests/packages"),

@@ -1,10 +1,14 @@
 #!/usr/bin/env python3
-"""`test --on-kafka` on released and changed classes of Kafka: `suite_test.py PROGRAM [TEST...]`. Speaks TAP."""
+"""`--on-kafka` on released and changed classes of Kafka: `suite_test.py PROGRAM [TEST...]`. Speaks TAP."""
 
 import json
+import os
 import re
 import shlex
+import subprocess
 import sys
+from pathlib import Path
+from unittest import mock
 
 from kafka_edits import KRAFT_DEFECTS, SKIPPED_EPOCH_FIX, ZOOKEEPER_DEFECTS, write_classes
 from on_kafka import PLACE, broken, results
@@ -41,6 +45,45 @@ def test_defects():
     assert "quorum-leader-complete" in broken("stale-voter-runs", "--classpath", votes)
     writes = write_classes("3.9", ZOOKEEPER_DEFECTS["controller-writes-unguarded"], PLACE.path("writes"))
     assert "zombie-controller-writes-nothing" in broken("zk-deposed-controller-is-fenced", "--classpath", writes)
+
+
+def search(*arguments):
+    command = [PLACE.program, "find", "--on-kafka", "--format", "json", *arguments]
+    done = subprocess.run(command, cwd=PLACE.name, capture_output=True, check=False)
+    assert done.stdout, done.stderr.decode()
+    return json.loads(done.stdout)
+
+
+def test_search():
+    """A short search of the release finds nothing, with the same plays for one job and for two"""
+    one, two = (search("--runs", "2", "--until", "30s", "--jobs", jobs, "--out", f"jobs-{jobs}") for jobs in "12")
+    same(one, two)
+    same((one["findings"], one["kafka"]["cut_off"]), ([], []))
+    assert one["kafka"]["episodes"] >= 4
+
+
+def test_searched_defect():
+    """A search finds a defect in the bytecode, and its file fails only with that defect"""
+    classes = write_classes("4.4", KRAFT_DEFECTS["minority-elects"], PLACE.path("minority"))
+    (finding,) = search("--classpath", classes, "--runs", "3")["findings"]
+    same((finding["kafka"]["replay"], finding["kafka"]["unchanged"]), ("fails", "passes"))
+    assert finding["cause"] in broken(finding["scenario"], "--classpath", classes)
+
+
+def test_cut_off():
+    """A search saves and counts each play that exhausts its memory, and goes on"""
+    with mock.patch.dict(os.environ, JAVA_TOOL_OPTIONS="-Xmx48m"):
+        cut_off = search("--runs", "2", "--out", "small-heap")["kafka"]["cut_off"]
+    same([row["play"] for row in cut_off], [1, 2])
+    has(cut_off[0]["reason"], "ran out of memory")
+    assert json.loads(Path(PLACE.path(cut_off[0]["file"])).read_text())["cluster"]
+
+
+def test_search_without_writes():
+    """A play of a search is cut off if Kafka refuses every record"""
+    small = ["--brokers", "1", "--replicas", "1", "--controllers", "1", "--runs", "1", "--until", "1s"]
+    (play,) = search(*small, "--set", "max.request.size=1", "--out", "refused")["kafka"]["cut_off"]
+    has(play["reason"], "no record of p1 was acknowledged")
 
 
 def test_nothing_tested():
