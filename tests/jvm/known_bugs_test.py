@@ -20,8 +20,9 @@ from tap import has, same
 IGNORES_MINIMUM = "kafka.cluster.Partition effectiveMinIsr return 1"
 FORGETS_BATCHES = "org.apache.kafka.storage.internals.log.ProducerStateEntry findDuplicateBatch return empty"
 KEEPS_DEAD_LEADER = f"{RAFT}.FollowerState hasFetchTimeoutExpired return 0"
+NEVER_ADMITS = "kafka.cluster.Partition isFollowerInSync return 0"
 KEEPS_REMOVED_REPLICA = "kafka.controller.KafkaController stopRemovedReplicasOfReassignedPartition return void"
-GAPS, LATE_METADATA = "tests/random/gaps", "tests/jvm/scenarios/known/late-metadata.json"
+GAPS, KNOWN = "tests/random/gaps", "tests/jvm/scenarios/known"
 
 
 class Nearby(NamedTuple):
@@ -96,13 +97,13 @@ NEARBY = {
         "metadata-arrives",
         [0, "crash b4 at 5s"],
         ("--set=request.timeout.ms=30000",),
-        scenario=LATE_METADATA,
+        scenario=f"{KNOWN}/late-metadata.json",
     ),
     "gap-pending-isr-change": Nearby(
-        "kafka.cluster.Partition isFollowerInSync return 0",
+        NEVER_ADMITS,
         "isr-recovers",
         [1],
-        scenario=LATE_METADATA,
+        scenario=f"{KNOWN}/late-metadata.json",
         faults_of_bug=0,
     ),
     "gap-reassignment": Nearby(
@@ -131,6 +132,7 @@ NEARBY = {
         scenario=f"{GAPS}/vacancy-missed-wide.json",
         faults_of_bug=2,
     ),
+    "kafka-12315": Nearby(NEVER_ADMITS, "isr-recovers", [0, 3, 4], scenario=f"{KNOWN}/kafka-12315.json"),
 }
 
 

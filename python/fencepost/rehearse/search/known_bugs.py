@@ -1,6 +1,6 @@
 """Recognises Kafka's documented bugs by their causes. Only a search asks; a test still fails.
 
-A name is that of a report in docs/bugs, or of a gap in `fencepost describe fidelity`.
+A name is that of a report in docs/bugs, of a gap in `fencepost describe fidelity`, or of a ticket of Kafka.
 
 A signature requires the steps that lead to Kafka's flawed decision, on the node and the record of the breach. Each has
 a planted defect with the same symptom, which it must not hide (tests/jvm/known_bugs_test.py).
@@ -21,7 +21,7 @@ class Signature(Protocol):
     def note(self, fact: Fact) -> None:
         """`Stored` has all facts of the look already."""
 
-    def explains(self, invariant: str, breach: Breach) -> bool:
+    def explains(self, invariant: str, breach: Breach, /) -> bool:
         """The breach belongs to the latest look."""
 
 
@@ -46,6 +46,7 @@ SIGNATURES: Mapping[str, Callable[[Stored], Signature]] = {
     "gap-removed-but-admitted": zookeeper_bugs.RemovedButAdmitted,
     "gap-revived-replica": zookeeper_bugs.RevivedReplica,
     "gap-vacancy-missed": zookeeper_bugs.MissedVacancy,
+    "kafka-12315": zookeeper_bugs.KeptRequestBatch,
 }
 
 

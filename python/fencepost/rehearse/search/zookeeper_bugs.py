@@ -175,3 +175,25 @@ class MissedVacancy:
 
     def explains(self, invariant: str, breach: Breach) -> bool:
         return invariant == "one-controller" and "names nobody" in breach.what and self._has_resigned
+
+
+class KeptRequestBatch:
+    """A controller was deposed while it changed the state of a replica, and such a change has now failed on the
+    requests that were left over."""
+
+    def __init__(self, _stored: Stored) -> None:
+        self._interrupted: set[str] = set()
+        self._has_failed = False  # since the last recovery
+
+    def note(self, fact: facts.Fact) -> None:
+        if isinstance(fact, looks.ProcessStarted):
+            self._interrupted.discard(fact.node)
+        elif isinstance(fact, looks.ErrorLogged):
+            if "Controller moved to another broker when moving some replicas" in fact.message:
+                self._interrupted.add(fact.node)
+            self._has_failed |= fact.node in self._interrupted and "batch is not empty" in fact.exception
+        elif isinstance(fact, looks.RecoveryEnded) and not fact.overdue:
+            self._has_failed = False
+
+    def explains(self, invariant: str, _breach: Breach) -> bool:
+        return self._has_failed and invariant in ("partition-led", "isr-recovers", "only-assigned-replicas")
