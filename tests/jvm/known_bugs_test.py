@@ -72,6 +72,11 @@ NEARBY = {
     "removed-voter-answers": Nearby(
         f"{RAFT}.VoterSet removeVoter throw java.lang.IllegalArgumentException", "no-fatal-fault", [0, 1]
     ),
+    "zk-vanished-registration": Nearby(
+        "kafka.zk.KafkaZkClient$CheckedEphemeral getAfterNodeExists throw java.lang.NullPointerException",
+        "no-fatal-fault",
+        [0],
+    ),
     "gap-late-registration": Nearby(
         f"{CONTROLLER}.BrokerHeartbeatManager findOneStaleBroker return empty",
         "fencing-follows-life",

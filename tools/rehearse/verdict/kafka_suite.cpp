@@ -28,6 +28,7 @@ constexpr auto kSuiteRows = std::to_array<SuiteRow>({
     {"bug-removed-voter-answers", "3.9.0", {"no-fatal-fault", "nothing-impossible"}},
     {"bug-skipped-epoch", "3.3.0", {"isr-complete", "acked-record-not-lost"}},
     {"bug-unlisted-leader", "3.9.0", {"no-fatal-fault", "nothing-impossible"}},
+    {"bug-zk-vanished-registration", "2.6.0", {"no-fatal-fault", "nothing-impossible"}},
     {"consumer-protocol-outlives-coordinator", "4.0.0"},  // KIP-848
     {"eligible-replica-leads", "4.1.0"},
     {"isolated-controller-resigns", "3.7.0"},  // KAFKA-15489
@@ -40,7 +41,8 @@ constexpr auto kSuiteRows = std::to_array<SuiteRow>({
 
 bool has_mode_of_scenario(std::string_view name, const std::string& version, std::string_view mode) {
   const auto release = model::release_of(version);
-  if (name.starts_with("zk-")) return mode != "kraft" && release < model::release_of("4.0.0");
+  if (name.starts_with("zk-") || name.starts_with("bug-zk-"))
+    return mode != "kraft" && release < model::release_of("4.0.0");
   return mode != "zookeeper" && release >= model::release_of("3.3.0");
 }
 

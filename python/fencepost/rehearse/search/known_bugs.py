@@ -37,6 +37,7 @@ SIGNATURES: Mapping[str, Callable[[Stored], Signature]] = {
     "removed-voter-answers": quorum_bugs.RemovedVoterAnswers,
     "unlisted-leader": quorum_bugs.UnlistedLeader,
     "closed-metadata-log": quorum_bugs.ClosedMetadataLog,
+    "zk-vanished-registration": zookeeper_bugs.VanishedRegistration,
     "gap-late-registration": controller_bugs.LateRegistration,
     "gap-new-disk": controller_bugs.NewDisk,
     "gap-given-up-leader": zookeeper_bugs.GivenUpLeader,

@@ -11,8 +11,7 @@ from fencepost.rehearse.invariants import looks
 from fencepost.rehearse.invariants.findings import Breach
 from fencepost.rehearse.invariants.stored import Stored
 from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
-
-_OF_DEATH = ("no-fatal-fault", "nothing-impossible")
+from fencepost.rehearse.search.symptoms import OF_DEATH
 
 
 class _VoterOutsideItsOwnSet:
@@ -76,7 +75,7 @@ class _DeathOverNonVoter:
                 self._victims.add(fact.node)
 
     def explains(self, invariant: str, breach: Breach) -> bool:
-        return invariant in _OF_DEATH and breach.node in self._victims
+        return invariant in OF_DEATH and breach.node in self._victims
 
 
 class RemovedVoterAnswers(_DeathOverNonVoter):
@@ -106,4 +105,4 @@ class ClosedMetadataLog:
             self._victims.update([fact.node] if is_read and "ClosedChannelException" in fact.exception else [])
 
     def explains(self, invariant: str, breach: Breach) -> bool:
-        return invariant in _OF_DEATH and breach.node in self._victims
+        return invariant in OF_DEATH and breach.node in self._victims

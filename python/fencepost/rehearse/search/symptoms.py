@@ -6,6 +6,8 @@ import re
 
 from fencepost.rehearse.invariants.findings import Breach
 
+# A process gives up.
+OF_DEATH = ("no-fatal-fault", "nothing-impossible")
 # A replica lacks a committed record.
 OF_LACK = ("isr-complete", "eligible-replicas-complete", "acked-record-not-lost", "committed-reads")
 

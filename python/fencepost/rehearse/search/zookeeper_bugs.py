@@ -6,7 +6,7 @@ from fencepost.rehearse import facts
 from fencepost.rehearse.invariants import looks
 from fencepost.rehearse.invariants.findings import Breach
 from fencepost.rehearse.invariants.stored import Stored
-from fencepost.rehearse.search.symptoms import OF_LACK, names_any
+from fencepost.rehearse.search.symptoms import OF_DEATH, OF_LACK, names_any
 
 
 def _targets_of_reassignments(stored: Stored, partition: str) -> list[list[str]]:
@@ -197,3 +197,23 @@ class KeptRequestBatch:
 
     def explains(self, invariant: str, _breach: Breach) -> bool:
         return self._has_failed and invariant in ("partition-led", "isr-recovers", "only-assigned-replicas")
+
+
+class VanishedRegistration:
+    """The old registration of a starting broker has ended, and the broker has read the owner of the missing znode."""
+
+    def __init__(self, stored: Stored) -> None:
+        self._name_of = stored.script.name_of
+        self._unregistered: set[str] = set()  # during the present process
+        self._victims: set[str] = set()
+
+    def note(self, fact: facts.Fact) -> None:
+        if isinstance(fact, looks.ProcessStarted):
+            self._unregistered.discard(fact.node)
+        elif isinstance(fact, facts.BrokerUnregistered):
+            self._unregistered.add(self._name_of(fact.broker))
+        elif isinstance(fact, looks.ErrorLogged) and fact.is_fatal and fact.node in self._unregistered:
+            self._victims.update([fact.node] if "Stat.getEphemeralOwner()" in fact.exception else [])
+
+    def explains(self, invariant: str, breach: Breach) -> bool:
+        return invariant in OF_DEATH and breach.node in self._victims
