@@ -179,5 +179,15 @@ java.lang.IllegalStateException: later""".splitlines()
     )
 
 
+def test_duplicate_after_fork():
+    """A retry may be stored twice only if a fault has left the leader without its first copy"""
+    first, retry = [OFFSET, EPOCH, "0:998"], [OFFSET + 1, LEADER_EPOCH + 2, "0:998"]
+    fork = [power_loss("b2", log("b2", removed=[OFFSET])), facts.BecameLeader("b2", "t-0", LEADER_EPOCH)]
+    fork += [written(first, "b2"), written(retry), ack("0:998")]
+    assert "no-duplicate" not in broken(KRAFT, *fork)
+    assert "no-duplicate" in broken(KRAFT, log("b2", removed=[OFFSET]), *fork[1:])
+    assert "no-duplicate" in broken(KRAFT, *fork[:2], log("b1", removed=[OFFSET], appended=[first]), *fork[2:])
+
+
 if __name__ == "__main__":
     sys.exit(tap.main(tap.cases_of(globals())))

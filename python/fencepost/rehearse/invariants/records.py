@@ -143,7 +143,15 @@ class RecordCheck:
         if self._producer_of(content).config.get("enable.idempotence") == "true":
             self._findings.observe("no-duplicate")
             for holder in (each for each in holders if self._stored.logs[each, partition].contents[content] > 1):
-                self._findings.loss("no-duplicate", partition, holder, f"{holder} has {record} twice", excuse, content)
+                cause = excuse or self._excuse_for_first_copy(holder, partition, content)
+                self._findings.loss("no-duplicate", partition, holder, f"{holder} has {record} twice", cause, content)
+
+    def _excuse_for_first_copy(self, holder: str, partition: str, content: str) -> str | None:
+        """A leader cannot recognise a retry if a fault has forked the logs at the offset of the first copy."""
+        logs, leader = self._stored.logs, self._stored.leader_of(partition)
+        offset = next(offset for offset, entry in logs[holder, partition].entries.items() if entry.content == content)
+        is_forked = logs[leader, partition].entries.get(offset) != logs[holder, partition].entries[offset]
+        return self._excuses.for_gap(leader, partition, offset) if is_forked else None
 
     def _check_read(self, consumer: str, partition: str, offset: int, content: str) -> None:
         self._findings.observe("committed-reads")
