@@ -20,6 +20,7 @@ from tap import has, same
 IGNORES_MINIMUM = "kafka.cluster.Partition effectiveMinIsr return 1"
 FORGETS_BATCHES = "org.apache.kafka.storage.internals.log.ProducerStateEntry findDuplicateBatch return empty"
 KEEPS_DEAD_LEADER = f"{RAFT}.FollowerState hasFetchTimeoutExpired return 0"
+CLOSED = "java.nio.channels.ClosedChannelException"
 NEVER_ADMITS = "kafka.cluster.Partition isFollowerInSync return 0"
 KEEPS_REMOVED_REPLICA = "kafka.controller.KafkaController stopRemovedReplicasOfReassignedPartition return void"
 GAPS, KNOWN = "tests/random/gaps", "tests/jvm/scenarios/known"
@@ -65,7 +66,7 @@ NEARBY = {
     "expired-batch": Nearby(FORGETS_BATCHES, "no-duplicate", [0], ("--set=delivery.timeout.ms=60000",)),
     "unlisted-leader": Nearby(f"{RAFT}.QuorumState initialize call isEmpty 1", "no-fatal-fault", [2]),
     "closed-metadata-log": Nearby(
-        "org.apache.kafka.image.MetadataDelta getOrCreateTopicsDelta throw java.nio.channels.ClosedChannelException",
+        f"org.apache.kafka.image.MetadataDelta getOrCreateProducerIdsDelta throw {CLOSED}",
         "no-fatal-fault",
         [0, 1],
     ),

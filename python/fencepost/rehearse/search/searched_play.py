@@ -26,6 +26,7 @@ _SWITCHES_PER_SECOND = 1_500  # of the time for drawing; no episode begins after
 _SWITCHES_WITHOUT_RECOVERY = 1_000_000
 _MOST_FAULTS = 850  # before the last episode; a scenario may have 1,000
 _LAST_WAIT = 35  # seconds after the last action, if a fault lasts for ever
+_AFTERMATH = 10  # seconds without a drawn fault, after the scenario's own faults
 _EXCEPTION = re.compile(r"\w+(?:Exception|Error)\b")
 _GIVING_UP = ("nothing-impossible", "no-fatal-fault", "clients-survive")
 
@@ -113,9 +114,11 @@ class SearchedPlay:
             is_impaired = self._judge.stored.is_impaired() and not player.is_busy()
             if not (watch.has_recovered or is_stuck or (has_ended and is_impaired)):
                 return True
+            # The scenario's own faults can do their harm after the recovery, but its end can be far away.
+            if not has_ended and self._now < self._last_activity + _AFTERMATH and self._awaits_aftermath():
+                return True
             if not self._search.draws_for_ms:
-                # A finding can come after the recovery, and a proposal can still have the end of a longer play.
-                return not has_ended and self._now < self._last_activity + 10
+                return False
             self._draws_until, self._last_activity = self._now + self._search.draws_for_ms / 1000, self._now
             episodes.end_own_faults()
             return True
@@ -131,6 +134,9 @@ class SearchedPlay:
         elif is_stuck and not episodes.is_under_way:
             raise RehearsalError("a fault lasts for ever, so the cluster cannot recover")
         return True
+
+    def _awaits_aftermath(self) -> bool:
+        return bool(self._script.steps) or not self._search.draws_for_ms
 
     def _after_look(self, new: list[Fact]) -> None:
         self._new_facts += new
