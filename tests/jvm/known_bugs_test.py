@@ -66,7 +66,7 @@ NEARBY = {
     "expired-batch": Nearby(FORGETS_BATCHES, "no-duplicate", [0], ("--set=delivery.timeout.ms=60000",)),
     "unlisted-leader": Nearby(f"{RAFT}.QuorumState initialize call isEmpty 1", "no-fatal-fault", [2]),
     "closed-metadata-log": Nearby(
-        f"org.apache.kafka.image.MetadataDelta getOrCreateProducerIdsDelta throw {CLOSED}",
+        f"org.apache.kafka.metadata.PartitionRegistration merge throw {CLOSED}",
         "no-fatal-fault",
         [0, 1],
     ),

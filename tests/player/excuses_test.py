@@ -189,5 +189,15 @@ def test_duplicate_after_fork():
     assert "no-duplicate" in broken(KRAFT, *fork[:2], log("b1", removed=[OFFSET], appended=[first]), *fork[2:])
 
 
+def test_hole_after_fork():
+    """A replica may have a hole only at an offset that the partition has abandoned"""
+    new, later = [OFFSET, LEADER_EPOCH, "0:998"], [OFFSET + 1, LEADER_EPOCH, "0:999"]
+    loss = [power_loss("b1", log("b1", removed=[OFFSET])), facts.BecameLeader("b1", "t-0", LEADER_EPOCH)]
+    hole = [[log(node, removed=[OFFSET]) for node in ("b2", "b3")], written(new, "b1", "b3"), written(later)]
+    assert "isr-complete" not in broken(KRAFT, *loss, *hole, ack("0:998"))
+    beyond = [written([OFFSET + 2, LEADER_EPOCH, "0:996"], "b1", "b3"), written([OFFSET + 3, LEADER_EPOCH, "0:997"])]
+    assert "isr-complete" in broken(KRAFT, *loss, *hole, *beyond, ack("0:996"))
+
+
 if __name__ == "__main__":
     sys.exit(tap.main(tap.cases_of(globals())))

@@ -73,8 +73,11 @@ class Excuses:
         """Why the replica may lack the record, which other replicas have at that offset."""
         taken = self._partitions[name].lost[node].get(content)
         log = self._stored.logs[node, name]
-        if offset is not None and offset >= log.end and offset in self._partitions[name].abandoned_offsets:
-            offset = log.end - 1  # a follower that still ends with abandoned records can truncate only whole batches
+        # A follower removes whole batches of abandoned records, but goes on at the offset that its leader has named.
+        if offset is not None and offset in self._partitions[name].abandoned_offsets and offset not in log.entries:
+            if log.start <= offset < log.end:
+                return self._partitions[name].abandoned_offsets[offset]
+            offset = log.end - 1
         in_its_place = None if offset is None else log.entries.get(offset)
         if in_its_place is not None and (cause := self.for_record(name, in_its_place.content)):
             return cause
