@@ -173,6 +173,17 @@ def test_recovery_in_the_middle():
     has(judged(KRAFT, late, answers, refusals, script=endless).breaches["writes-answered"].what, "is acknowledged")
 
 
+def test_copy_takes_its_time():
+    """A follower is late only once its backlog has stopped shrinking"""
+
+    def overdue(backlogs):
+        clock = DutyClock()
+        duties = ([Duty("isr-recovers", False, "b2", "", 120, each)] for each in backlogs)
+        return [clock.overdue(100 * number, each) for number, each in enumerate(duties)][-1]
+
+    same([overdue(each) for each in ([9, 8, 7, 6, 5], [9, 8, 8, 8], [5, 9, 8])], [[], *[["isr-recovers"]] * 2])
+
+
 def test_reset():
     """A consumer may jump once after each reset that it has logged, and after a restart"""
     line = "[2026-01-01 00:00:01,000] INFO [Consumer clientId=r1, groupId=null] {} for partition t-0 at 7 (Logger)"

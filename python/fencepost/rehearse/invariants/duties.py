@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 from typing import NamedTuple
 
@@ -12,6 +13,7 @@ class Duty(NamedTuple):
     node: str
     complaint: str
     deadline: float  # seconds, which count while the duty is due and not done
+    backlog: int = 0  # the records that are still to be copied; each new minimum restarts the deadline
 
 
 class DutyClock:
@@ -20,6 +22,7 @@ class DutyClock:
     def __init__(self) -> None:
         self._open_since: dict[tuple[str, str], float] = {}
         self._deadlines: dict[str, float] = {}
+        self._least_backlogs: dict[tuple[str, str], int] = {}
         self._start: float | None = None
 
     def overdue(self, now: float, duties: Sequence[Duty]) -> list[str]:
@@ -29,6 +32,12 @@ class DutyClock:
         self._open_since = {
             (duty.invariant, duty.node): self._open_since.get((duty.invariant, duty.node), now) for duty in undone
         }
+        backlogs: Counter[tuple[str, str]] = Counter()
+        for duty in undone:
+            backlogs[duty.invariant, duty.node] += duty.backlog
+        for key, backlog in backlogs.items():
+            if backlog < self._least_backlogs.setdefault(key, backlog):
+                self._least_backlogs[key], self._open_since[key], self._start = backlog, now, now
         for duty in undone:
             self._deadlines[duty.invariant] = max(duty.deadline, self._deadlines.get(duty.invariant, 0))
         # A cluster that never rests would restart the clocks for ever.

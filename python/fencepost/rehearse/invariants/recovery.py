@@ -115,7 +115,8 @@ class Recovery:
             can_follow = self._is_led(partition) and partition not in self._findings.broken_logs
             for name in sorted(stored.awake.intersection(stored.assignments.get(partition, []))) if can_follow else []:
                 complaint = f"{name} runs, but is not in the ISR of {partition}"
-                yield Duty("isr-recovers", name in stored.names(state.isr), name, complaint, deadline)
+                backlog = stored.logs[stored.leader_of(partition), partition].end - stored.logs[name, partition].end
+                yield Duty("isr-recovers", name in stored.names(state.isr), name, complaint, deadline, backlog)
 
     def takes_writes(self, partition: str) -> bool:
         least = max(map(int, self._stored.values_of(partition, "min.insync.replicas", "1")))
