@@ -70,6 +70,7 @@ NEARBY = {
         "no-fatal-fault",
         [0, 1],
     ),
+    "missed-voter-change": Nearby(KRAFT_DEFECTS["no-check-quorum"], "timeouts-kept", [0]),
     "removed-voter-answers": Nearby(
         f"{RAFT}.VoterSet removeVoter throw java.lang.IllegalArgumentException", "no-fatal-fault", [0, 1]
     ),

@@ -36,6 +36,7 @@ SIGNATURES: Mapping[str, Callable[[Stored], Signature]] = {
     "expired-batch": replication_bugs.ExpiredBatch,
     "removed-voter-answers": quorum_bugs.RemovedVoterAnswers,
     "unlisted-leader": quorum_bugs.UnlistedLeader,
+    "missed-voter-change": quorum_bugs.MissedVoterChange,
     "closed-metadata-log": quorum_bugs.ClosedMetadataLog,
     "zk-vanished-registration": zookeeper_bugs.VanishedRegistration,
     "gap-late-registration": controller_bugs.LateRegistration,

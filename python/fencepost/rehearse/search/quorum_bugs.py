@@ -106,3 +106,38 @@ class ClosedMetadataLog:
 
     def explains(self, invariant: str, breach: Breach) -> bool:
         return invariant in OF_DEATH and breach.node in self._victims
+
+
+class MissedVoterChange:
+    """A member has stored a change of the voters at an offset that it had truncated, and has then led the quorum.
+
+    That leader counts the old voters, so nobody can tell what is committed until the cluster has recovered."""
+
+    def __init__(self, _stored: Stored) -> None:
+        self._truncating: set[str] = set()
+        self._removed_ends: dict[str, int] = {}
+        self._unaware: set[str] = set()
+        self._leading: set[str] = set()  # of the unaware members
+        self._has_led = False
+
+    def note(self, fact: facts.Fact) -> None:
+        if isinstance(fact, looks.ProcessStarted):
+            self._removed_ends.pop(fact.node, None)
+            for nodes in (self._truncating, self._unaware, self._leading):
+                nodes.discard(fact.node)
+        elif isinstance(fact, facts.Truncates) and fact.partition == METADATA_LOG:
+            self._truncating.add(fact.node)
+        elif isinstance(fact, looks.LogChanged) and fact.log == METADATA_LOG and fact.removed:
+            self._removed_ends[fact.node] = max(fact.removed[-1] + 1, self._removed_ends.get(fact.node, 0))
+        elif isinstance(fact, looks.VotersRecord):
+            is_missed = fact.offset < self._removed_ends.get(fact.node, 0)
+            (self._unaware.add if is_missed else self._unaware.discard)(fact.node)
+        elif isinstance(fact, facts.QuorumRole):
+            leads = fact.role == "leader" and fact.node in self._unaware & self._truncating
+            (self._leading.add if leads else self._leading.discard)(fact.node)
+            self._has_led |= leads
+        elif isinstance(fact, looks.RecoveryEnded) and not fact.overdue:
+            self._has_led = bool(self._leading & self._unaware)
+
+    def explains(self, invariant: str, _breach: Breach) -> bool:
+        return self._has_led and invariant not in OF_DEATH
