@@ -21,6 +21,7 @@ constexpr auto kSuiteRows = std::to_array<SuiteRow>({
     {"bug-closed-metadata-log", "3.3.0", {"no-fatal-fault", "nothing-impossible"}},
     {"bug-eligible-replica", "4.1.0", {"eligible-replicas-complete", "isr-complete", "acked-record-not-lost"}},
     {"bug-expired-batch", "3.3.0", {"no-duplicate"}},
+    {"bug-leader-outside-voters", "3.9.0", {"fencing-follows-life"}},
     {"bug-missed-voter-change", "3.9.0", {"timeouts-kept", "one-leader-per-epoch"}},
     {"bug-producer-snapshot", "3.3.0", {"no-duplicate"}},
     {"bug-raised-min-isr", "4.1.0", {"eligible-replicas-complete", "isr-complete", "acked-record-not-lost"}},

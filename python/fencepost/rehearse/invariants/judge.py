@@ -61,7 +61,7 @@ class Judge:
             self.blindness = self.blindness or f"the metadata log has {unknown.what}, which is unknown"
         if self.blindness:
             return
-        self.findings.now = look.t
+        self.findings.now = self.stored.now = look.t
         for fact in look.facts:
             self.stored.apply(fact)
         self._excuses.note(look.facts)

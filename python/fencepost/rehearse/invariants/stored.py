@@ -58,6 +58,7 @@ class Stored:
     """Nodes appear by name, except within facts."""
 
     script: Script
+    now: float = 0  # of the current look, in wall-clock seconds
     logs: defaultdict[tuple[str, str], Log] = field(default_factory=lambda: defaultdict(Log))  # by node and name
     quorum_states: dict[str, QuorumState] = field(default_factory=dict)
     topics: set[str] = field(default_factory=set)

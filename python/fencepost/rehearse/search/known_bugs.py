@@ -37,6 +37,7 @@ SIGNATURES: Mapping[str, Callable[[Stored], Signature]] = {
     "removed-voter-answers": quorum_bugs.RemovedVoterAnswers,
     "unlisted-leader": quorum_bugs.UnlistedLeader,
     "missed-voter-change": quorum_bugs.MissedVoterChange,
+    "leader-outside-voters": quorum_bugs.LeaderOutsideVoters,
     "closed-metadata-log": quorum_bugs.ClosedMetadataLog,
     "zk-vanished-registration": zookeeper_bugs.VanishedRegistration,
     "gap-late-registration": controller_bugs.LateRegistration,

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+import math
 import re
 from collections import defaultdict
 from typing import ClassVar
 
 from fencepost.rehearse import facts
-from fencepost.rehearse.invariants import looks
+from fencepost.rehearse.invariants import deadlines, looks
 from fencepost.rehearse.invariants.findings import Breach
 from fencepost.rehearse.invariants.stored import Stored
 from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
@@ -141,3 +142,25 @@ class MissedVoterChange:
 
     def explains(self, invariant: str, _breach: Breach) -> bool:
         return self._has_led and invariant not in OF_DEATH
+
+
+class LeaderOutsideVoters:
+    """The removal of the leader was committed after the request had timed out, and that node still leads."""
+
+    def __init__(self, stored: Stored) -> None:
+        self._stored = stored
+        self._expiry = math.inf  # of the request that removes the leader
+        self._is_late = False
+
+    def note(self, fact: facts.Fact) -> None:
+        stored = self._stored
+        if isinstance(fact, facts.LeaderChange):
+            self._expiry, self._is_late = math.inf, False
+        elif isinstance(fact, looks.VotersRecord) and fact.node == stored.controller:
+            timeout = deadlines.of_server(stored.script.server(fact.node), "controller.quorum.request.timeout.ms")
+            self._expiry = stored.now + timeout
+        elif isinstance(fact, facts.VotersChanged):
+            self._is_late = stored.controller not in stored.names(fact.voters) and stored.now >= self._expiry
+
+    def explains(self, invariant: str, _breach: Breach) -> bool:
+        return self._is_late and invariant in ("fencing-follows-life", "controller-knows-cluster", "isr-recovers")
