@@ -150,17 +150,20 @@ class LeaderOutsideVoters:
     def __init__(self, stored: Stored) -> None:
         self._stored = stored
         self._expiry = math.inf  # of the request that removes the leader
+        self._missing = 0  # copies of that record, for a majority of the new voters
         self._is_late = False
 
     def note(self, fact: facts.Fact) -> None:
         stored = self._stored
         if isinstance(fact, facts.LeaderChange):
-            self._expiry, self._is_late = math.inf, False
-        elif isinstance(fact, looks.VotersRecord) and fact.node == stored.controller:
-            timeout = deadlines.of_server(stored.script.server(fact.node), "controller.quorum.request.timeout.ms")
-            self._expiry = stored.now + timeout
-        elif isinstance(fact, facts.VotersChanged):
-            self._is_late = stored.controller not in stored.names(fact.voters) and stored.now >= self._expiry
+            self._expiry, self._missing, self._is_late = math.inf, 0, False
+        elif isinstance(fact, looks.VotersRecord) and stored.controller not in stored.names(fact.voters):
+            if fact.node == stored.controller:
+                timeout = deadlines.of_server(stored.script.server(fact.node), "controller.quorum.request.timeout.ms")
+                self._expiry, self._missing = stored.now + timeout, len(fact.voters) // 2 + 1
+            elif fact.node in stored.names(fact.voters):
+                self._missing -= 1
+                self._is_late |= self._missing == 0 and stored.now >= self._expiry
 
     def explains(self, invariant: str, _breach: Breach) -> bool:
         return self._is_late and invariant in ("fencing-follows-life", "controller-knows-cluster", "isr-recovers")
