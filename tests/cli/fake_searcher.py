@@ -7,6 +7,7 @@ import json
 import os
 import sys
 from pathlib import Path
+from typing import Any
 
 FAULTS = [
     {"at": "1s", "pause": "b1", "for": "1s", "note": {"episode": 1}},
@@ -17,11 +18,11 @@ FAULTS = [
 BREACH = {"invariant": "isr-complete", "what": "b2 lacks it", "episode": 3, "broken": ["isr-complete"]}
 
 
-def result_of(script, ending):
+def result_of(script: dict[str, Any], ending: str) -> dict[str, Any]:
     draws = script["search"]["draws_for_ms"] > 0
     crashes = [step["at_ms"] for step in script["steps"] if step["do"] == "crash"]
     end_ms = 62_000 if draws else max(crashes, default=0) + 1000
-    result = {"episodes": 3, "switches": 10, "end_ms": end_ms, "until_ms": end_ms + 2000}
+    result: dict[str, Any] = {"episodes": 3, "switches": 10, "end_ms": end_ms, "until_ms": end_ms + 2000}
     result["invariants"] = {"isr-complete": "held", "clients-survive": "unobserved"}
     if draws:
         result |= {"faults": FAULTS, "topics": {"new": {"partitions": [[1]]}}}
@@ -32,7 +33,7 @@ def result_of(script, ending):
     return result
 
 
-def main():
+def main() -> int:
     if sys.argv[3] == "check":
         print('{"refused": [[]]}')
         return 0
