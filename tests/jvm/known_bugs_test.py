@@ -71,7 +71,9 @@ NEARBY = {
         [0, 1],
     ),
     "missed-voter-change": Nearby(KRAFT_DEFECTS["no-check-quorum"], "timeouts-kept", [0]),
-    "leader-outside-voters": Nearby(f"{RAFT}.LeaderState requestResign return void", "fencing-follows-life", [1, 2]),
+    "leader-outside-voters": Nearby(
+        f"{RAFT}.LeaderState requestResign return void", "fencing-follows-life", [1, 2, "pause b1 at 30s for 10ms"]
+    ),
     "removed-voter-answers": Nearby(
         f"{RAFT}.VoterSet removeVoter throw java.lang.IllegalArgumentException", "no-fatal-fault", [0, 1]
     ),
