@@ -12,7 +12,7 @@
 namespace scenarios {
 
 // Raise this number when a seed gives another world or other faults, so that no search resumes across the change.
-inline constexpr std::int64_t kWorldGenerator = 1;
+inline constexpr std::int64_t kWorldGenerator = 2;
 
 // Returns a scenario with servers, topics and clients, but without faults. The release must have that mode.
 Value random_world(std::uint64_t seed, bool is_kraft, const std::string& version);

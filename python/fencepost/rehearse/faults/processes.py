@@ -20,7 +20,8 @@ class ProcessFaults:
         """The nodes stay down or paused until the step ends."""
         t, who = self._agenda.now(), self._cluster.state.resolve(step.who)
         hit = self._inject(step.do, who)
-        hold = Hold(step.do, [name for name in who if step.do != "pause" or self._servers.is_running(name)], hit)
+        held = [name for name in who if step.do != "pause" or name in hit or self._servers.is_running(name)]
+        hold = Hold(step.do, held, hit)
         self.holds.add(hold, has_end=step.for_ms is not None)
         if step.for_ms is not None:
             end = t + step.for_ms / 1000
