@@ -89,6 +89,16 @@ NEARBY = {
         scenario=f"{GAPS}/new-disk-wide.json",
         faults_of_bug=0,
     ),
+    "unreported-directory": Nearby(
+        f"{CONTROLLER}.ReplicationControlManager$LeaderAcceptor test return 0",
+        "partition-led",
+        [{"at": "1s", "reassign": "t-0", "to": [2, 1]}, 1, 3],
+    ),
+    "replica-after-snapshot": Nearby(
+        "org.apache.kafka.image.TopicsDelta localChanges rename addAll containsAll",
+        "only-assigned-replicas",
+        [{"at": "3s", "cut": [["b1"], ["c1"]], "for": "60s"}, {"at": "1s", "reassign": "t-0", "to": [2]}],
+    ),
     "gap-new-disk": Nearby(
         f"{CONTROLLER}.ReplicationControlManager$LeaderAcceptor test return 0",
         "partition-led",

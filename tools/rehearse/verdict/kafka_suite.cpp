@@ -28,8 +28,10 @@ constexpr auto kSuiteRows = std::to_array<SuiteRow>({
     {"bug-refused-isr-change", "3.3.0", {"isr-complete", "acked-record-not-lost"}},
     {"bug-removed-leader", "3.9.0", {"quorum-led"}},
     {"bug-removed-voter-answers", "3.9.0", {"no-fatal-fault", "nothing-impossible"}},
+    {"bug-replica-after-snapshot", "3.3.0", {"only-assigned-replicas"}},
     {"bug-skipped-epoch", "3.3.0", {"isr-complete", "acked-record-not-lost"}},
     {"bug-unlisted-leader", "3.9.0", {"no-fatal-fault", "nothing-impossible"}},
+    {"bug-unreported-directory", "3.7.0", {"partition-led"}},
     {"bug-zk-vanished-registration", "2.6.0", {"no-fatal-fault", "nothing-impossible"}},
     {"consumer-protocol-outlives-coordinator", "4.0.0"},  // KIP-848
     {"eligible-replica-leads", "4.1.0"},

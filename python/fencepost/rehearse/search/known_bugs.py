@@ -39,6 +39,8 @@ SIGNATURES: Mapping[str, Callable[[Stored], Signature]] = {
     "missed-voter-change": quorum_bugs.MissedVoterChange,
     "leader-outside-voters": quorum_bugs.LeaderOutsideVoters,
     "closed-metadata-log": quorum_bugs.ClosedMetadataLog,
+    "unreported-directory": controller_bugs.UnreportedDirectory,
+    "replica-after-snapshot": controller_bugs.ReplicaAfterSnapshot,
     "zk-vanished-registration": zookeeper_bugs.VanishedRegistration,
     "gap-late-registration": controller_bugs.LateRegistration,
     "gap-new-disk": controller_bugs.NewDisk,
