@@ -17,11 +17,16 @@ sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
 
 import tap  # noqa: E402
 from fencepost.rehearse.errors import RehearsalError  # noqa: E402
-from fencepost.rehearse.machines.tools import run  # noqa: E402
 from fencepost.rehearse.machines.virtual.driver import PATIENCE, Driver  # noqa: E402
 from fencepost.rehearse.machines.virtual.jdk import find_jdk, installed_homes  # noqa: E402
 from fencepost.rehearse.machines.virtual.machine import VirtualMachine  # noqa: E402
-from fencepost.rehearse.machines.virtual.runtime import program_for, runtime_for  # noqa: E402
+from fencepost.rehearse.machines.virtual.runtime import (  # noqa: E402
+    class_path_of,
+    compiled,
+    overlays_of,
+    program_for,
+    runtime_for,
+)
 from tap import has, same  # noqa: E402
 
 SOURCES = ROOT / "tests/jvm/programs"
@@ -30,12 +35,9 @@ BOTH_WAYS = {("a", "b"), ("b", "a")}
 
 @functools.cache
 def program():
-    jdk = find_jdk(installed_homes())
-
-    def compile_into(folder):
-        run(jdk.tool("javac"), "-d", folder, *SOURCES.glob("*.java"))
-
-    return program_for(runtime_for(jdk), "test programs", [], [SOURCES], compile_into)
+    runtime = runtime_for(find_jdk(installed_homes()))
+    classes = compiled(runtime, sorted(SOURCES.glob("*.java")), [])
+    return program_for(runtime, "test-programs", class_path_of(overlays_of(runtime, "test programs", [classes]), []))
 
 
 @contextlib.contextmanager

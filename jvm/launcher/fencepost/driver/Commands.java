@@ -1,6 +1,7 @@
 package fencepost.driver;
 
 import fencepost.disk.Disk;
+import fencepost.machine.Application;
 import fencepost.machine.Machine;
 import fencepost.machine.VirtualProcess;
 import fencepost.network.Endpoint;
@@ -16,12 +17,14 @@ import java.net.InetSocketAddress;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.regex.Pattern;
 
 /** The commands of the driver. Hosts are IP addresses, and the caller chooses the ids. Time passes only in "run". */
@@ -37,6 +40,7 @@ final class Commands {
   private final Map<String, VirtualProcess> processes = new HashMap<>();
   private final Map<String, Endpoint> sockets = new HashMap<>();
   private final Map<String, ClassLoader> loaders = new HashMap<>(); // by class path
+  private final ApplicationLoaders applicationLoaders = new ApplicationLoaders();
 
   Commands(Machine machine, Notices notices) {
     this.machine = machine;
@@ -82,7 +86,8 @@ final class Commands {
 
   private void onProcess(String id, String verb, Words words) throws IOException {
     switch (verb) {
-      case "start" -> start(id, words);
+      case "start" -> start(id, words, false);
+      case "start-application" -> start(id, words, true);
       case "input" -> processes.get(id).setInput(words.bytes());
       case "SIGKILL" -> processes.get(id).halt(KILLED);
       case "SIGTERM" -> processes.get(id).shutDown(TERMINATED);
@@ -92,26 +97,46 @@ final class Commands {
     }
   }
 
-  /** Reads NAME HOST LOG DELAY CLASS_PATH MAIN ARGUMENT... An empty class path means the JVM's own. */
-  private void start(String id, Words words) throws IOException {
+  /**
+   * Reads NAME HOST LOG DELAY CLASS_PATH MAIN ARGUMENT... An empty class path means the JVM's own. For an application,
+   * three lists precede MAIN: the properties that it lacks, its own properties, and its added variables.
+   */
+  private void start(String id, Words words, boolean isApplication) throws IOException {
     String name = words.text();
     InetAddress host = words.address();
     FileOutputStream log = new FileOutputStream(words.text(), true);
     long delay = words.number();
-    ClassLoader loader = loaderOf(words.text());
+    String classPath = words.text();
     VirtualProcess process = new VirtualProcess(machine, name, host, log, code -> notices.add("exit", id, code));
     processes.put(id, process);
+    ClassLoader loader = isApplication ? newLoader(classPath) : loaderOf(classPath);
+    if (isApplication) {
+      applicationLoaders.replace(name, loader);
+      process.setApplication(applicationOf(id, words));
+    }
     process.launch(loader, words.text(), words.rest(), delay);
+  }
+
+  private Application applicationOf(String id, Words words) {
+    Properties properties = (Properties) System.getProperties().clone();
+    words.list().forEach(properties::remove);
+    properties.putAll(words.pairs());
+    Map<String, String> environment = new HashMap<>(System.getenv());
+    environment.putAll(words.pairs());
+    return new Application(properties, environment,
+        death -> notices.add("death", id, HexFormat.of().formatHex((death + "\0").getBytes(StandardCharsets.UTF_8))));
   }
 
   /** Processes with one class path share their classes, and therefore their static fields. */
   private ClassLoader loaderOf(String classPath) throws IOException {
-    if (!loaders.containsKey(classPath)) {
-      List<URL> urls = new ArrayList<>();
-      for (String entry : classPath.split(File.pathSeparator)) urls.add(Path.of(entry).toUri().toURL());
-      loaders.put(classPath, new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()));
-    }
+    if (!loaders.containsKey(classPath)) loaders.put(classPath, newLoader(classPath));
     return loaders.get(classPath);
+  }
+
+  private static ClassLoader newLoader(String classPath) throws IOException {
+    List<URL> urls = new ArrayList<>();
+    for (String entry : classPath.split(File.pathSeparator)) urls.add(Path.of(entry).toUri().toURL());
+    return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
   }
 
   private void onSocket(String id, String verb, Words words) throws IOException {

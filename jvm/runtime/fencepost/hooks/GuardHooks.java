@@ -4,22 +4,27 @@ import static fencepost.hooks.Hook.Place.AFTER;
 import static fencepost.hooks.Hook.Place.ALWAYS_BEFORE;
 import static fencepost.hooks.Hook.Place.BEFORE;
 
+import fencepost.machine.VirtualProcess;
 import fencepost.scheduler.Baton;
 import fencepost.scheduler.Failure;
 import java.net.ProtocolFamily;
+import java.net.SocketException;
 import java.util.List;
 
 /** Ends the play when a program would leave the simulation, or when the real machine would change the outcome. */
 public final class GuardHooks {
   private GuardHooks() {}
 
+  /** A web server connects to itself to end its accepting thread. A refusal then cannot change the verdict. */
   @Hook(at = BEFORE, of = {"sun.nio.ch.Net.socket", "sun.nio.ch.Net.serverSocket"})
-  public static void realSocket(ProtocolFamily family, boolean isStream) {
+  public static void realSocket(ProtocolFamily family, boolean isStream) throws SocketException {
+    VirtualProcess process = VirtualProcess.current();
+    if (process.application() != null && process.isShuttingDown()) throw new SocketException("Not simulated");
     throw Failure.ofCaller("opened a real socket; only the TCP channels of java.nio are simulated");
   }
 
   @Hook(at = BEFORE, of = "java.nio.channels.spi.AsynchronousChannelProvider.provider")
-  public static void asynchronousSocket() {
+  public static void asynchronousSocket() throws SocketException {
     realSocket(null, true);
   }
 

@@ -115,11 +115,12 @@ public final class ThreadHooks {
     }
   }
 
-  /** What a static field holds serves all processes, so it must survive the process that initialised the class. */
+  /** What a shared static field holds serves all processes, so it must survive the one that initialised the class. */
   static VirtualProcess ownerOfNewObject() {
     VirtualProcess process = VirtualProcess.current();
     for (StackTraceElement frame : new Throwable().getStackTrace()) {
-      if (frame.getMethodName().equals("<clinit>")) return process.machine().system();
+      boolean isShared = process.application() == null || frame.getModuleName() != null;
+      if (isShared && frame.getMethodName().equals("<clinit>")) return process.machine().system();
     }
     return process;
   }

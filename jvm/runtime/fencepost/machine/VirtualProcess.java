@@ -12,6 +12,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,6 +29,7 @@ public final class VirtualProcess extends TaskGroup implements ChannelOwner {
   private final List<Thread> shutdownHooks = new ArrayList<>();
   private final Waiters readers = new Waiters();
   private final GlobalExecutors executors = new GlobalExecutors();
+  private Application application;
   private ByteArrayInputStream input;
   private boolean hasMainFailed;
   private boolean isShuttingDown;
@@ -52,6 +54,16 @@ public final class VirtualProcess extends TaskGroup implements ChannelOwner {
 
   public GlobalExecutors executors() {
     return executors;
+  }
+
+  /** Returns null if the process shares its classes with others. */
+  public Application application() {
+    return application;
+  }
+
+  /** Must precede `launch`. */
+  public void setApplication(Application own) {
+    application = own;
   }
 
   /** Returns null if the host has no disk. */
@@ -91,6 +103,10 @@ public final class VirtualProcess extends TaskGroup implements ChannelOwner {
   public List<Thread> shutdownHooks() {
     if (isShuttingDown) throw new IllegalStateException("Shutdown in progress");
     return shutdownHooks;
+  }
+
+  public boolean isShuttingDown() {
+    return isShuttingDown;
   }
 
   /** SIGTERM or System.exit: runs the shutdown hooks, and then halts. */
@@ -138,13 +154,24 @@ public final class VirtualProcess extends TaskGroup implements ChannelOwner {
 
   private void runMain(ClassLoader loader, String mainClass, String[] arguments) {
     try {
-      loader.loadClass(mainClass).getMethod("main", String[].class).invoke(null, (Object) arguments);
+      Method main = loader.loadClass(mainClass).getMethod("main", String[].class);
+      main.setAccessible(true); // the class need not be public
+      main.invoke(null, (Object) arguments);
     } catch (InvocationTargetException error) {
-      hasMainFailed = true;
-      error.getCause().printStackTrace();
+      failMain(error.getCause());
     } catch (ReflectiveOperationException | LinkageError error) {
-      hasMainFailed = true;
+      failMain(error);
+    }
+  }
+
+  private void failMain(Throwable error) {
+    hasMainFailed = true;
+    Thread main = Thread.currentThread();
+    if (application == null) {
       error.printStackTrace();
+    } else {
+      application.noteDeath(main, error);
+      main.getUncaughtExceptionHandler().uncaughtException(main, error);
     }
   }
 

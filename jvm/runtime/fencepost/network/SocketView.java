@@ -109,6 +109,10 @@ final class SocketView extends Socket {
     channel.setOption(StandardSocketOptions.SO_RCVBUF, bytes);
   }
 
+  /** The timeout applies only to this view's streams, which need a real socket. */
+  @Override
+  public void setSoTimeout(int millis) {}
+
   @Override
   public void setKeepAlive(boolean on) {}
 

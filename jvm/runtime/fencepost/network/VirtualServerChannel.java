@@ -129,6 +129,10 @@ final class VirtualServerChannel extends ServerSocketChannel implements Readines
     @Override
     public void setReuseAddress(boolean on) {}
 
+    /** The timeout applies only to this view's `accept`, which needs a real socket. */
+    @Override
+    public void setSoTimeout(int millis) {}
+
     @Override
     public void setReceiveBufferSize(int bytes) {
       options.set(StandardSocketOptions.SO_RCVBUF, bytes);

@@ -9,20 +9,27 @@ import os
 import shutil
 import sys
 import time
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
 from fencepost.rehearse.releases.cache import cache_folder, fill_at_once, unwritable
 
-# Each folder takes about 100 MB, and every change of --classpath makes a new one.
+# A JDK or an archive for class data sharing takes about 100 MB, and every change of --classpath makes a new one.
 _KEPT_FOLDERS = 16
+_KEPT_PARTS = 400  # rewritten or compiled classes; a release of Kafka has about 40 jars
 _IN_USE = 3600  # seconds after its last use, during which a folder is never removed
+_PARTS = "parts"
+
+Fill = Callable[[Mapping[str, Path]], None]
 
 
-def key_of(paths: Iterable[Path]) -> str:
-    """Changes with the content of a folder, and with the place, size or time of a single file."""
-    digest = hashlib.sha256()
+def key_of(paths: Iterable[Path], words: str = "") -> str:
+    """Changes with the content of a folder or a source file, and with the place, size or time of another file."""
+    digest = hashlib.sha256(os.fsencode(words))
     for path in paths:
+        if path.suffix == ".java":
+            digest.update(os.fsencode(path.name) + hashlib.sha256(path.read_bytes()).digest())
+            continue
         if not path.is_dir():
             digest.update(repr((str(path), path.stat().st_size, path.stat().st_mtime_ns)).encode())
             continue
@@ -39,33 +46,57 @@ def locked(folder: Path) -> Iterator[None]:
         yield
 
 
-def _remove_unused(parent: Path) -> None:
+def _remove_unused(parent: Path, kept: int) -> None:
     folders = sorted((each.stat().st_mtime, each) for each in parent.iterdir() if each.is_dir())
-    for last_use, folder in folders[:-_KEPT_FOLDERS]:
-        if time.time() - last_use > _IN_USE:
+    for last_use, folder in folders[:-kept]:
+        if time.time() - last_use > _IN_USE and folder.name != _PARTS:
             shutil.rmtree(folder.rename(parent / "partial"))
 
 
-def _build(folder: Path, fill: Callable[[Path], None]) -> None:
-    partial = folder.with_name("partial")
-    shutil.rmtree(partial, ignore_errors=True)
-    _remove_unused(folder.parent)
-    fill_at_once(folder, partial, fill)
+def _build(parent: Path, names: list[str], fill: Fill) -> None:
+    partial, ready = parent / "partial", parent / "ready"
+
+    def fill_all(_partial: Path) -> None:
+        for name in names:
+            (partial / name).mkdir()
+        fill({name: partial / name for name in names})
+
+    for leftover in (partial, ready):
+        shutil.rmtree(leftover, ignore_errors=True)
+    _remove_unused(parent, _KEPT_PARTS if parent.name == _PARTS else _KEPT_FOLDERS)
+    fill_at_once(ready, partial, fill_all)
+    for name in names:
+        (ready / name).rename(parent / name)
+    ready.rmdir()
+
+
+def _cached_in(parent: Path, names: Sequence[str], what: str, fill: Fill) -> list[Path]:
+    def missing() -> list[str]:
+        return [name for name in dict.fromkeys(names) if not (parent / name).is_dir()]
+
+    for name in names:
+        with contextlib.suppress(OSError):  # a cache that is complete may be read-only
+            os.utime(parent / name)
+    try:
+        if missing():
+            parent.mkdir(parents=True, exist_ok=True)
+            with locked(parent):
+                if missing() and what:
+                    print(f"preparing {what} for the virtual clock, once, in {parent}", file=sys.stderr, flush=True)
+                if missing():
+                    _build(parent, missing(), fill)
+    except OSError as error:
+        raise unwritable(parent, error) from error
+    return [parent / name for name in names]
 
 
 def cached(name: str, what: str, fill: Callable[[Path], None]) -> Path:
-    """Returns the folder of that name. If it is new, `fill` first gets an empty folder, which is then renamed."""
-    folder = cache_folder() / "virtual" / name
-    if folder.is_dir():
-        with contextlib.suppress(OSError):  # a cache that is complete may be read-only
-            os.utime(folder)
-        return folder
-    try:
-        folder.parent.mkdir(parents=True, exist_ok=True)
-        with locked(folder.parent):
-            if not folder.is_dir():
-                print(f"preparing {what} for the virtual clock, once, in {folder}", file=sys.stderr, flush=True)
-                _build(folder, fill)
-    except OSError as error:
-        raise unwritable(folder.parent, error) from error
-    return folder
+    """Returns the folder of that name. If it is new, `fill` first gets an empty folder, which is then renamed.
+
+    `what` names the work for the user. It is empty if the work takes no time."""
+    return _cached_in(cache_folder() / "virtual", [name], what, lambda folders: fill(folders[name]))[0]
+
+
+def cached_parts(names: Sequence[str], what: str, fill: Fill) -> list[Path]:
+    """Does the same for many small folders. `fill` gets all that are new, by name."""
+    return _cached_in(cache_folder() / "virtual" / _PARTS, names, what, fill)

@@ -16,12 +16,27 @@ from fencepost.rehearse.machines.virtual.runtime import Program
 
 PATIENCE = 30  # real seconds, after which one turn of a thread is a hang
 _OUT_OF_MEMORY = re.compile(r"OutOfMemoryError|insufficient memory|Could not (reserve|allocate)|Too small \w+ heap")
+_ESCAPE_OF_APPLICATION = re.compile(r"(application|\(check\)) (opened a|started the real|loaded native|asked for a)")
+_CURES = {
+    "org.rocksdb": "RocksDB is native code, so give Kafka Streams in-memory stores (dsl.store.suppliers.class)",
+    "org.apache.tomcat": "switch the web server off, in Spring Boot with --spring.main.web-application-type=none",
+}
+_USE_SERVE = "replace that part with a fake in Java, or run the program in real time with `fencepost serve`"
+
+
+def _cure_of_escape(cause: str, output: str) -> str:
+    """Names the first frame of the user's program, and what to change there."""
+    if not _ESCAPE_OF_APPLICATION.match(cause):
+        return ""
+    frame = re.search(r"^\tat (?!java\.|jdk\.)(?:\S*//)?([\w.$]+)\(", output, re.MULTILINE)
+    cure = next((cure for package, cure in _CURES.items() if package in output), _USE_SERVE)
+    return f"{f' (in {frame[1]})' if frame else ''}; {cure}"
 
 
 def _cause_of_end(output: str, exit_code: int) -> str:
     failure = re.search(r"^failure: (.*)", output, re.MULTILINE)
     if failure:
-        return failure[1]
+        return failure[1] + _cure_of_escape(failure[1], output)
     if _OUT_OF_MEMORY.search(output):
         return "the JVM ran out of memory; make the scenario smaller, or set JAVA_TOOL_OPTIONS=-Xmx8g"
     if exit_code == -9:

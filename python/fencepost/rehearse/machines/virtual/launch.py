@@ -3,25 +3,31 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import os
 import shutil
 import sys
 import tempfile
 from collections.abc import Iterable, Iterator, Sequence
-from functools import partial
 from pathlib import Path
 
 from fencepost.rehearse.errors import UnavailableError
 from fencepost.rehearse.machines.virtual.driver import Driver
 from fencepost.rehearse.machines.virtual.jdk import Jdk, find_jdk, installed_homes
 from fencepost.rehearse.machines.virtual.machine import VirtualMachine
-from fencepost.rehearse.machines.virtual.runtime import Program, archive_classes, program_for, runtime_for
+from fencepost.rehearse.machines.virtual.runtime import (
+    archive_classes,
+    class_path_of,
+    compiled,
+    overlays_of,
+    program_for,
+    runtime_for,
+)
 from fencepost.rehearse.releases.distribution import Kafka, is_cached
 from fencepost.rehearse.releases.java import (
     CLIENTS_SOURCE,
     PROPERTY_OPTIONS,
     client_jars,
-    compile_clients,
     property_options,
 )
 from fencepost.rehearse.releases.log_levels import LogLevel, write_log_settings
@@ -69,12 +75,17 @@ def launched(
     """Changes to an empty working directory for the time of the play."""
     runtime = runtime_for(jdk)
 
-    def program_of(kafka: Kafka) -> Program:
-        entries, sources = [*kafka.own_classes, *kafka.jars], [CLIENTS_SOURCE, *client_jars(servers)]
-        compile_into = partial(compile_clients, jdk.tool("javac"), servers)
-        return program_for(runtime, f"Kafka {kafka.release}", entries, sources, compile_into)
+    clients = compiled(runtime, [CLIENTS_SOURCE], client_jars(servers))
 
-    program = program_of(servers)
+    @functools.cache
+    def rewritten(release: str, jars: tuple[Path, ...], own: tuple[Path, ...]) -> str:
+        released = overlays_of(runtime, f"Kafka {release}", jars)
+        return class_path_of([*overlays_of(runtime, "", [*own, clients], jars), *released], [*own, *jars])
+
+    def class_path_for(kafka: Kafka) -> str:
+        return rewritten(kafka.release, tuple(kafka.jars), kafka.own_classes)
+
+    program = program_for(runtime, f"kafka-{servers.release}", class_path_for(servers))
     with _temporary_working_directory():
         properties = property_options(*write_log_settings(log_levels, Path.cwd())) if log_levels else PROPERTY_OPTIONS
         with contextlib.closing(Driver(program, seed, log, [*properties, *_OPTIONS])) as driver:
@@ -82,7 +93,7 @@ def launched(
                 driver,
                 seed,
                 hosts,
-                lambda kafka: "" if kafka == servers else program_of(kafka).class_path,
+                lambda kafka: "" if kafka == servers else class_path_for(kafka),
                 tears_writes,
             )
             driver.finish()

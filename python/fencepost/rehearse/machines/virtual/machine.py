@@ -5,6 +5,7 @@ from __future__ import annotations
 import random
 import signal
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
 from pathlib import Path
 
 from fencepost.rehearse.errors import RehearsalError
@@ -20,17 +21,32 @@ _START_NS = (1_000_000_000, 2_000_000_000)
 _EXIT_PATIENCE = 600  # seconds
 _TOOLS_HOST = "(tools)"
 _ANY_CHANGE = ("any-change", "")  # the player's own notice that it has changed files
+_OF_SERVERS = ["log4j.configuration", "log4j2.configurationFile", "log4j2.shutdownHookEnabled"]  # properties
+
+
+@dataclass(frozen=True)
+class JavaCall:
+    class_path: str  # rewritten
+    main: str
+    arguments: Sequence[str] = ()
+    properties: Mapping[str, str] = field(default_factory=dict)
+    variables: Mapping[str, str] = field(default_factory=dict)  # are added to the JVM's environment
 
 
 class VirtualProcess:
     def __init__(self, driver: Driver, clock: VirtualClock, *start: object) -> None:
         self.has_input = False
         self._driver, self._clock, self._id = driver, clock, driver.new_id()
-        driver.send("process", self._id, "start", *start)
+        driver.send("process", self._id, *start)
 
     def poll(self) -> int | None:
         code = self._driver.notices.get(("exit", self._id))
         return None if code is None else int(code)
+
+    def take_deaths(self) -> list[str]:
+        """A sentence about each thread of an application that an exception has ended since the last call."""
+        text = bytes.fromhex(self._driver.notices.pop(("death", self._id), "")).decode(errors="replace")
+        return text.split("\0")[:-1]
 
     def wait(self) -> int:
         self._clock.wait(_EXIT_PATIENCE, lambda: self.poll() is not None)
@@ -176,7 +192,19 @@ class VirtualMachine(Machine):
     def start_java(self, host: str, kafka: Kafka, main: str, arguments: Sequence[str], log: Path) -> VirtualProcess:
         delay = self.random.randrange(*_START_NS)
         where = host, self.network.addresses[host], log
-        return VirtualProcess(self._driver, self.clock, *where, delay, self._class_path_of(kafka), main, *arguments)
+        return VirtualProcess(
+            self._driver, self.clock, "start", *where, delay, self._class_path_of(kafka), main, *arguments
+        )
+
+    def start_application(self, host: str, call: JavaCall, log: Path) -> VirtualProcess:
+        """The process has its own classes, properties and environment, and an empty standard input."""
+        where = host, self.network.addresses[host], log, self.random.randrange(*_START_NS)
+        pairs = ([f"{key}={value}" for key, value in each.items()] for each in (call.properties, call.variables))
+        lists = [word for each in (_OF_SERVERS, *pairs) for word in (len(each), *each)]
+        start = "start-application", *where, call.class_path, *lists, call.main, *call.arguments
+        process = VirtualProcess(self._driver, self.clock, *start)
+        process.give_input(b"")
+        return process
 
     def run_tool(self, kafka: Kafka, main: str, calls: Sequence[Sequence[str]]) -> None:
         log = Path("tool.log")

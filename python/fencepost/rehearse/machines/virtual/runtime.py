@@ -10,13 +10,13 @@ import os
 import re
 import shutil
 import tempfile
-from collections.abc import Callable, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
 from fencepost.rehearse.errors import RehearsalError, UnavailableError
 from fencepost.rehearse.machines.tools import run
-from fencepost.rehearse.machines.virtual.cache import cached, key_of, locked
+from fencepost.rehearse.machines.virtual.cache import cached, cached_parts, key_of, locked
 from fencepost.rehearse.machines.virtual.jdk import Jdk
 from fencepost.rehearse.releases.java import QUICK_START
 
@@ -53,15 +53,11 @@ class Runtime:
 
 @dataclass(frozen=True)
 class Program:
-    """A rewritten class path."""
+    """The rewritten class path with which a JVM starts."""
 
     runtime: Runtime
-    folder: Path
-    jars: tuple[Path, ...]
-
-    @property
-    def class_path(self) -> str:
-        return os.pathsep.join(map(str, [self.folder / "overlay.jar", *self.jars]))
+    folder: Path  # for its archive
+    class_path: str
 
     def java(self, archive: str = "classes.jsa") -> list[str]:
         """The beginning of a command that runs the changed JDK with this program."""
@@ -88,7 +84,7 @@ def _sources() -> Path:
     raise UnavailableError("the Java sources of the virtual clock are missing; install Fencepost again")
 
 
-def _run_builder(runtime: Runtime, name: str, *arguments: Path) -> None:
+def _run_builder(runtime: Runtime, name: str, *arguments: Path | str) -> None:
     java = [runtime.jdk.tool("java"), *QUICK_START, *_ASM, "-cp", str(runtime.folder / "launcher.zip")]
     run(*java, f"fencepost.rewrite.{name}", runtime.folder / "classes", *arguments)
 
@@ -120,23 +116,47 @@ def runtime_for(jdk: Jdk) -> Runtime:
     return Runtime(jdk, cached(f"jdk-{jdk.version}-{key}", f"JDK {jdk.version}", fill))
 
 
-def program_for(
-    runtime: Runtime, name: str, entries: Sequence[Path], sources: Sequence[Path], compile_into: Callable[[Path], None]
-) -> Program:
-    """`entries` are jars and folders. `compile_into` adds classes that depend only on the `sources`."""
+def compiled(runtime: Runtime, sources: Sequence[Path], class_path: Sequence[Path]) -> Path:
+    """Returns a folder of classes. A RehearsalError quotes the compiler."""
+    javac = [runtime.jdk.tool("javac"), "-J-XX:TieredStopAtLevel=1", "-proc:none", "-encoding", "UTF-8"]
+    name = f"{sources[0].stem}-{key_of([runtime.folder / 'launcher.zip', *sources, *class_path])}"
 
-    def fill(folder: Path) -> None:
-        with tempfile.TemporaryDirectory(dir=folder) as compiled:
-            compile_into(Path(compiled))
-            try:
-                _run_builder(runtime, "OverlayBuilder", folder / "overlay.jar", *entries, Path(compiled))
-            except RehearsalError as error:
-                cause = re.search(r"(?:Exception|Error): (.+)", str(error))
-                raise RehearsalError(f"the classes cannot be prepared: {cause[1] if cause else error}") from error
+    def fill(folders: Mapping[str, Path]) -> None:
+        run(*javac, "-cp", _joined([*class_path, folders[name]]), "-d", folders[name], *sources)
 
-    key = key_of([runtime.folder / "launcher.zip", *entries, *sources])
-    folder = cached(f"{name.lower().replace(' ', '-')}-{key}", name, fill)
-    return Program(runtime, folder, tuple(entry for entry in entries if not entry.is_dir()))
+    return cached_parts([name], "", fill)[0]
+
+
+def overlays_of(runtime: Runtime, what: str, entries: Sequence[Path], libraries: Sequence[Path] = ()) -> list[Path]:
+    """Rewrites each jar or folder whose overlay the cache lacks. The entries may use the classes of the `libraries`.
+
+    Of other entries, an overlay depends only on superclasses, so it is kept while their jars keep their names."""
+    others = " ".join(sorted(each.name for each in [*entries, *libraries] if not each.is_dir()))
+    by_name = {f"{each.name[:80]}-{key_of([runtime.folder / 'launcher.zip', each], others)}": each for each in entries}
+
+    def fill(folders: Mapping[str, Path]) -> None:
+        pairs = [path for name, folder in folders.items() for path in (by_name[name], folder / "overlay.jar")]
+        try:
+            _run_builder(runtime, "OverlayBuilder", _joined([*entries, *libraries]), *pairs)
+        except RehearsalError as error:
+            cause = re.search(r"(?:Exception|Error): (.+)", str(error))
+            raise RehearsalError(f"the classes cannot be prepared: {cause[1] if cause else error}") from error
+
+    return [folder / "overlay.jar" for folder in cached_parts([*by_name], what, fill)]
+
+
+def class_path_of(overlays: Sequence[Path], entries: Sequence[Path]) -> str:
+    """The original jars provide the files that are not classes."""
+    return _joined([*overlays, *(entry for entry in entries if not entry.is_dir())])
+
+
+def _joined(class_path: Sequence[Path]) -> str:
+    return os.pathsep.join(map(str, class_path))
+
+
+def program_for(runtime: Runtime, name: str, class_path: str) -> Program:
+    key = key_of([runtime.folder / "launcher.zip", *map(Path, class_path.split(os.pathsep))])
+    return Program(runtime, cached(f"{name}-{key}", "", lambda _: None), class_path)
 
 
 def _listed_classes(path: Path) -> list[str]:
@@ -148,9 +168,13 @@ def _listed_classes(path: Path) -> list[str]:
 def archive_classes(program: Program, loaded: Path) -> None:
     """Adds the classes that a play has loaded to the program's archive for class data sharing.
 
-    The archive only saves time, so a failure is no error."""
-    listing = program.folder / "classes.txt"
+    The archive only saves time, so a failure is no error. A changed class is often played only once, so the first play
+    of a program makes no archive."""
+    listing, mark = program.folder / "classes.txt", program.folder / "played"
     with contextlib.suppress(OSError, RehearsalError), locked(program.folder):
+        if not mark.exists():
+            mark.touch()
+            return
         known = _listed_classes(listing)
         classes = dict.fromkeys([*known, *_listed_classes(loaded)])
         if len(classes) - len(known) < _NEW_CLASSES_FOR_RENEWAL:

@@ -1,0 +1,161 @@
+package fencepost.hooks;
+
+import static fencepost.hooks.Hook.Place.AFTER;
+import static fencepost.hooks.Hook.Place.BEFORE;
+import static fencepost.hooks.Hook.Place.CALLS;
+
+import fencepost.machine.Application;
+import fencepost.machine.VirtualProcess;
+import fencepost.scheduler.Baton;
+import fencepost.scheduler.Failure;
+import java.lang.reflect.Field;
+import java.net.URL;
+import java.net.URLStreamHandlerFactory;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import jdk.internal.misc.Unsafe;
+
+/**
+ * Gives an Application its own properties, environment and handler of exceptions. The JDK itself keeps reading the
+ * JVM's properties, because its classes serve all processes.
+ */
+public final class ApplicationHooks {
+  private ApplicationHooks() {}
+
+  @Hook(at = CALLS, of = "java.lang.System.getProperties")
+  public static Properties getProperties() {
+    return current() == null ? System.getProperties() : current().properties();
+  }
+
+  @Hook(at = CALLS, of = "java.lang.System.setProperties")
+  public static void setProperties(Properties properties) {
+    if (current() == null) {
+      System.setProperties(properties);
+    } else {
+      current().setProperties(properties == null ? new Properties() : properties);
+    }
+  }
+
+  @Hook(at = CALLS, of = "java.lang.System.getProperty")
+  public static String getProperty(String key) {
+    return getProperties().getProperty(key);
+  }
+
+  @Hook(at = CALLS, of = "java.lang.System.getProperty")
+  public static String getProperty(String key, String otherwise) {
+    return getProperties().getProperty(key, otherwise);
+  }
+
+  @Hook(at = CALLS, of = "java.lang.System.setProperty")
+  public static String setProperty(String key, String value) {
+    return (String) getProperties().setProperty(key, value);
+  }
+
+  @Hook(at = CALLS, of = "java.lang.System.clearProperty")
+  public static String clearProperty(String key) {
+    return (String) getProperties().remove(key);
+  }
+
+  @Hook(at = CALLS, of = "java.lang.Boolean.getBoolean")
+  public static boolean getBoolean(String key) {
+    return key != null && Boolean.parseBoolean(getProperty(key));
+  }
+
+  @Hook(at = CALLS, of = "java.lang.Integer.getInteger")
+  public static Integer getInteger(String key, Integer otherwise) {
+    Long value = getLong(key, null);
+    return value == null || value != value.intValue() ? otherwise : Integer.valueOf(value.intValue());
+  }
+
+  @Hook(at = CALLS, of = "java.lang.Integer.getInteger")
+  public static Integer getInteger(String key, int otherwise) {
+    return getInteger(key, Integer.valueOf(otherwise));
+  }
+
+  @Hook(at = CALLS, of = "java.lang.Integer.getInteger")
+  public static Integer getInteger(String key) {
+    return getInteger(key, null);
+  }
+
+  @Hook(at = CALLS, of = "java.lang.Long.getLong")
+  public static Long getLong(String key, Long otherwise) {
+    String text = key == null ? null : getProperty(key);
+    try {
+      return text == null ? otherwise : Long.decode(text);
+    } catch (NumberFormatException error) {
+      return otherwise;
+    }
+  }
+
+  @Hook(at = CALLS, of = "java.lang.Long.getLong")
+  public static Long getLong(String key, long otherwise) {
+    return getLong(key, Long.valueOf(otherwise));
+  }
+
+  @Hook(at = CALLS, of = "java.lang.Long.getLong")
+  public static Long getLong(String key) {
+    return getLong(key, null);
+  }
+
+  @Hook(at = CALLS, of = "java.lang.System.getenv")
+  public static Map<String, String> getenv() {
+    return current() == null ? System.getenv() : current().environment();
+  }
+
+  @Hook(at = CALLS, of = "java.lang.System.getenv")
+  public static String getenv(String name) {
+    return getenv().get(name);
+  }
+
+  @Hook(at = CALLS, of = "java.lang.Thread.setDefaultUncaughtExceptionHandler")
+  public static void setDefaultHandler(Thread.UncaughtExceptionHandler handler) {
+    if (current() == null) {
+      Thread.setDefaultUncaughtExceptionHandler(handler);
+    } else {
+      current().setDefaultHandler(handler);
+    }
+  }
+
+  @Hook(at = AFTER, of = "java.lang.Thread.getDefaultUncaughtExceptionHandler")
+  public static Thread.UncaughtExceptionHandler defaultHandler(Thread.UncaughtExceptionHandler shared) {
+    return current() == null ? shared : current().defaultHandler();
+  }
+
+  @Hook(at = BEFORE, of = "java.lang.Thread.dispatchUncaughtException")
+  public static void uncaught(Thread thread, Throwable error) {
+    if (current() != null) current().noteDeath(thread, error);
+  }
+
+  /** The JDK permits one factory, and Tomcat sets one at each start. */
+  @Hook(at = BEFORE, of = "java.net.URL.setURLStreamHandlerFactory")
+  public static void forgetFactory(URLStreamHandlerFactory next) throws NoSuchFieldException {
+    Field factory = URL.class.getDeclaredField("factory");
+    Unsafe unsafe = Unsafe.getUnsafe();
+    if (current() != null) unsafe.putReference(unsafe.staticFieldBase(factory), unsafe.staticFieldOffset(factory), null);
+  }
+
+  /** The end of a process releases its locks. An application has no disk that would close its files. */
+  @Hook(at = AFTER, of = {"sun.nio.ch.FileChannelImpl.lock", "sun.nio.ch.FileChannelImpl.tryLock"})
+  public static FileLock locked(FileLock lock, FileChannel file, long position, long size, boolean isShared) {
+    if (current() != null && lock != null) VirtualProcess.current().opened(file);
+    return lock;
+  }
+
+  /** The threads and files of native code escape the simulation. The libraries for compression only compute. */
+  @Hook(at = BEFORE, of = {"java.lang.Runtime.load0", "java.lang.Runtime.loadLibrary0"})
+  public static void nativeCode(Runtime runtime, Class<?> caller, String library) {
+    if (current() == null || caller == null || caller.getModule().isNamed()) return;
+    for (String name : List.of("snappyjava", "zstd-jni", "lz4-java")) {
+      if (library.contains(name)) return;
+    }
+    throw Failure.ofCaller("loaded native code, which would run outside the simulation");
+  }
+
+  /** Returns null in a server, and in the JVM's own threads. */
+  private static Application current() {
+    return Baton.isHeld() ? VirtualProcess.current().application() : null;
+  }
+}
