@@ -49,6 +49,7 @@ struct RunArguments {
   std::vector<std::string> expect;    // "writes_stopped <= 15s"
   bool checks_timeouts = false;       // every scenario without defects of its own checks timeouts-kept
   bool is_on_kafka = false;           // the model will not run the scenario, which may have parts that only Kafka has
+  std::string client, check;          // with --on-kafka, the command lines of the user's programs
   bool skips_unfit = false;           // an invariant skips the scenarios that lack its mode, nodes or topics
   std::string invariants;             // a file with the user's own; empty: none
   std::string invariants_text;        // of that file
@@ -97,8 +98,9 @@ struct GoalArguments {
 struct SearchArguments {
   RunArguments run;  // has one file; of merge, records and their folders
   GoalArguments goal;
-  std::string out;       // a folder; of shrink, a file; empty: named after the scenario
-  std::string baseline;  // an earlier build of the program; empty: none
+  std::string out;         // a folder; of shrink, a file; empty: named after the scenario
+  std::string baseline;    // an earlier build of the program; empty: none
+  std::string upgrade_to;  // of find --on-kafka
   int failures = 2, runs = 10'000, shard = 1, shards = 1;
   bool finds_all = false, keeps_record = false;
 };

@@ -234,8 +234,13 @@ scenarios::Result<std::string> base_text(const std::string& path, const RunArgum
     if (changes != arguments.cluster->changes)
       cluster =
           arguments.cluster->read_again(arguments.cluster->version, changes).value_or(*arguments.cluster).described;
-    if (arguments.served) cluster.placed_topics.clear();  // a real application must see the real partition counts
-    return {scenarios::what_if_scenario(cluster, arguments.edits), {}, {}};
+    // A real application must see the real partition counts.
+    if (arguments.served || arguments.edits.needs_application) cluster.placed_topics.clear();
+    const std::string text = scenarios::what_if_scenario(cluster, arguments.edits);
+    if (!arguments.edits.needs_application) return {text, {}, {}};
+    scenarios::Value without_clients = scenarios::tree_of_json(text);
+    erase_member(without_clients, "clients");
+    return {json_of(without_clients), {}, {}};
   }
   if (arguments.has_cluster_files()) {
     scenarios::Problem problem;
@@ -424,7 +429,12 @@ std::string changes_of(const RunArguments& arguments) {
   for (const std::string& setting : arguments.settings) text += " --set " + shell_word(setting);
   for (const std::string& defect : arguments.defects) text += " --defect " + shell_word(defect);
   if (!arguments.invariants.empty()) text += " --invariants " + shell_word(arguments.invariants);
-  return text;
+  return text + application_words(arguments.client, arguments.check);
+}
+
+std::string application_words(const std::string& client, const std::string& check) {
+  return (client.empty() ? "" : " --client " + shell_word(client)) +
+         (check.empty() ? "" : " --check " + shell_word(check));
 }
 
 std::string on_kafka_words(const std::string& kafka_home, const std::string& classpath) {

@@ -72,6 +72,7 @@ scenarios_sources = with_rules + files(
   'plan/start_state.cpp',
   'plan/state_words.cpp',
   'plan/topics.cpp',
+  'plan/upgrade.cpp',
   'plan/unmodelled_keys.cpp',
   'plan/vacuous_expectations.cpp',
   'recording/observations.cpp',

@@ -16,6 +16,7 @@
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
 #include "scenarios/plan/release.h"
+#include "scenarios/plan/upgrade.h"
 
 namespace cli {
 namespace {
@@ -111,7 +112,9 @@ steps of that election. The default is then --failures 1, and the number of runs
 --on-kafka searches Kafka's own code for a broken invariant. Each run is a play with its own cluster
 and settings, as far as FILE and the options leave them open. An episode has up to --failures faults,
 and ends when the cluster has recovered. A play begins episodes for four virtual minutes (--until),
-and then completes the last one. The defaults are --failures 5 and --runs 10.
+and then completes the last one. The defaults are --failures 5 and --runs 10. With --upgrade-to, a
+play is one rolling upgrade, by default from 3.9. With --client, a play is one run of your program,
+with episodes for 30 s, and without the faults after which Kafka may lose acks=all records.
 
 The result does not depend on --jobs. After an interruption, the same command continues the search.
 
@@ -127,6 +130,7 @@ Examples:
   fencepost find leader-crash --defect commits-alone --breaks isr-complete
   fencepost find --defect elr-survives-unclean-shutdown
   fencepost find --on-kafka --kafka-version 4.4 --classpath my-change
+  fencepost find --on-kafka --kafka-version 3.9 --upgrade-to 4.4
   fencepost find election-of-controller --exhaustive)";
 
 void add_find_options(Options& options, FindCall& arguments) {
@@ -139,6 +143,8 @@ void add_find_options(Options& options, FindCall& arguments) {
   add_baseline(options, find.baseline);
   options.add({"--on-kafka", &find.run.is_on_kafka, "", "search Kafka's own code on a virtual clock"});
   add_kafka_options(options, arguments.kafka);
+  add_application_options(options, find.run);
+  add_version(options, "--upgrade-to", find.upgrade_to, "draw the failures into a rolling upgrade to this release");
   options.add({"--exhaustive", &arguments.is_exhaustive, "", "try each fault between every two steps of an election"});
   options.add({"--failures", &texts.failures, "N", "add at most N faults (default 2)"});
   options.add({"--runs,--budget", &texts.runs, "N", "stop after N runs, counted over all shards (default 10000)"});
@@ -161,8 +167,11 @@ Wrong read_find_on_kafka(FindCall& find) {
   if (find.is_exhaustive) return "--exhaustive needs the steps of the model, so it does not go with --on-kafka";
   if (!search.baseline.empty())
     return "--baseline is about the model; with --on-kafka, put changed classes into --classpath";
+  if (!search.upgrade_to.empty() && !scenarios::can_be_release(search.upgrade_to))
+    return "--upgrade-to takes a release of Kafka, such as 4.4";
   if (!run.files.empty() || run.has_cluster_files() || !run.broker_racks.empty()) return choose_scenario(run);
-  if (run.version.empty()) run.version = run.mode == "zookeeper" ? "3.9" : scenarios::known_versions().back();
+  if (run.version.empty())
+    run.version = run.mode == "zookeeper" || !search.upgrade_to.empty() ? "3.9" : scenarios::known_versions().back();
   return std::nullopt;
 }
 
@@ -177,6 +186,9 @@ Wrong read_find(const Texts& texts, FindCall& find) {
     search.runs = kRandomRuns;
   }
   if (Wrong wrong = read_search(texts, search)) return wrong;
+  find.kafka.has_upgrade = !search.upgrade_to.empty();
+  if (find.kafka.has_upgrade && !search.run.is_on_kafka)
+    return "--upgrade-to needs --on-kafka, because mixed versions are not modelled";
   if (Wrong wrong = read_on_kafka(search.run, find.kafka)) return wrong;
   if (search.run.is_on_kafka) return read_find_on_kafka(find);
   if (Wrong wrong = find.has_file() ? choose_scenario(search.run) : Wrong()) return wrong;

@@ -204,7 +204,8 @@ fail too. The remaining hits are findings: they are saved, and counted in the la
 expectations and the invariants on what Kafka stored and answered; the model has no part in the
 verdict. The default is one seed, or three moments of a window. A play that does not pass keeps its
 logs in rehearsals/. With --protocol, it plays a suite of elections and of Kafka's known bugs.
-It needs Python, JDK 17 or 21, and Maven or --kafka-home.
+It needs Python, JDK 17 or 21, and Maven or --kafka-home. --client adds your own Java program, which
+faults call "application". The play then passes only if that program exits with 0.
 
 Examples:
   fencepost test --fault 'crash leader(t-0)' --expect 'writes_stopped <= 15s'

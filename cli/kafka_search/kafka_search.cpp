@@ -43,8 +43,10 @@ std::uint64_t hash_of_code(const std::filesystem::path& path, bool takes_classes
 }
 
 void set_scenario(const scenarios::Value& scenario, sim::Discovery& found) {
-  found.scenario = scenarios::file_text(scenario, "Kafka breaks " + found.cause,
-                                        "A search of Kafka's code found this failure: " + found.sentence + ".");
+  const bool is_of_application = found.cause == "application-passes";
+  found.scenario =
+      scenarios::file_text(scenario, is_of_application ? "The application fails" : "Kafka breaks " + found.cause,
+                           "A search of Kafka's code found this failure: " + found.sentence + ".");
   found.file = scenarios::file_name_for(found.cause, found.scenario);
   const auto loaded =
       scenarios::load_scenario(found.file, found.scenario, {.mode = "", .version = "", .is_for_kafka = true});
@@ -227,6 +229,8 @@ std::optional<PreparedSearch> prepare_search(const SearchArguments& search, cons
   exit = sim::kMissingTool;
   if (!player) return std::nullopt;
   player->inspects = true;
+  player->client = search.run.client;
+  player->check = search.run.check;
   const scenarios::PlayOrder first = plays->at(1);
   const std::string script = script_of(first).value_or("");
   const PlayerRefusals refusals = check_scripts(*player, {script});
@@ -240,12 +244,20 @@ std::optional<PreparedSearch> prepare_search(const SearchArguments& search, cons
   std::string subject = fmt::format("kafka {} {}{} {}", scenarios::kWorldGenerator, script, changes_of(search.run),
                                     hash_of_code(kafka.kafka_home, false));
   for (const std::string& entry : kafka.classpath) subject += fmt::format(" {}", hash_of_code(entry, true));
+  subject += refusals.programs;
   const std::string& release = part_or_null(part_or_null(first.scenario, "cluster"), "version").text;
   return PreparedSearch{search, kafka, *plays, *player, release, subject};
 }
 
 int continue_on_kafka(const PreparedSearch& prepared, const SearchFiles& files, sim::SearchRecord& record) {
-  if (!record.kafka) record.kafka = {prepared.release, prepared.kafka.kafka_home, prepared.kafka.classpath_text};
+  if (!record.kafka) {
+    record.kafka = {.release = prepared.release,
+                    .kafka_home = prepared.kafka.kafka_home,
+                    .classpath = prepared.kafka.classpath_text,
+                    .client = prepared.player.client,
+                    .check = prepared.player.check,
+                    .upgrade_to = prepared.search.upgrade_to};
+  }
   print_error("searching Kafka " + prepared.release + "; the first play of a build also prepares its classes\n");
   SearchOnKafka search(prepared, files, record, *record.kafka);
   const std::int64_t episodes_before = record.kafka->episodes;

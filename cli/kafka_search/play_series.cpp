@@ -24,7 +24,7 @@ namespace cli {
 namespace {
 
 // A shorter play spends its time on starting the JVM. A longer one slows down, because killed threads stay parked.
-constexpr model::Duration kDrawingTime = model::seconds(240);
+constexpr model::Duration kDrawingTime = model::seconds(240), kDrawingTimeOfApplication = model::seconds(30);
 constexpr std::uint64_t kWorldAttempts = 40;
 
 scenarios::Problem unplayable(const std::string& reason) {
@@ -71,13 +71,14 @@ void collect_keys(const scenarios::Value& tree, std::set<std::string>& keys) {
 
 }  // namespace
 
-PlaySeries::PlaySeries(const SearchArguments& arguments) : run_(arguments.run) {
+PlaySeries::PlaySeries(const SearchArguments& arguments) : run_(arguments.run), upgrade_to_(arguments.upgrade_to) {
   common_.goal = arguments.goal.breaks == "any" ? "" : arguments.goal.breaks;
   common_.failures = arguments.failures;
-  common_.draws_for = kDrawingTime;
+  common_.draws_for = run_.edits.needs_application ? kDrawingTimeOfApplication : kDrawingTime;
   for (const std::string_view setting : run_.settings)
     common_.fixed_keys.emplace(scenarios::scoped_key_of(setting.substr(0, setting.find('='))).key);
-  if (run_.has_cluster_files() && run_.edits.rate.empty()) run_.edits.rate = "3/s";  // the files name no rate
+  if (run_.has_cluster_files() && run_.edits.rate.empty() && !run_.edits.needs_application)
+    run_.edits.rate = "3/s";  // the files name no rate
 }
 
 std::optional<PlaySeries> PlaySeries::of(const SearchArguments& arguments, int& exit) {
@@ -127,7 +128,8 @@ std::string PlaySeries::base_of(std::uint64_t seed) const {
   const bool needs_kraft =
       release >= model::release_of("4.0.0") || run_.edits.is_combined || !run_.edits.controllers.empty();
   const bool draws_kraft = needs_kraft || (release >= model::release_of("3.3.0") && seed % 2 == 0);
-  return json_of(scenarios::random_world(seed, run_.mode.empty() ? draws_kraft : run_.mode == "kraft", version));
+  return json_of(scenarios::random_world(seed, run_.mode.empty() ? draws_kraft : run_.mode == "kraft", version,
+                                         run_.edits.needs_application));
 }
 
 scenarios::Result<scenarios::PlayOrder> PlaySeries::draw(std::int64_t play, std::uint64_t attempt) const {
@@ -139,7 +141,8 @@ scenarios::Result<scenarios::PlayOrder> PlaySeries::draw(std::int64_t play, std:
   std::string text = base_of(dice.next());
   scenarios::Result<sim::Plan> loaded = scenarios::load_scenario("the drawn cluster", text, options);
   if (scenarios::Value base = scenarios::tree_of_json(text);
-      loaded.value && !is_as_given && base.find("clients") == nullptr && !loaded.value->config.topics.empty()) {
+      loaded.value && !is_as_given && base.find("clients") == nullptr && !loaded.value->needs_application &&
+      !loaded.value->config.topics.empty()) {
     scenarios::add_random_clients(dice.next(), *loaded.value, base);
     loaded = scenarios::load_scenario("the drawn cluster", text = json_of(base), options);
   }
@@ -167,6 +170,7 @@ scenarios::Result<scenarios::PlayOrder> PlaySeries::draw(std::int64_t play, std:
   if (!given_.empty()) collect_keys(part_or_null(origin, "cluster"), order.fixed_keys);
   if (!is_as_given) scenarios::add_random_settings(dice.next(), plan, common_.fixed_keys, scenario);
   merge_patch(member_in(scenario, scenarios::kOnKafka), scenarios::tree_of_json(R"({"check_each_recovery": true})"));
+  if (!upgrade_to_.empty()) scenarios::add_upgrade(upgrade_to_, scenario);
   if (!run_.edits.until.empty()) order.draws_for = {plan.until.us};
 
   loaded = scenarios::load_scenario("the drawn cluster", json_of(scenario),

@@ -30,6 +30,7 @@ class PlaySeries {
 
   RunArguments run_;
   scenarios::PlayOrder common_;  // without a scenario
+  std::string upgrade_to_;       // empty: the plays have no upgrade of their own
   std::string given_;            // the text of the user's scenario; empty: each play draws one
 };
 

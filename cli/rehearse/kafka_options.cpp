@@ -1,12 +1,18 @@
 #include "cli/rehearse/kafka_options.h"
 
+#include <algorithm>
 #include <array>
 #include <filesystem>
 #include <string_view>
 
+#include "cli/load.h"
+#include "cli/paths.h"
 #include "cli/rehearse/folders.h"
 #include "reports/text/escape.h"
+#include "scenarios/json/json_edits.h"
 #include "scenarios/plan/release.h"
+#include "scenarios/plan/spoken_entries.h"
+#include "scenarios/plan/upgrade.h"
 
 namespace cli {
 namespace {
@@ -14,7 +20,7 @@ namespace {
 // The prediction needs the version of the Kafka in --kafka-home. The player reports a folder without a Kafka.
 Wrong read_kafka_home(RehearseArguments& rehearse) {
   const std::string release = rehearse.kafka_home.empty() ? "" : release_in(rehearse.kafka_home);
-  if (release.empty()) return std::nullopt;
+  if (release.empty() || rehearse.has_upgrade) return std::nullopt;
   std::string& version = rehearse.run.version;
   if (scenarios::is_known_version(release)) {
     const bool fits = version.empty() || (release + ".").starts_with(version + ".");
@@ -31,6 +37,28 @@ Wrong read_kafka_home(RehearseArguments& rehearse) {
   if (!version.empty()) return std::nullopt;
   return "--kafka-home has Kafka " + release +
          ", for which the model has no rules; name the nearest version with --model-version";
+}
+
+bool has_upgrade(const std::string& path, const RunArguments& run) {
+  const std::string text = path.empty() ? "{}" : base_text(path, run).value.value_or("");
+  const scenarios::Source source("", text);
+  scenarios::Problems ignored(source);
+  scenarios::Value root = scenarios::parse_json(ignored).value_or(scenarios::Value{});
+  if (!root.is_object()) return false;
+  scenarios::add_typed_faults(run.edits, root, ignored);
+  scenarios::expand_words(root);
+  return std::ranges::any_of(part_or_null(root, "faults").items,
+                             [](const scenarios::Value& fault) { return fault.find(scenarios::kUpgrade) != nullptr; });
+}
+
+// Without an upgrade, --kafka-home sets the version of every scenario.
+Wrong note_upgrades(RehearseArguments& kafka) {
+  const std::vector<std::string> paths =
+      kafka.run.files.empty() ? std::vector{std::string()} : find_scenarios(kafka.run.files).files;
+  const auto upgrades = std::ranges::count_if(paths, [&](const auto& path) { return has_upgrade(path, kafka.run); });
+  kafka.has_upgrade |= upgrades > 0;
+  if (upgrades == 0 || upgrades == std::ssize(paths)) return std::nullopt;
+  return "--kafka-home is the target of an upgrade, but some of these scenarios have none; test those separately";
 }
 
 Wrong read_classpath(RehearseArguments& rehearse) {
@@ -74,15 +102,23 @@ Wrong read_kafka_options(RehearseArguments& rehearse) {
   return read_classpath(rehearse);
 }
 
+void add_application_options(Options& options, RunArguments& run) {
+  options.add({"--client", &run.client, "COMMAND", "also run your program: 'java -cp app.jar Main {bootstrap}'"});
+  options.add({"--check", &run.check, "COMMAND", "run this Java program after the recovery; its exit code decides"});
+}
+
 void add_on_kafka(Options& options, RunArguments& run, RehearseArguments& kafka, const char* about) {
   options.add({"--on-kafka", &run.is_on_kafka, "", about});
   add_kafka_options(options, kafka);
+  add_application_options(options, run);
   options.add({"--log", &kafka.logs, "LOGGER=LEVEL", "add this logger's lines to Kafka's logs; can be repeated"});
 }
 
 Wrong read_on_kafka(RunArguments& run, RehearseArguments& kafka) {
   if (!run.is_on_kafka) {
     if (!kafka.logs.empty()) return "--log needs --on-kafka";
+    if (!run.client.empty() || !run.check.empty())
+      return "--client and --check need --on-kafka; fencepost serve runs a program against the model";
     const bool names_kafka = !kafka.kafka_home.empty() || !kafka.classpath_text.empty();
     return names_kafka ? Wrong("--kafka-home and --classpath need --on-kafka") : Wrong();
   }
@@ -90,8 +126,11 @@ Wrong read_on_kafka(RunArguments& run, RehearseArguments& kafka) {
   for (const std::string& log : kafka.logs) {
     if (auto wrong = check_log(log)) return wrong;
   }
+  if (run.client.empty() && !run.check.empty()) return "--check judges the service of --client, which is missing";
+  run.edits.needs_application = !run.client.empty();
   kafka.run = run;
   kafka.is_virtual = true;
+  if (auto wrong = kafka.kafka_home.empty() ? Wrong() : note_upgrades(kafka)) return wrong;
   if (auto wrong = read_kafka_options(kafka)) return wrong;
   run.version = kafka.run.version;
   return std::nullopt;

@@ -53,6 +53,7 @@ class PlayedRuns {
     conclude_case(alone, arguments_, "run");
     reports::PlayedRun& run = runs_.emplace_back(reports::PlayedRun{std::move(alone.tested), folder});
     if (evidence.recording) add_recording(*evidence.recording, run_.verbose, run);
+    if (evidence.findings) add_story(evidence.findings->story, run);
     judge_kafka_play(one, evidence, folder);
     exit_ = worse_of(exit_, exit_of(run.tested));
     if (run_.format == Format::jsonl) show(json_of_played_run(run, true));

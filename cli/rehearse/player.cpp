@@ -12,6 +12,7 @@
 #include "cli/paths.h"
 #include "cli/process/process.h"
 #include "cli/rehearse/folders.h"
+#include "scenarios/json/json_edits.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/source.h"
 
@@ -53,12 +54,15 @@ ProcessOptions player_call(const Player& player, const std::string& call, const 
   if (player.inspects) words.emplace_back("--inspect");
   if (!player.kafka_home.empty()) words.insert(words.end(), {"--kafka-home", player.kafka_home});
   for (const std::string& entry : player.classpath) words.insert(words.end(), {"--classpath", absolute_path(entry)});
+  if (!player.client.empty())
+    words.insert(words.end(), {"--client=" + player.client, "--client-folder=" + absolute_path(".")});
+  if (!player.check.empty()) words.push_back("--check=" + player.check);
   words.insert(words.end(), rest.begin(), rest.end());
   return python_call(player, std::move(words), out, ProcessOutput::to_error);
 }
 
 // nullopt: the text is no such answer.
-std::optional<std::vector<std::vector<std::string>>> refusals_in(const std::string& text, std::size_t scripts) {
+std::optional<PlayerRefusals> refusals_in(const std::string& text, std::size_t scripts) {
   const scenarios::Source source("", text);
   scenarios::Problems problems(source);
   const std::optional<scenarios::Value> answer = scenarios::parse_json(problems);
@@ -68,7 +72,7 @@ std::optional<std::vector<std::vector<std::string>>> refusals_in(const std::stri
   for (std::size_t i = 0; i < scripts; ++i) {
     for (const scenarios::Value& sentence : refused->items[i].items) all[i].push_back(sentence.text);
   }
-  return all;
+  return PlayerRefusals{kGood, std::move(all), part_or_null(*answer, "programs").text};
 }
 
 PlayerRefusals check_in_folder(const Player& player, const std::vector<std::string>& scripts,
@@ -82,7 +86,7 @@ PlayerRefusals check_in_folder(const Player& player, const std::vector<std::stri
   const int exit = exit_of(player, answer);
   if (exit == sim::kMissingTool || exit == kUsage || exit == kInterrupted) return {exit, {}};
   auto refusals = refusals_in(answer.out, scripts.size());
-  if (exit == kGood && refusals) return {kGood, std::move(*refusals)};
+  if (exit == kGood && refusals) return *std::move(refusals);
   print_error("fencepost rehearse: the Python package gave no usable answer (exit code " + std::to_string(exit) +
               "); install the package that belongs to this program\n");
   return {sim::kMissingTool, {}};

@@ -20,6 +20,7 @@ struct Player {
   bool inspects = false;            // it checks the invariants, and writes findings.json
   bool keeps_disks = false;         // a play leaves FOLDER/disks
   std::vector<std::string> logs{};  // "LOGGER=LEVEL"
+  std::string client{}, check{};    // the command lines of the user's programs, for the virtual clock
 };
 
 // FENCEPOST_PYTHON names the interpreter. Without that variable, an installed program takes the interpreter beside it.
@@ -30,6 +31,7 @@ std::optional<Player> find_player(const std::string& kafka_home, const std::vect
 struct PlayerRefusals {
   int exit = 0;  // other than 0: there is no answer, and standard error has said why
   std::vector<std::vector<std::string>> by_script;
+  std::string programs{};  // changes with the classes of Player::client and Player::check
 };
 // Asks which of the scripts the player cannot play. `scripts` are their texts. This call starts no Kafka.
 PlayerRefusals check_scripts(const Player& player, const std::vector<std::string>& scripts);

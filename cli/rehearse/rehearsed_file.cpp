@@ -160,7 +160,8 @@ std::optional<sim::Recording> load_played(int exit, const RehearseArguments& arg
   const std::string path = play.folder + "/recording.json";
   const scenarios::Result<std::string> text = scenarios::read_file(path, scenarios::kTextBytesMax);
   scenarios::Result<sim::Recording> loaded{{}, text.errors, {}};
-  if (text.value) loaded = scenarios::load_recording(path, *text.value, arguments.model_version);
+  const auto load = arguments.run.is_on_kafka ? scenarios::load_recording_of_kafka : scenarios::load_recording;
+  if (text.value) loaded = load(path, *text.value, arguments.model_version);
   for (const scenarios::Problem& problem : loaded.errors) play.reasons.push_back(scenarios::headline_of(problem));
   if (!loaded.value) return std::nullopt;
   const sim::Recording& recording = *loaded.value;

@@ -25,6 +25,7 @@ struct RehearseArguments {
   std::vector<std::string> client;  // the command line of the user's application; there is at most one
   int repeat = 1;
   bool as_written = false, dry_run = false, is_virtual = false;
+  bool has_upgrade = false;  // --kafka-home and --classpath then belong to its target release
 };
 
 struct RehearsedFile {

@@ -32,7 +32,7 @@ Table faults_table() {
               "time. --fault takes the same words without the punctuation, and needs no time: 'crash b1 at 10s for "
               "20s', 'cut b1 from b2,b3', 'delay b1 by 100ms'. For \"when\" and alter_config, give --fault the JSON.",
               {}};
-  for (const sim::FaultTraits& row : sim::fault_table()) {
+  for (const sim::FaultTraits& row : sim::all_faults()) {
     const std::string undone = row.undoing.empty() ? "Takes no \"for\"." : fmt::format("\"for\" {}.", row.undoing);
     table.rows.push_back({std::string(row.name), std::string(row.description),
                           fmt::format("{} Vacuous if {}. Example: {}", undone, row.vacuous_if, row.example)});

@@ -40,7 +40,9 @@ std::string text_without_finding(const sim::SearchRecord& record, const std::str
 }
 
 std::string searched_build(const sim::KafkaSearch& kafka) {
-  return "Kafka " + kafka.release + (kafka.kafka_home.empty() ? "" : " from " + kafka.kafka_home) +
+  return (kafka.client.empty() ? "Kafka " : "your application on Kafka ") + kafka.release +
+         (kafka.upgrade_to.empty() ? "" : " upgraded to " + kafka.upgrade_to) +
+         (kafka.kafka_home.empty() ? "" : " from " + kafka.kafka_home) +
          (kafka.classpath.empty() ? "" : " changed by " + kafka.classpath);
 }
 
@@ -56,7 +58,8 @@ std::string text_of_kafka_search(const sim::SearchRecord& record, const sim::Kaf
   std::string text;
   const std::vector<sim::Discovery> findings = sim::findings_in(record);
   for (const sim::Discovery& found : findings)
-    text += text_of_played_finding(found, kafka.release) + "again: " + call("run", found.file) + "\n\n";
+    text += text_of_played_finding(found, kafka.upgrade_to.empty() ? kafka.release : kafka.upgrade_to) +
+            "again: " + call("run", found.file) + "\n\n";
   for (const auto& [bug, plays] : record.known)
     text += fmt::format("KNOWN  Kafka's documented bug {} ended {}.\n", one_line(bug), counted(plays, "play"));
   const std::string tried =
@@ -80,6 +83,9 @@ void write_kafka_member(JsonWriter& json, const sim::KafkaSearch& kafka) {
   json.member("release", kafka.release);
   json.member("kafka_home", kafka.kafka_home);
   json.member("classpath", kafka.classpath);
+  json.member("upgrade_to", kafka.upgrade_to);
+  json.member("client", kafka.client);
+  json.member("check", kafka.check);
   json.member("episodes", kafka.episodes);
   json.key("cut_off");
   json.begin_array();

@@ -133,6 +133,8 @@ std::string beginning(const sim::Plan& plan, const sim::AppliedFault& applied, c
       return "add the voter " + who;
     case FaultKind::remove_voter:
       return "remove the voter " + who;
+    case FaultKind::upgrade:
+      return fault.text;
   }
   return "";
 }

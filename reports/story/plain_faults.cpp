@@ -197,6 +197,8 @@ Wording onset_wording(const FaultParts& parts) {
       return {"a new voter is requested", "An operator asks to *add <nodes>* to the voters of the quorum."};
     case FaultKind::remove_voter:
       return {"a voter is asked to leave", "An operator asks to *remove <nodes>* from the voters of the quorum."};
+    case FaultKind::upgrade:
+      return {"an upgrade begins", "An operator *restarts the servers with another release*."};
     case FaultKind::throttle:
       break;
   }

@@ -8,6 +8,7 @@
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/plan/settings.h"
+#include "scenarios/plan/upgrade.h"
 
 namespace scenarios {
 namespace {
@@ -437,6 +438,8 @@ void read_action(const Member& verb, const Value& object, sim::Fault& fault, con
     case FaultKind::add_voter:
     case FaultKind::remove_voter:
       return read_voter(verb, fault, context);
+    case FaultKind::upgrade:
+      return read_upgrade(verb, need(object, "to", verb, "\"4.4\"", context.problems), fault, context);
   }
 }
 

@@ -204,8 +204,7 @@ std::string_view advice_on_fault(std::string_view key) {
   };
   constexpr std::string_view kOfDisks =
       R"(write "fail_disk" for a full or failed disk, or "hang_disk" for one that blocks)";
-  constexpr std::string_view kOfVersions =
-      R"(mixed versions are not modelled; the nearest is a "stop" of each broker, run once with each --kafka-version)";
+  constexpr std::string_view kOfRollbacks = R"(write "upgrade" with the older release, and use --on-kafka)";
   constexpr auto kUnmodelled = std::to_array<Unmodelled>({
       {"kill", R"(write "crash" for SIGKILL, or "stop" for SIGTERM)"},
       {"partition", R"(write "cut" or "isolate" for a network partition)"},
@@ -213,8 +212,8 @@ std::string_view advice_on_fault(std::string_view key) {
       {"disk_full", kOfDisks},
       {"disk_failure", kOfDisks},
       {"disk_error", kOfDisks},
-      {"upgrade", kOfVersions},
-      {"downgrade", kOfVersions},
+      {"downgrade", kOfRollbacks},
+      {"rollback", kOfRollbacks},
       {"migrate", "the migration to KRaft is not modelled; the nearest is the same scenario run once in each --mode"},
   });
   const auto row = std::ranges::find(kUnmodelled, key, &Unmodelled::key);
@@ -225,7 +224,7 @@ const std::vector<std::string_view>& fault_keys() {
   static const std::vector<std::string_view> kKeys = [] {
     std::set<std::string_view> keys{"every", "for", "isolate", "pins", "restart", kRollingRestart};
     keys.insert(kCommonKeys.begin(), kCommonKeys.end());
-    for (const sim::FaultTraits& row : sim::fault_table()) {
+    for (const sim::FaultTraits& row : sim::all_faults()) {
       keys.insert(row.name);
       keys.insert(row.members.begin(), row.members.end());
     }

@@ -18,6 +18,8 @@ constexpr auto kKafkaOnlyKeys = std::to_array<KafkaKey>({
      "The seed delays threads for up to 50 ms where they take or release a lock."},
     {"check_each_recovery", Value::Kind::boolean, "false",
      "The cluster must recover after each group of faults, and not only at the end."},
+    {kApplicationKey, Value::Kind::boolean, "false",
+     "The scenario needs the program of --client, so its faults may name that program and its topics."},
 });
 
 bool has_its_type(const KafkaKey& key, const Value& value, Problems& problems) {

@@ -12,7 +12,7 @@ namespace scenarios {
 // The code of the model's refusal. A reader always reports it, and a caller that plays the scenario on Kafka drops it.
 inline constexpr std::string_view kNeedsKafka = "needs-kafka";
 
-inline constexpr std::string_view kOnKafka = "on_kafka";
+inline constexpr std::string_view kOnKafka = "on_kafka", kApplicationKey = "application";
 
 // A member of a scenario's "on_kafka". The player gets the members as they are written, and applies the defaults.
 struct KafkaKey {

@@ -6,6 +6,7 @@
 #include "scenarios/json/lookalikes.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/text_parts.h"
+#include "scenarios/plan/kafka_only.h"
 #include "scenarios/plan/misnamed.h"
 
 namespace scenarios {
@@ -52,6 +53,8 @@ constexpr std::array kTargetRoles{
     Role{"rack", Target::Form::rack, 1, "rack(us-east)"},
     Role{"replica", Target::Form::replica, 2, "replica(t-0, 2)"},
 };
+
+constexpr std::string_view kTransactionCoordinator = "transaction_coordinator";
 
 // Roles that only KRaft mode has.
 constexpr auto kQuorumRoles = std::to_array<std::string_view>({"controllers", "quorum_leader"});
@@ -132,6 +135,21 @@ std::optional<Target> read_role(const Role& role, const Call& call, const Value&
   return target;
 }
 
+// A program makes its own topics, groups and transactions, so the loader knows only the form of their names.
+bool is_of_application(const Call& call, const Names& names) {
+  if (call.role == kApplicationKey) return !call.has_parentheses;
+  if (call.role == "coordinator" || call.role == kTransactionCoordinator) return call.arguments.size() <= 1;
+  const auto* const role = std::ranges::find(kTargetRoles, call.role, &Role::word);
+  if (role == kTargetRoles.end() || role->example.find("(t-0") == std::string_view::npos ||
+      call.arguments.size() != role->arguments)
+    return false;
+  const std::string_view partition = call.arguments.front();
+  const std::size_t hyphen = partition.rfind('-');
+  return hyphen != std::string_view::npos && whole_number<std::int32_t>(partition.substr(hyphen + 1)) &&
+         !names.partition(partition) &&
+         (role->arguments == 1 || whole_number<std::int32_t>(call.arguments.back()).value_or(-1) >= 0);
+}
+
 std::optional<Target> read_target(const Value& value, const Names& names, Problems& problems) {
   if (!value.is_string()) {
     const std::string node = value.is_integer() ? meant_node(value.text, names.config()) : "";
@@ -144,6 +162,13 @@ std::optional<Target> read_target(const Value& value, const Names& names, Proble
   if (!call) {
     problems.error("bad-target", value, quoted_name(value.text) + " is not a target",
                    "write a name or a role: \"b1\", \"controller\", \"leader(t-0)\"");
+    return std::nullopt;
+  }
+  if (names.needs_application() && is_of_application(*call, names))
+    return Target{.form = Target::Form::of_application, .rack = "", .text = std::string(trimmed(value.text))};
+  if ((call->role == kApplicationKey || call->role == kTransactionCoordinator) && !names.node(call->role)) {
+    problems.error("unknown-node", value, quoted_name(call->role) + " exists only with your own program",
+                   "add --on-kafka --client 'java ...', or use fencepost serve");
     return std::nullopt;
   }
   for (const Role& role : kTargetRoles) {
@@ -179,6 +204,7 @@ std::vector<std::string> members_of_group(const std::string& word, const Names& 
     if (word == "clients") members.push_back(producer.name);
   }
   for (const model::ConsumerConfig& consumer : config.consumers) members.push_back(consumer.name);
+  if (word == "clients" && names.needs_application()) members.emplace_back(kApplicationKey);
   return members;
 }
 
@@ -201,7 +227,10 @@ Names::Names(const model::ClusterConfig& config) : config_(config) {
   add_racks(config.racks);
 }
 
-Names::Names(const sim::Plan& plan) : Names(plan.config) { add_racks(plan.places); }
+Names::Names(const sim::Plan& plan) : Names(plan.config) {
+  add_racks(plan.places);
+  needs_application_ = plan.needs_application;
+}
 
 void Names::add_racks(const std::vector<std::string>& racks) {
   for (const std::string& rack : racks) {

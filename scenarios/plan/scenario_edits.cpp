@@ -8,11 +8,13 @@
 #include "scenarios/json/decode.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/json/value_tree.h"
+#include "scenarios/plan/kafka_only.h"
 #include "scenarios/plan/layout_edits.h"
 #include "scenarios/plan/plan_builder.h"
 #include "scenarios/plan/plan_reader.h"
 #include "scenarios/plan/rolling_restart.h"
 #include "scenarios/plan/spoken_entries.h"
+#include "scenarios/plan/upgrade.h"
 #include "sim/kernel/session.h"
 
 namespace scenarios {
@@ -222,6 +224,8 @@ void apply_edits(const ScenarioEdits& edits, Value& root, Problems& problems) {
   if (!edits.library.empty()) edit_library(edits.library, root, problems);
   if (!edits.client_version.empty()) edit_client_version(edits.client_version, root, problems);
   if (!edits.until.empty()) member_in(root, "until") = typed_value(edits.until);
+  if (edits.needs_application && (root.find(kOnKafka) == nullptr || root.find(kOnKafka)->is_object()))
+    member_in(member_in(root, kOnKafka), kApplicationKey) = without_place(tree_of_json("true"));
   for (const JsonEdit& edit : edits.of_remedy) apply_json_edit(edit, root);
 }
 
@@ -286,7 +290,7 @@ void add_typed_faults(const ScenarioEdits& edits, Value& root, Problems& problem
 }
 
 std::int64_t default_seconds(const ScenarioEdits& edits, std::int64_t brokers) {
-  model::Duration last = model::seconds(30);
+  model::Duration last = model::seconds(30), upgrades;
   const Source source("", "");
   Problems ignored(source);
   for (const std::string& words : edits.faults) {
@@ -301,20 +305,24 @@ std::int64_t default_seconds(const ScenarioEdits& edits, std::int64_t brokers) {
         last, length("at", {}) +
                   length("for", turns > 0 || fault.find("restart") != nullptr ? kRestartDowntime : model::Duration{}) +
                   length("every", kRestartInterval) * turns);
+    if (fault.find(kUpgrade) != nullptr)
+      upgrades = upgrades + time_for_upgrade(count_or(edits.brokers, brokers), count_or(edits.controllers, 1));
   }
-  return std::min(last + model::seconds(edits.consumers.empty() ? 30 : 60), kUntilMax).us / 1'000'000;
+  return std::min(last + upgrades + model::seconds(edits.consumers.empty() ? 30 : 60), kUntilMax).us / 1'000'000;
 }
 
 std::string default_scenario(const ScenarioEdits& edits, std::string_view mode) {
   const std::int64_t replicas =
       count_or(edits.replicas, std::min(count_or(edits.brokers, kDefaultBrokers), kDefaultBrokers));
   const std::string release = mode == "zookeeper" ? R"("mode": "zookeeper")" : R"("mode": "kraft")";
+  const std::string clients = edits.needs_application
+                                  ? ""
+                                  : R"("clients": [{"producer": "p1", "acks": "all", "rate": "100/s", "keys": 1000},)"
+                                    R"({"consumer": "app", "config": {"auto.offset.reset": "earliest"}}], )";
   return R"({"cluster": {)" + release +
          R"(, "version": "3.9", "brokers": 3, "topics": {"t": {"partitions": 3, "replicas": )" +
          std::to_string(replicas) + R"(, "config": {"min.insync.replicas": )" + (replicas > 2 ? "2" : "1") + "}}}}," +
-         R"("clients": [{"producer": "p1", "acks": "all", "rate": "100/s", "keys": 1000},)" +
-         R"({"consumer": "app", "config": {"auto.offset.reset": "earliest"}}], "faults": [], "until": ")" +
-         std::to_string(default_seconds(edits, kDefaultBrokers)) + "s\"}";
+         clients + R"("faults": [], "until": ")" + std::to_string(default_seconds(edits, kDefaultBrokers)) + "s\"}";
 }
 
 }  // namespace scenarios

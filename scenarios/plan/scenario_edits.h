@@ -17,7 +17,8 @@ struct ScenarioEdits {
   std::string brokers{}, partitions{}, replicas{}, racks{}, rate{}, until{}, consumers{};
   std::vector<std::string> faults{};  // "crash leader(t-0) at 10s for 20s"
   std::string controllers{}, latency{}, library{}, moment{}, client_version{};
-  bool is_combined = false;  // the first brokers are the controllers
+  bool is_combined = false;        // the first brokers are the controllers
+  bool needs_application = false;  // --client with --on-kafka; its program replaces the default clients
   // The window of a fault without a time has this length, if several variants share it. 0: the settings decide.
   model::Duration period{};
   std::vector<JsonEdit> of_remedy{};  // changes for which no option exists; they come last

@@ -1,10 +1,12 @@
 #include "scenarios/plan/spoken_entries.h"
 
+#include <algorithm>
 #include <array>
 
 #include "scenarios/json/value_tree.h"
 #include "scenarios/plan/expectations.h"
 #include "scenarios/plan/faults.h"
+#include "scenarios/plan/kafka_only.h"
 #include "scenarios/plan/spoken.h"
 #include "scenarios/plan/spoken_parts.h"
 
@@ -99,7 +101,9 @@ void read_entry(EntryKind kind, const Value& entry, const sim::Plan& plan, Probl
   Result<int> found = own.finish(0);
   for (Problem& warning : found.warnings) problems.add(std::move(warning));
   if (found.ok()) return;
-  advise_in_words(kind, entry.text, plan, found.errors.front());
+  // A play drops the model's refusal, so any other mistake comes first.
+  std::ranges::stable_partition(found.errors, [](const Problem& one) { return one.code != kNeedsKafka; });
+  if (found.errors.front().code != kNeedsKafka) advise_in_words(kind, entry.text, plan, found.errors.front());
   problems.add(std::move(found.errors.front()));
 }
 

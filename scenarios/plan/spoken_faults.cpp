@@ -91,6 +91,7 @@ std::string without_phrases(std::string_view words) {
       {"hung disk ", "hang_disk "},
       {"expire the session ", "expire_session "},
       {"rolling restart ", "rolling_restart "},
+      {"rolling upgrade ", "upgrade "},
   });
   std::string text;
   for (const auto& [phrase, verb] : kPhrases) {
@@ -116,7 +117,7 @@ std::string without_phrases(std::string_view words) {
 
 Parts fault_verbs() {
   Parts verbs{"isolate", "restart", kRollingRestart};
-  for (const sim::FaultTraits& row : sim::fault_table()) verbs.push_back(row.name);
+  for (const sim::FaultTraits& row : sim::all_faults()) verbs.push_back(row.name);
   return verbs;
 }
 
@@ -234,7 +235,7 @@ std::string example_of_fault(std::string_view words) {
        "cut b1 from b2 for 10s", "delay b1 from b2 by 100ms for 10s", "elect t-0 type preferred", "heal b1 from b2",
        "lose b1 ratio 5% for 10s", "move_controller", "reassign t-0 to b2 b3", "remove_voter c1", "reset b1 from b2",
        "rolling_restart brokers every 30s for 10s", "slow_disk b1 by 100ms for 10s", "stall app for 10s",
-       "throttle 10MB/s"});
+       "throttle 10MB/s", "upgrade cluster to 4.4"});
   const std::string plain = without_phrases(words);
   const Parts parts = split(plain, " ,");
   const std::string_view verb = parts.empty() ? "crash" : parts.front();
@@ -267,6 +268,9 @@ Result<std::string> members_of_fault(std::string_view words) {
       while (i + 1 < parts.size() && !model::is_among(kMembers, parts[i + 1])) replicas.push_back(parts[++i]);
       std::erase(replicas, "and");
       members += ", \"to\": " + side_of(replicas);
+    } else if (word == "to" && verb == "upgrade") {
+      if (i + 2 < parts.size() && parts[i + 1] == "Kafka") ++i;
+      if (i + 1 < parts.size()) members += ", \"to\": " + json_string(parts[++i]);
     } else if (is_between && is_two_sided) {
       if (!sides.front().empty()) sides.emplace_back();
     } else if (word == "one_way") {

@@ -9,6 +9,7 @@
 #include "model/rules/rules.h"
 #include "scenarios/json/decode.h"
 #include "scenarios/json/file_kind.h"
+#include "scenarios/json/json_edits.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/source.h"
 #include "scenarios/json/suggest.h"
@@ -30,9 +31,10 @@ constexpr auto kKeys = std::to_array<std::string_view>({
 });
 // In a rehearsal's recording, "scenario" replaces the keys that describe the cluster and its clients.
 constexpr auto kRehearsalKeys = std::to_array<std::string_view>({
-    "name",    "recorded_from", "version",    "mode",       "scenario",    "node_ids",       "replaced_classes",
-    "faults",  "end",           "settling",   "deviations", "environment", "metadata_facts", "node_facts",
-    "clients", "readers",       "final_logs", "$schema",    "note",        "virtual",
+    "name",     "recorded_from", "version",    "mode",       "scenario",    "node_ids",       "replaced_classes",
+    "faults",   "end",           "settling",   "deviations", "environment", "metadata_facts", "node_facts",
+    "clients",  "readers",       "final_logs", "$schema",    "note",        "virtual",        "application",
+    "releases",
 });
 constexpr auto kRecordedTopicKeys = std::to_array<std::string_view>({"assignment", "config", "name"});
 constexpr auto kRecordedProducerKeys = std::to_array<std::string_view>({
@@ -213,6 +215,7 @@ void read_environment(const Value& environment, sim::RecordingSetup& setup, Reco
 
 // A rolling upgrade starts servers with another "version", and then raises the feature levels.
 bool has_upgrade(const Value& recording) {
+  if (recording.find("releases") != nullptr) return true;
   const Value* faults = recording.find("faults");
   return faults != nullptr && std::any_of(faults->items.begin(), faults->items.end(), [](const Value& row) {
            const Value* what = row.find("what");
@@ -235,6 +238,7 @@ std::string refusal_of(const Value& recording, const std::string& asked_version,
   if (version != nullptr && asked_version.empty() && !is_known_version(version->text)) {
     return "there is no profile of Kafka " + version->text;
   }
+  if (recording.find("application") != nullptr) return "the model cannot run the application of this recording";
   return has_upgrade(recording) ? "mixed versions are not modelled, and this recording upgrades its servers" : "";
 }
 
@@ -323,15 +327,23 @@ void read_supported(const Value& json, const std::string& asked_version, sim::Re
   }
 }
 
-}  // namespace
+void remove_parts_of_kafka(Value& recording) {
+  if (!has_upgrade(recording) && recording.find("application") == nullptr) return;
+  for (const char* key : {"application", "releases"}) erase_member(recording, key);
+  erase_member(member_in(recording, "scenario"), "faults");
+  std::vector<Value>& faults = member_in(recording, "faults").items;
+  std::erase_if(faults, [](const Value& row) { return part_or_null(row, "what").text == "features"; });
+  for (Value& row : faults) erase_member(row, "version");
+}
 
-Result<sim::Recording> load_recording(std::string_view name, std::string_view text, const std::string& version) {
+Result<sim::Recording> read_recording(std::string_view name, std::string_view text, const std::string& version,
+                                      bool is_for_kafka) {
   const Source source(name, text);
   Problems problems(source);
   sim::Recording recording;
-  const std::optional<Value> json =
-      parse_json_file(problems, {"metadata_facts", "faults", "broker_config", "scenario"});
+  std::optional<Value> json = parse_json_file(problems, {"metadata_facts", "faults", "broker_config", "scenario"});
   if (!json || refuse_other_kind(*json, FileKind::recording, problems)) return problems.finish(std::move(recording));
+  if (is_for_kafka) remove_parts_of_kafka(*json);
   RecordingReader reader(recording.setup.config, problems);
   const Value* title = reader.need(*json, "name", Value::Kind::string);
   if (title != nullptr) recording.setup.name = title->text;
@@ -343,6 +355,17 @@ Result<sim::Recording> load_recording(std::string_view name, std::string_view te
     if (recording.not_supported.empty()) read_supported(*json, version, recording, problems);
   }
   return problems.finish(std::move(recording));
+}
+
+}  // namespace
+
+Result<sim::Recording> load_recording(std::string_view name, std::string_view text, const std::string& version) {
+  return read_recording(name, text, version, false);
+}
+
+Result<sim::Recording> load_recording_of_kafka(std::string_view name, std::string_view text,
+                                               const std::string& version) {
+  return read_recording(name, text, version, true);
 }
 
 }  // namespace scenarios

@@ -15,4 +15,8 @@ namespace scenarios {
 // `version` names the Kafka whose rules and defaults the replay takes; empty: the one that was recorded.
 Result<sim::Recording> load_recording(std::string_view name, std::string_view text, const std::string& version = {});
 
+// Reads what the verdict of --on-kafka needs, even if the play had an upgrade or an application. No replay may use it.
+Result<sim::Recording> load_recording_of_kafka(std::string_view name, std::string_view text,
+                                               const std::string& version);
+
 }  // namespace scenarios

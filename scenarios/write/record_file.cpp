@@ -72,6 +72,9 @@ sim::Discovery read_discovery(const RecordFields& fields) {
 sim::KafkaSearch read_kafka_search(const RecordFields& fields) {
   sim::KafkaSearch search{fields.text("release"), fields.text("kafka_home"), fields.text("classpath"),
                           fields.number("episodes")};
+  search.client = part_or_null(fields.object, "client").text;
+  search.check = part_or_null(fields.object, "check").text;
+  search.upgrade_to = part_or_null(fields.object, "upgrade_to").text;
   for (const Value& item : fields.get("cut_off", Value::Kind::array).items) {
     const RecordFields row{item, fields.problems};
     sim::add_cut_off_plays(search, {{row.number("play"), row.text("reason"), row.text("file")}});

@@ -384,12 +384,26 @@ constexpr auto kTraits = std::to_array<FaultTraits>({
      .undoing = "lets the application poll again",
      .vacuous_if = "the consumer was not running",
      .example = R"j({"at": "10s", "stall": "app", "for": "30s"})j"},
+    {.kind = FaultKind::upgrade,
+     .name = "upgrade",
+     .noun = "upgrade",
+     .subject = FaultSubject::nodes,
+     .members = {"to"},
+     .is_act = true,
+     .label = "Upgrade",
+     .summary = "The servers restart one at a time with another release.",
+     .description = "Only with --on-kafka: the servers restart one at a time with a newer or older release, each after "
+                    "the cluster has recovered. \"cluster\" means the controllers, then the brokers, and then raises "
+                    "the feature levels.",
+     .vacuous_if = "the servers run that release already, or a lasting fault blocks it",
+     .example = R"j({"at": "10s", "upgrade": "cluster", "to": "4.4"})j"},
 });
-static_assert(kTraits.size() == kFaultKinds && std::ranges::is_sorted(kTraits, {}, &FaultTraits::kind));
+static_assert(kTraits.size() == kFaultKinds + 1 && std::ranges::is_sorted(kTraits, {}, &FaultTraits::kind));
 
 }  // namespace
 
-std::span<const FaultTraits> fault_table() { return kTraits; }
+std::span<const FaultTraits> fault_table() { return all_faults().first(kFaultKinds); }
+std::span<const FaultTraits> all_faults() { return kTraits; }
 const FaultTraits& traits_of(FaultKind kind) { return kTraits[static_cast<std::size_t>(kind)]; }
 
 const FaultTraits* find_fault_kind(std::string_view name) {

@@ -26,6 +26,10 @@ inline constexpr auto kKafkaInvariants = std::to_array<InvariantWords>({
      "No broker keeps a replica that is not assigned to it, apart from folders that end with -delete or -stray."},
     {"clients-survive", model::InvariantKind::liveness,
      "No client is in a fatal state that Kafka's documentation does not foresee."},
+    {"upgrade-completes", model::InvariantKind::liveness,
+     "During an upgrade, each server shuts down, and the cluster accepts the new feature levels."},
+    {"application-passes", model::InvariantKind::liveness,
+     "The program of --client, or else that of --check, exits with 0, and no thread of either dies of an exception."},
 });
 
 inline std::optional<model::InvariantId> find_kafka_invariant(std::string_view name) {

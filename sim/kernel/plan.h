@@ -48,6 +48,7 @@ struct Target {
     rack,
     followers,  // all replicas except the leader
     coordinator,
+    of_application,  // the user's program, or a role in its topics; only the player resolves it, from `text`
   };
   Form form = Form::node;
   model::NodeId node = model::kNoNode;  // node, others
@@ -117,6 +118,7 @@ struct Fault {
   std::string when_text;                // the JSON of its "when", if a file had one
   std::int32_t line = 0;                // where it stands in the scenario file; 0 unknown
   std::optional<FaultWindow> window{};  // from which `at` was drawn
+  std::string release{};                // upgrade; `who` is empty for the whole cluster
   bool operator==(const Fault&) const = default;
 };
 
@@ -275,6 +277,7 @@ struct Plan {
   std::vector<model::NodeId> down{};  // brokers that do not run until a fault starts them, ascending
   std::vector<model::NodeId> ephemeral{};  // servers that start with an empty disk every time, ascending
   model::Shared<Session> session{};        // if the cluster has a real application
+  bool needs_application = false;          // a play of Kafka's code also runs the program of --client
 
   std::string_view place_of(model::NodeId node) const {
     return places.empty() ? std::string_view() : places[static_cast<std::size_t>(config.machine_of(node))];

@@ -83,6 +83,8 @@ void add_target(std::vector<model::NodeId>& found, const Target& target, const C
       if (target.rank >= 0 && rank < replicas.size()) add_once(found, replicas[rank]);
       return;
     }
+    case Target::Form::of_application:
+      return;
     case Target::Form::rack:
       return add_rack(found, target.rack, cluster, side);
     case Target::Form::brokers:

@@ -63,6 +63,8 @@ struct KafkaSearch {
   std::string release, kafka_home, classpath;  // the last two as they were typed
   std::int64_t episodes = 0;                   // that were judged to their end
   std::vector<CutOffPlay> cut_off{};           // the first few, ascending
+  std::string client{}, check{};               // as they were typed; only printed, never run
+  std::string upgrade_to{};
 };
 
 struct SearchRecord {

@@ -13,7 +13,7 @@ namespace faults_table_test {
 
 TEST_CASE("describe faults has one row for each kind, in their order, and then three shorthands") {
   const reports::Table table = reports::faults_table();
-  REQUIRE(table.rows.size() == sim::kFaultKinds + 3);
+  REQUIRE(table.rows.size() == sim::all_faults().size() + 3);
   for (std::size_t i = 0; i < sim::kFaultKinds; ++i) {
     CHECK(table.rows[i].name == sim::name_of(static_cast<sim::FaultKind>(i)));
     CHECK_FALSE(table.rows[i].name.empty());

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "reports/conform/outcome_words.h"
@@ -75,6 +76,14 @@ void add_recording(const sim::Recording& recording, bool is_verbose, PlayedRun& 
   for (std::string& sentence : run.answer) sentence += '.';
   run.timeline = played_timeline(recording, episodes, is_verbose);
   run.clock = recording.virtual_clock.value_or(sim::VirtualClock{});
+}
+
+void add_story(const std::vector<scenarios::PlayEvent>& story, PlayedRun& run) {
+  for (const scenarios::PlayEvent& event : story) {
+    const Ink ink = event.who == "FAULT" ? Ink::yellow : event.who == "ACT" ? Ink::cyan : Ink::plain;
+    run.timeline.push_back({.at = event.at, .who = event.who, .what = one_line(event.what), .why = "", .ink = ink});
+  }
+  std::ranges::stable_sort(run.timeline, {}, &Line::at);
 }
 
 std::string text_of_played_run(const sim::Plan& plan, const PlayedRun& run, TextOptions options) {

@@ -9,6 +9,7 @@
 #include "reports/story/narrate.h"
 #include "reports/test/test_report.h"
 #include "sim/replay/recording.h"
+#include "tools/rehearse/verdict/kafka_findings.h"
 
 namespace reports {
 
@@ -21,6 +22,7 @@ struct PlayedRun {
   std::optional<sim::VirtualClock> clock{};
 };
 void add_recording(const sim::Recording& recording, bool is_verbose, PlayedRun& run);
+void add_story(const std::vector<scenarios::PlayEvent>& story, PlayedRun& run);
 
 // The answer, the timeline, the checks and the verdict. Of the options, the colour, the columns, -q and -v count.
 std::string text_of_played_run(const sim::Plan& plan, const PlayedRun& run, TextOptions options);

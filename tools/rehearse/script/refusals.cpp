@@ -1,10 +1,14 @@
 #include "tools/rehearse/script/refusals.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <array>
 #include <string_view>
 #include <utility>
 
+#include "scenarios/json/json_edits.h"
+#include "scenarios/plan/release.h"
 #include "scenarios/plan/settings.h"
 #include "sim/kernel/observer.h"
 #include "sim/kernel/world.h"
@@ -86,6 +90,34 @@ void refuse_in_faults(const sim::Plan& plan, RefusalList& refusals) {
   }
 }
 
+// Kafka cannot lower a feature level across changes of the metadata, nor inter.broker.protocol.version at all.
+void refuse_in_upgrades(const sim::Plan& plan, const Value& cluster, RefusalList& refusals) {
+  const auto line_of = [](const std::string& text) {
+    const std::optional<model::Release> level = feature_level_of(text);
+    return level ? level->line : INT32_MAX;
+  };
+  const std::string key(feature_level_key(plan.config.is_kraft()));
+  const Value* written = part_or_null(cluster, "config").find(key);
+  std::string level = written != nullptr ? written->text : plan.version;
+  std::string cure = "begin with a lower " + key;
+  std::vector<sim::Fault> upgrades = plan.faults;
+  std::erase_if(upgrades, [](const sim::Fault& fault) { return fault.kind != sim::FaultKind::upgrade; });
+  std::ranges::stable_sort(upgrades, {},
+                           [](const sim::Fault& one) { return std::pair(sim::has_trigger(one), one.at); });
+  for (const sim::Fault& upgrade : upgrades) {
+    if (line_of(upgrade.release) < line_of(level))
+      refusals.add("upgrade", fmt::format("start Kafka {}, which does not support the {} of {}; {}", upgrade.release,
+                                          key, level, cure));
+    for (const sim::ClientVersion& client : plan.clients) {
+      if (line_of(upgrade.release) >= line_of("4.0") && line_of(client.version) < line_of("2.1"))
+        refusals.add("upgrade", "keep a client of Kafka " + client.version + ", because Kafka 4 needs 2.1 or later");
+    }
+    if (!upgrade.who.empty() || line_of(upgrade.release) <= line_of(level)) continue;
+    level = upgrade.release;
+    cure = R"("cluster" raises that level, so upgrade "brokers" and "controllers" before a rollback)";
+  }
+}
+
 }  // namespace
 
 std::vector<std::string> refusals_of(const sim::Plan& plan, const Value& scenario) {
@@ -95,6 +127,7 @@ std::vector<std::string> refusals_of(const sim::Plan& plan, const Value& scenari
   if (scenario.find("pins") != nullptr) refusals.add("pins", kPins);
   refuse_in_cluster(plan, *scenario.find("cluster"), refusals);
   refuse_in_faults(plan, refusals);
+  refuse_in_upgrades(plan, *scenario.find("cluster"), refusals);
   return refusals.take();
 }
 

@@ -8,8 +8,10 @@
 
 #include "scenarios/json/decode.h"
 #include "scenarios/json/quantities.h"
+#include "scenarios/json/text_parts.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/plan/kafka_only.h"
+#include "scenarios/plan/names.h"
 #include "scenarios/plan/settings.h"
 #include "scenarios/plan/state_words.h"
 #include "scenarios/write/cuts.h"
@@ -44,6 +46,17 @@ std::string_view role_of_target(const sim::Target& target) {
 // The text ends with the duration that was written, and a new timing may have changed that duration.
 std::string text_of_step(const sim::Fault& fault) {
   return fault.lasts ? fault.text.substr(0, fault.text.rfind(" for ")) + " for " + text_of(*fault.lasts) : fault.text;
+}
+
+// "application", or a role such as "leader(words-0)" or "coordinator(billing)".
+void write_target_of_application(const std::string& text, Value& row) {
+  const Call call = parse_call(text).value_or(Call{});
+  member_in(row, call.role == kApplicationKey ? "node" : "role") = string_value(std::string(call.role));
+  if (call.arguments.empty()) return;
+  member_in(row, call.role.ends_with("coordinator") ? "key" : "partition") =
+      string_value(std::string(call.arguments.front()));
+  if (call.arguments.size() > 1)
+    member_in(row, "rank") = integer_value(whole_number<std::int32_t>(call.arguments.back()).value_or(0));
 }
 
 class ScriptWriter {
@@ -266,6 +279,10 @@ class ScriptWriter {
     Value& list = new_list(step, key);
     std::vector<sim::Target> fixed;
     for (const sim::Target& target : targets) {
+      if (target.form == sim::Target::Form::of_application) {
+        write_target_of_application(target.text, new_row(list));
+        continue;
+      }
       const std::string_view role = role_of_target(target);
       const auto partition = target.form == sim::Target::Form::coordinator ? sim::coordinator_partition(target, config_)
                                                                            : target.partition;
@@ -291,6 +308,7 @@ class ScriptWriter {
     if (fault.kind == reassign) member_in(step, "replicas") = partitions_value({fault.replicas}, config_).items.front();
     if (fault.kind == create_topic)
       member_in(step, "topic") = string_value(config_.topics[model::index(fault.topic)].name);
+    if (fault.kind == upgrade) member_in(step, "release") = string_value(fault.release);
     if (fault.kind != alter_config) return;
     member_in(step, "topic") = string_value(config_.topics[model::index(fault.alteration.topic)].name);
     Value& config = member_in(step, "config");

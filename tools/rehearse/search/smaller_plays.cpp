@@ -8,6 +8,7 @@
 #include "scenarios/json/json_edits.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/plan/kafka_only.h"
+#include "scenarios/plan/upgrade.h"
 #include "scenarios/write/writer.h"
 #include "tools/rehearse/search/searched_play.h"
 
@@ -15,7 +16,7 @@ namespace scenarios {
 namespace {
 
 // Until then, the clients start and fill the logs.
-constexpr model::Duration kFirstEpisode = model::seconds(10);
+constexpr model::Duration kFirstEpisode = model::seconds(10), kRestartOfUpgrade = model::seconds(8);
 
 void swap_names(const std::string& a, const std::string& b, Value& tree) {
   if (tree.is_string() && (tree.text == a || tree.text == b)) tree.text = tree.text == a ? b : a;
@@ -53,6 +54,22 @@ std::vector<Value> start_with_leaders(const Value& state, Value& topics) {
   return faults;
 }
 
+// Repeats the part of an upgrade that came before the episode. Returns the time at which the episode can then begin.
+model::Duration start_with_releases(const Value& state, std::span<const Value> earlier, std::vector<Value>& faults) {
+  const Value& upgraded = part_or_null(state, "upgraded");
+  const model::Duration start = kFirstEpisode + kRestartOfUpgrade * std::ssize(upgraded.items);
+  for (Value upgrade : earlier) {
+    if (upgrade.find(kUpgrade) == nullptr) continue;
+    if (!upgraded.items.empty()) {
+      member_in(upgrade, "at") = time_value(kFirstEpisode);
+      member_in(faults.emplace_back(upgrade), kUpgrade) = upgraded;
+    }
+    member_in(upgrade, "at") = time_value(start);
+    faults.push_back(std::move(upgrade));
+  }
+  return start;
+}
+
 Value from_fault_on(std::size_t first, const Value& whole) {
   const std::span<const Value> all = part_or_null(whole, "faults").items;
   const Value& state = part_or_null(all[first], "note");
@@ -63,11 +80,13 @@ Value from_fault_on(std::size_t first, const Value& whole) {
     if (const Value* topic = earlier.find("alter_config"))
       merge_patch(member_in(member_in(topics, topic->text), "config"), part_or_null(earlier, "config"));
   }
+  const model::Duration earliest = start_with_releases(state, all.first(first), faults);
+  const Value crash_time = time_value(earliest == kFirstEpisode ? model::seconds(2) : earliest - model::seconds(1));
   for (const Value& node : part_or_null(state, "down").items)
-    faults.push_back(tree_of_json(fmt::format(R"({{"at": "2s", "crash": {}}})", json_of(node))));
+    faults.push_back(tree_of_json(fmt::format(R"({{"at": {}, "crash": {}}})", json_of(crash_time), json_of(node))));
   const model::Duration start = time_of_fault(all[first]).value_or(kFirstEpisode);
   for (Value fault : all.subspan(first)) {
-    member_in(fault, "at") = time_value(time_of_fault(fault).value_or(start) - start + std::min(start, kFirstEpisode));
+    member_in(fault, "at") = time_value(time_of_fault(fault).value_or(start) - start + std::min(start, earliest));
     faults.push_back(std::move(fault));
   }
   replace_faults(std::move(faults), scenario);
@@ -115,6 +134,12 @@ std::vector<SmallerPlay> smaller_plays(const Value& scenario) {
   std::vector<SmallerPlay> all;
   propose_last_episodes(scenario, all);
   propose_fewer_faults(scenario, all);
+  // Without its upgrade, a scenario would give --classpath to the old release.
+  const auto upgrades = [](const Value& one) {
+    return model::has_any(part_or_null(one, "faults").items,
+                          [](const Value& fault) { return fault.find(kUpgrade) != nullptr; });
+  };
+  std::erase_if(all, [&](const SmallerPlay& one) { return upgrades(one.scenario) != upgrades(scenario); });
   if (part_or_null(part_or_null(scenario, kOnKafka), "delayed_threads").boolean) {
     all.push_back({"without delayed threads", scenario});
     erase_member(member_in(all.back().scenario, kOnKafka), "delayed_threads");

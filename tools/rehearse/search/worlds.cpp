@@ -37,15 +37,20 @@ class WorldDraw {
     const std::int64_t replicas = chance(80) ? std::min<std::int64_t>(brokers, 3) : 2;
     const std::int64_t partitions = one_of({1, 2, 2, 3});
     member_in(cluster(), "brokers") = integer_value(brokers);
-    if (is_kraft_) add_controllers(brokers);
-    if (!is_kraft_) put(cluster(), R"("zookeeper_tick_ms": 1000)");  // a session lasts from 2 to 20 ticks
-    add_feature_levels();
+    add_metadata_store(brokers);
     Value& topic = member_in(member_in(cluster(), "topics"), "t");
     put(topic, fmt::format(R"("partitions": {}, "replicas": {})", partitions, replicas));
     member_in(member_in(topic, "config"), "min.insync.replicas") = integer_value(one_of({1, 2, 2}));
     if (chance(10)) put(member_in(topic, "config"), R"("unclean.leader.election.enable": true)");
     add_clients("t", replicas);
     if (chance(90)) add_racks(brokers);
+  }
+
+  void add_cluster_for_application() {
+    const std::int64_t brokers = one_of({3, 3, 3, 4});
+    member_in(cluster(), "brokers") = integer_value(brokers);
+    add_metadata_store(brokers);
+    put(cluster(), R"("topics": {"t": {"partitions": 3, "replicas": 3, "config": {"min.insync.replicas": 2}}})");
   }
 
   void add_clients(const std::string& topic, std::int64_t offsets_replicas) {
@@ -102,6 +107,12 @@ class WorldDraw {
              std::ranges::any_of(brokers, [&](const Member& one) { return one.value.find(member.key) != nullptr; });
     };
     if (std::ranges::none_of(object_of(members).members, is_named)) put(object, members);
+  }
+
+  void add_metadata_store(std::int64_t brokers) {
+    if (is_kraft_) add_controllers(brokers);
+    if (!is_kraft_) put(cluster(), R"("zookeeper_tick_ms": 1000)");  // a session lasts from 2 to 20 ticks
+    add_feature_levels();
   }
 
   void add_controllers(std::int64_t brokers) {
@@ -186,11 +197,20 @@ class WorldDraw {
 
 }  // namespace
 
-Value random_world(std::uint64_t seed, bool is_kraft, const std::string& version) {
+Value random_world(std::uint64_t seed, bool is_kraft, const std::string& version, bool is_for_application) {
   Value scenario = tree_of_json(
       fmt::format(R"({{"cluster": {{"mode": "{}", "version": "{}"}}}})", is_kraft ? "kraft" : "zookeeper", version));
-  WorldDraw(seed, is_kraft, version, scenario).add_cluster_and_clients();
+  WorldDraw draw(seed, is_kraft, version, scenario);
+  if (is_for_application) draw.add_cluster_for_application();
+  if (!is_for_application) draw.add_cluster_and_clients();
   return scenario;
+}
+
+void add_upgrade(const std::string& release, Value& scenario) {
+  member_in(scenario, "faults").kind = Value::Kind::array;
+  member_in(scenario, "faults")
+      .items.push_back(
+          tree_of_json(fmt::format(R"({{"at": "10s", "upgrade": "cluster", "to": {}}})", json_string(release))));
 }
 
 void add_random_clients(std::uint64_t seed, const sim::Plan& plan, Value& scenario) {

@@ -15,7 +15,11 @@ namespace scenarios {
 inline constexpr std::int64_t kWorldGenerator = 2;
 
 // Returns a scenario with servers, topics and clients, but without faults. The release must have that mode.
-Value random_world(std::uint64_t seed, bool is_kraft, const std::string& version);
+// A world for an application has no clients, keeps every acks=all record, and has room for three replicas.
+Value random_world(std::uint64_t seed, bool is_kraft, const std::string& version, bool is_for_application = false);
+
+// Adds the upgrade of the whole cluster, which begins when the clients have filled the logs.
+void add_upgrade(const std::string& release, Value& scenario);
 
 // Adds clients for the first topic of `plan`, which was read from `scenario`.
 void add_random_clients(std::uint64_t seed, const sim::Plan& plan, Value& scenario);

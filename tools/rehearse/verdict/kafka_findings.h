@@ -20,6 +20,12 @@ struct PlayDoubt {
   std::string what, cure;
 };
 
+// A line of the timeline about an upgrade or an application, for which the model has no words.
+struct PlayEvent {
+  sim::Time at;
+  std::string who, what;
+};
+
 struct KafkaFindings {
   // One for each invariant that a play of this mode can show. A broken one names the log file and its clock time.
   std::vector<sim::Check> invariants;
@@ -28,6 +34,7 @@ struct KafkaFindings {
   std::vector<sim::RecordedFault> faults;  // that struck, each at its first time
   bool writes_wait = false;                // at the end, a record had no answer
   bool reads_wait = false;                 // at the end, a consumer had not read the last record of a partition
+  std::vector<PlayEvent> story{};
 };
 
 // Knows the invariants of the model, and those that only a play checks.

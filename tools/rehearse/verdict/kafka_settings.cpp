@@ -41,8 +41,13 @@ KafkaSettings kafka_settings_of(sim::Plan plan, const Value& origin, const Value
   }
   plan.origins.ignored = written;
   plan.until = plan.until + kRecoveryMax;
-  for (const std::string& feature : sim::features_that_hide_records(plan))
-    settings.refusals.push_back("the checks of the records would be untrue with " + feature + "; remove the setting");
+  // The checks of an application's topics allow for these features.
+  const bool has_only_application =
+      plan.needs_application && plan.config.producers.empty() && plan.config.consumers.empty();
+  for (const std::string& feature : sim::features_that_hide_records(plan)) {
+    if (!has_only_application)
+      settings.refusals.push_back("the checks of the records would be untrue with " + feature + "; remove the setting");
+  }
   const Value* faults = origin.find("faults");
   if (faults == nullptr) return settings;
   for (const Value& fault : faults->items) refuse_alterations(fault, settings.refusals);

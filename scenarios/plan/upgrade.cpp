@@ -1,0 +1,73 @@
+#include "scenarios/plan/upgrade.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "scenarios/json/text_parts.h"
+#include "scenarios/plan/kafka_only.h"
+#include "scenarios/plan/release.h"
+
+namespace scenarios {
+namespace {
+
+void read_upgraded_servers(const Value& value, sim::Fault& fault, const FaultContext& context) {
+  if (value.is_string() && value.text == kWholeCluster) return;
+  const model::ClusterConfig& config = context.plan.config;
+  fault.who = read_targets(value, context.names, context.problems);
+  for (const sim::Target& target : fault.who) {
+    const bool is_node = target.form == sim::Target::Form::node;
+    if (is_node ? config.is_broker(target.node) || config.is_controller(target.node) : target.text != "application")
+      continue;
+    context.problems.error("bad-target", value,
+                           "an upgrade restarts brokers and controllers, and " + target.text + " is neither",
+                           R"(write "cluster"; ZooKeeper and the clients keep their release)");
+  }
+}
+
+void read_target_release(const Value& to, sim::Fault& fault, const FaultContext& context) {
+  if (!to.is_string() || !can_be_release(to.text)) {
+    return context.problems.error(to.is_string() ? "unknown-version" : "wrong-type", to,
+                                  describe(to) + " is not a release of Kafka",
+                                  R"(write a release such as "3.9" or "4.4.0", in quotes)");
+  }
+  fault.release = kafka_version_of(to.text);
+  const bool is_kraft = context.plan.config.is_kraft();
+  const std::optional<model::Release> release = model::release_of(fault.release);
+  if (!is_kraft && (!release || release >= model::release_of("4.0.0"))) {
+    context.problems.error("wrong-mode", to, fmt::format("Kafka {} has no ZooKeeper mode", fault.release),
+                           "upgrade to 3.9, or begin in KRaft mode; Fencepost does not play the migration to KRaft");
+  } else if (release && release < model::release_of(is_kraft ? "3.3.0" : "2.6.0")) {
+    context.problems.error("out-of-range", to,
+                           is_kraft ? "KRaft mode needs Kafka 3.3 or later" : "a play needs Kafka 2.6 or later");
+  }
+}
+
+}  // namespace
+
+bool can_be_release(const std::string& text) {
+  if (is_known_version(text)) return true;
+  std::vector<int> numbers;
+  for (std::size_t from = 0; from <= text.size();) {
+    const std::string part = text.substr(from, text.find('.', from) - from);
+    numbers.push_back(whole_number<int>(part).value_or(-1));
+    from += part.size() + 1;
+  }
+  const std::string newest = known_versions().back();
+  const std::vector<int> least{whole_number<int>(newest.substr(0, newest.find('.'))).value_or(0),
+                               whole_number<int>(newest.substr(newest.find('.') + 1)).value_or(0)};
+  return (numbers.size() == 2 || numbers.size() == 3) && std::ranges::count(numbers, -1) == 0 && numbers > least &&
+         numbers.front() <= least.front() + 1;
+}
+
+void read_upgrade(const Member& verb, const Value* to, sim::Fault& fault, const FaultContext& context) {
+  context.problems.error_at_key(kNeedsKafka, verb, "mixed versions are not modelled",
+                                "use run --on-kafka or test --on-kafka");
+  read_upgraded_servers(verb.value, fault, context);
+  if (to != nullptr) read_target_release(*to, fault, context);
+  std::string servers;
+  for (const sim::Target& target : fault.who) servers += (servers.empty() ? "" : ", ") + target.text;
+  fault.text = fmt::format("upgrade {} to {}", servers.empty() ? kWholeCluster : servers, fault.release);
+}
+
+}  // namespace scenarios

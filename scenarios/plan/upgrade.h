@@ -1,0 +1,25 @@
+// {"at": "10s", "upgrade": "cluster", "to": "4.4"} is a rolling upgrade, which only Kafka's own code can play.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "scenarios/plan/fault_actions.h"
+
+namespace scenarios {
+
+inline constexpr std::string_view kUpgrade = "upgrade", kWholeCluster = "cluster";
+
+// Always reports kNeedsKafka. `to` is null if that member is missing.
+void read_upgrade(const Member& verb, const Value* to, sim::Fault& fault, const FaultContext& context);
+
+// Whether the text is a release that the model knows, or looks like a later one.
+bool can_be_release(const std::string& text);
+
+// A default end of the run leaves this much time for an upgrade. ZooKeeper mode restarts each broker twice.
+constexpr model::Duration time_for_upgrade(std::int64_t brokers, std::int64_t controllers) {
+  return model::seconds(15) * (brokers + (controllers > brokers ? controllers : brokers));
+}
+
+}  // namespace scenarios
