@@ -11,6 +11,9 @@ checks invariants, and writes FOLDER/findings.json even if the play fails. A vir
 
 --log LOGGER=LEVEL  adds that logger's lines to the logs, and removes none
 --keep-disks        copies each server's data folder to FOLDER/disks/NODE, even if the play fails
+
+With --inspect, --client and --check name the user's Java programs, whose paths are relative to --client-folder. `check`
+then also prints "programs", which changes with their classes.
 """
 
 from __future__ import annotations
@@ -25,6 +28,8 @@ from collections.abc import Iterator
 from datetime import datetime, timezone
 from pathlib import Path
 
+from fencepost.rehearse.application.cluster_defaults import with_offsets_topic
+from fencepost.rehearse.application.command import parse_command
 from fencepost.rehearse.cluster.cluster import Cluster, hosts_of
 from fencepost.rehearse.cluster.settings import data_folder
 from fencepost.rehearse.errors import RehearsalError, WrongArgumentError
@@ -32,7 +37,6 @@ from fencepost.rehearse.faults.table import needs_mounts
 from fencepost.rehearse.inspection.inspection import Inspection
 from fencepost.rehearse.invariants.judge import Judge
 from fencepost.rehearse.machines import tools
-from fencepost.rehearse.machines.contract import Machine
 from fencepost.rehearse.machines.real import isolation
 from fencepost.rehearse.machines.real.machine import RealMachine
 from fencepost.rehearse.machines.virtual import launch
@@ -44,38 +48,37 @@ from fencepost.rehearse.progress import Progress
 from fencepost.rehearse.recordings.recording import make_recording, save_final_logs, text_of
 from fencepost.rehearse.refusals import refusals_of
 from fencepost.rehearse.releases import distribution
-from fencepost.rehearse.releases.distribution import Kafka
 from fencepost.rehearse.releases.log_levels import LogLevel, parse_log_level
-from fencepost.rehearse.releases.own_classes import replaced_classes
-from fencepost.rehearse.script import Script, Search, read_script
+from fencepost.rehearse.script import Script, Search
 from fencepost.rehearse.search.searched_play import SearchedPlay
-from fencepost.rehearse.workloads.application import play_application, with_offsets_topic
+from fencepost.rehearse.stage import Code, Stage, prepare_stage, read_played_script, releases_of
+from fencepost.rehearse.workloads.application import play_application
 
 _DELAYED_CODE = ["kafka.", "org.apache.kafka.", "org.apache.zookeeper.", "scala.", "Clients"]
 
 
-def _client_versions(script: Script) -> set[str]:
-    return {client.version for client in script.clients if client.version is not None}
+def _refusals_of_code(script: Script, code: Code) -> list[str]:
+    refusals = []
+    if script.needs_application and not code.commands:
+        refusals.append("\"application\": this scenario needs your program; add --client 'java ...'")
+    if code.home and script.upgrades:
+        release, target = distribution.from_home(code.home).release, script.upgrades[0].release
+        if not f"{release}.".startswith(f"{target}."):
+            refusals.append(f'"upgrade": --kafka-home must have the target, Kafka {target}, but has {release}')
+    return refusals
 
 
-def _releases(script: Script, home: Path | None, own_classes: list[Path]) -> dict[str | None, Kafka]:
-    servers = distribution.from_home(home) if home else distribution.from_maven(script.version)
-    servers = dataclasses.replace(servers, own_classes=tuple(own_classes))
-    if any(client.library == "librdkafka" for client in script.clients):
-        distribution.confluent_kafka_folder()
-    return {None: servers, **{version: distribution.from_maven(version) for version in _client_versions(script)}}
+def _check(paths: list[Path], code: Code, is_virtual: bool) -> int:
+    scripts = [read_played_script(path) for path in paths]
+    own_release = distribution.from_home(code.home).release if code.home else None
 
+    def refusals_for(script: Script, can_mount_disks: bool) -> list[str]:
+        release = script.version if script.upgrades else own_release or script.version
+        return [*refusals_of(script, release, can_mount_disks, is_virtual), *_refusals_of_code(script, code)]
 
-def _check(paths: list[Path], home: Path | None, is_virtual: bool) -> int:
-    scripts = [read_script(path) for path in paths]
-    own_release = distribution.from_home(home).release if home else None
-
-    def refusals(can_mount_disks: bool) -> list[list[str]]:
-        return [refusals_of(script, own_release or script.version, can_mount_disks, is_virtual) for script in scripts]
-
-    refused = refusals(can_mount_disks=True)
+    refused = [refusals_for(script, can_mount_disks=True) for script in scripts]
     playable = [script for script, sentences in zip(scripts, refused) if not sentences]
-    versions = {v for script in playable for v in [*_client_versions(script), *([] if home else [script.version])]}
+    versions = {version for script in playable for version in code.fetched_versions(script)}
     if playable and is_virtual:
         launch.require_tools(versions)
     elif playable:
@@ -83,50 +86,21 @@ def _check(paths: list[Path], home: Path | None, is_virtual: bool) -> int:
         if any(needs_mounts(script) for script in playable):
             needed.append("mkfs.ext4")
         tools.require_tools(needed)
-        refused = refusals(tools.can_mount_disks(tools.isolating_command()))
-    print(json.dumps({"refused": refused}))
+        can_mount_disks = tools.can_mount_disks(tools.isolating_command())
+        refused = [refusals_for(script, can_mount_disks) for script in scripts]
+    keys = [program.key() for script in playable[:1] for program in code.programs(script)]
+    print(json.dumps({"refused": refused, **({"programs": " ".join(keys)} if keys else {})}))
     return 0
 
 
-@dataclasses.dataclass(frozen=True)
-class _Stage:
-    """What every play needs before its machine starts."""
-
-    folder: Path
-    script: Script
-    releases: dict[str | None, Kafka]
-    replaced: dict[str, str]
-    progress: Progress
-
-    @property
-    def kafka(self) -> Kafka:
-        return self.releases[None]
-
-    @property
-    def logs(self) -> Path:
-        return self.folder / "logs"
-
-    def start_cluster(self, script: Script, machine: Machine, how: str = "") -> Cluster:
-        self.progress.say(f"starting Kafka {self.kafka.release}{how}: {' '.join(script.processes)}")
-        return Cluster(script, self.releases, machine, self.logs)
-
-
-def _prepare(folder: Path, home: Path | None, own_classes: list[Path]) -> _Stage:
-    script = read_script(folder / "script.json")
-    releases = _releases(script, home, own_classes)
-    stage = _Stage(folder, script, releases, replaced_classes(releases[None]), Progress(script.end))
-    stage.logs.mkdir()
-    return stage
-
-
-def _play(folder: Path, home: Path | None, own_classes: list[Path]) -> int:
-    _releases(read_script(folder / "script.json"), home, own_classes)  # Maven needs the machine's own network
-    options = ["--kafka-home", str(home)] if home else []
-    options += [f"--classpath={entry}" for entry in own_classes]
+def _play(folder: Path, code: Code) -> int:
+    releases_of(read_played_script(folder / "script.json"), code)  # Maven needs the machine's own network
+    options = ["--kafka-home", str(code.home)] if code.home else []
+    options += [f"--classpath={entry}" for entry in code.own_classes]
     return isolation.run_inside(tools.isolating_command(), ["play-inside", *options, str(folder)], folder)
 
 
-def _play_inside(stage: _Stage) -> None:
+def _play_inside(stage: Stage) -> None:
     script = stage.script
     real = RealMachine(script, hosts_of(script), stage.kafka, needs_mounts(script))
     cluster = stage.start_cluster(with_offsets_topic(script) if script.application else script, real)
@@ -140,7 +114,7 @@ def _play_inside(stage: _Stage) -> None:
 
 @contextlib.contextmanager
 def _launched(
-    stage: _Stage, jdk: Jdk, seed: int, inspects: bool, log_levels: list[LogLevel]
+    stage: Stage, jdk: Jdk, seed: int, inspects: bool, log_levels: list[LogLevel]
 ) -> Iterator[VirtualMachine]:
     script = stage.script
     # A rehearsal is compared with the model, whose power loss takes every unsynced write.
@@ -151,7 +125,7 @@ def _launched(
         yield virtual
 
 
-def _search(stage: _Stage, search: Search, seed: int) -> None:
+def _search(stage: Stage, search: Search, seed: int) -> None:
     play, has_machine = SearchedPlay(stage.script, search, seed), False
     try:
         with _launched(stage, find_jdk(installed_homes()), seed, True, []) as virtual:
@@ -165,7 +139,7 @@ def _search(stage: _Stage, search: Search, seed: int) -> None:
     (stage.folder / "searched.json").write_text(json.dumps(play.result()))
 
 
-def _play_virtual(stage: _Stage, seed: int, inspects: bool, log_levels: list[LogLevel], keeps_disks: bool) -> None:
+def _play_virtual(stage: Stage, seed: int, inspects: bool, log_levels: list[LogLevel], keeps_disks: bool) -> None:
     script, jdk = stage.script, find_jdk(installed_homes())
     with _launched(stage, jdk, seed, inspects, log_levels) as virtual:
         with _disks_kept(stage) if keeps_disks else contextlib.nullcontext():
@@ -176,7 +150,7 @@ def _play_virtual(stage: _Stage, seed: int, inspects: bool, log_levels: list[Log
 
 
 @contextlib.contextmanager
-def _disks_kept(stage: _Stage) -> Iterator[None]:
+def _disks_kept(stage: Stage) -> Iterator[None]:
     folders = {name: data_folder(name) for name in stage.script.processes}
     try:
         yield
@@ -204,7 +178,7 @@ def _boot(cluster: Cluster, progress: Progress) -> Player:
     return player
 
 
-def _record(stage: _Stage, play: Play) -> None:
+def _record(stage: Stage, play: Play) -> None:
     save_final_logs(stage.script, stage.logs)
     (stage.logs / "play.json").write_text(json.dumps(dataclasses.asdict(play)) + "\n")
     recording = make_recording(stage.script, stage.kafka.release, play, stage.logs)
@@ -218,21 +192,26 @@ def _call(arguments: argparse.Namespace) -> int:
     log_levels = [parse_log_level(text) for text in arguments.log]
     if (log_levels or arguments.keep_disks) and not arguments.virtual:
         raise WrongArgumentError("--log and --keep-disks need --virtual")
+    texts = {"--client": arguments.client, "--check": arguments.check}
+    commands = [parse_command(option, text) for option, text in texts.items() if text is not None]
+    code, folder = (
+        Code(arguments.kafka_home, arguments.classpath, commands, arguments.client_folder),
+        arguments.paths[0],
+    )
     if arguments.call == "check":
-        return _check(arguments.paths, arguments.kafka_home, arguments.virtual)
-    folder, home, own_classes = arguments.paths[0], arguments.kafka_home, arguments.classpath
+        return _check(arguments.paths, code, arguments.virtual)
     if arguments.virtual:
         isolation.interrupt_at_end_of_parent()
-        stage = _prepare(folder, home, own_classes)
+        stage = prepare_stage(folder, code)
         if stage.script.search:
             _search(stage, stage.script.search, arguments.seed)
         else:
             _play_virtual(stage, arguments.seed, arguments.inspect, log_levels, arguments.keep_disks)
     elif arguments.call == "play-inside":
         isolation.settle_inside(folder)
-        _play_inside(_prepare(folder, home, own_classes))
+        _play_inside(prepare_stage(folder, code))
     else:
-        return _play(folder, home, own_classes)
+        return _play(folder, code)
     return 0
 
 
@@ -246,6 +225,9 @@ def main() -> int:
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--kafka-home", type=lambda text: Path(text).absolute())
     parser.add_argument("--classpath", action="append", default=[], type=lambda text: Path(text).absolute())
+    parser.add_argument("--client", metavar="COMMAND")
+    parser.add_argument("--check", metavar="COMMAND")
+    parser.add_argument("--client-folder", type=Path, default=Path.cwd())
     parser.add_argument("paths", nargs="+", type=lambda text: Path(text).absolute())
     arguments = parser.parse_intermixed_args()
     tools.extend_path()

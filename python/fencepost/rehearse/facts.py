@@ -108,13 +108,22 @@ class VotersChanged(Fact):
 
 
 @dataclass(frozen=True)
-class MinIsrChanged(Fact):
-    """The quorum has committed a topic's min.insync.replicas. A recording leaves this out."""
+class ConfigChanged(Fact):
+    """A setting of a topic is committed. A recording leaves this out."""
 
-    kind = "min_isr_changed"
+    kind = "config_changed"
+    topic: str  # empty: a default of the brokers
+    key: str
+    value: str
+    offset: int = 0  # in the metadata log
+
+
+@dataclass(frozen=True)
+class TopicDeleted(Fact):
+    """A recording leaves this out. In ZooKeeper mode, the deletion has only been requested."""
+
+    kind = "topic_deleted"
     topic: str
-    value: int
-    offset: int
 
 
 @dataclass(frozen=True)

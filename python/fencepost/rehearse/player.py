@@ -14,7 +14,7 @@ from fencepost.rehearse.faults.agenda import LATE, Agenda, Effect
 from fencepost.rehearse.faults.table import Faults
 from fencepost.rehearse.faults.triggers import Trigger
 from fencepost.rehearse.progress import Progress
-from fencepost.rehearse.script import OFFSETS_TOPIC, Step
+from fencepost.rehearse.script import APPLICATION, OFFSETS_TOPIC, ZOOKEEPER, Step, split_partition
 
 _LEAD = 0.1  # lets the clients learn the time of 0 before it has come
 # An inspection looks after every write. Under a lasting load it looks twice per interval, which is in seconds.
@@ -74,7 +74,8 @@ class Player:
     def is_busy(self) -> bool:
         """Whether a fault awaits its end, a server shuts down, or the operator waits. Later steps do not count."""
         is_stopping = any(map(self._servers.is_stopping, self._script.processes))
-        return self.agenda.planned() > self.planned_steps or is_stopping or self.faults.operator.is_busy
+        is_operating = self.faults.operator.is_busy or self.faults.upgrades.is_busy
+        return self.agenda.planned() > self.planned_steps or is_stopping or is_operating
 
     def run(self) -> Play:
         """Returns when the scenario has ended and all processes are killed."""
@@ -83,6 +84,8 @@ class Player:
     def play_steps(self, ends_early: Callable[[], bool]) -> float:
         """Returns the time at which the play has ended. The cluster still runs."""
         self._cluster.clients.begin(self.zero)
+        if self._cluster.application is not None:
+            self._cluster.application.begin(self.agenda)
         if self._script.delays_threads:
             self._cluster.machine.delay_threads()
         for step in self._script.steps:
@@ -140,6 +143,9 @@ class Player:
                 return
             isr = " ".join(map(name_of, fact.isr)) or "empty"
             self._progress.event(t, f"  {fact.partition}: leader {name_of(fact.leader)}, isr {isr}")
+            if split_partition(fact.partition)[0] not in {each.name for each in self._script.topics}:
+                writer = self._state.controller if self._script.is_kraft else ZOOKEEPER
+                self.agenda.tell(writer or "", f"{fact.partition} leader {name_of(fact.leader)} · isr {isr}", t)
         elif t >= 0 and isinstance(fact, (ControllerElected, LeaderChange)):
             controller = fact.leader if isinstance(fact, LeaderChange) else fact.broker
             self._progress.event(t, f"  {name_of(controller)} is the controller")
@@ -147,8 +153,13 @@ class Player:
     def _apply(self, step: Step) -> None:
         self.planned_steps -= 1
         at_ms, controller = round(self.agenda.now() * 1000), self._state.controller
-        if (effect := self.faults.apply(step)) is not None:
-            self._strikes.setdefault(id(step), []).append(Strike(at_ms, controller, effect))
+        if (effect := self.faults.apply(step)) is None:
+            return
+        self._strikes.setdefault(id(step), []).append(Strike(at_ms, controller, effect))
+        if self._script.needs_application and [APPLICATION] in (effect.who[-1:], effect.sources, effect.to):
+            self.agenda.tell("FAULT", step.text)
+        if self._cluster.application is not None and step.do not in ("start", "resume", "heal"):
+            self._cluster.application.note_fault(step.text)
 
     def finish(self, until: float) -> Play:
         """Kills the servers and the scenario's clients."""

@@ -8,14 +8,16 @@ from collections.abc import Iterator
 
 from fencepost.rehearse.faults.table import KINDS
 from fencepost.rehearse.faults.triggers import OBSERVABLE_FACTS, UNOBSERVABLE_STATES
+from fencepost.rehearse.invariants import outcomes
 from fencepost.rehearse.invariants.judge import names_for
 from fencepost.rehearse.machines.real.delay_line import TUN
 from fencepost.rehearse.releases.distribution import numbers_of
-from fencepost.rehearse.script import ZOOKEEPER, Script, Step, Target
+from fencepost.rehearse.script import APPLICATION, OFFSETS_TOPIC, ZOOKEEPER, Script, Step, Target
 
 OLDEST_SERVER = (2, 6)  # older brokers do not log when they become followers
 OLDEST_CLIENT = (2, 0)  # Clients.java calls poll(Duration)
 _FIRST_KRAFT, _FIRST_DYNAMIC_QUORUM, _FIRST_WITHOUT_ZOOKEEPER = (3, 3), (3, 9), (4, 0)
+_OF_APPLICATION = ("crash", "stop", "start", "pause", "resume")
 
 
 def _of_release(script: Script, release: str) -> Iterator[str]:
@@ -36,7 +38,8 @@ def _of_release(script: Script, release: str) -> Iterator[str]:
 def _of_cluster(script: Script) -> Iterator[str]:
     configs = [each.config for each in script.servers] + [each.config for each in script.topics]
     configs += [each.config for each in script.producers]
-    if not script.application and any(
+    has_only_application = script.application or (script.needs_application and not script.clients)
+    if not has_only_application and any(
         config.get("compression.type", config.get("compression.codec", "none"))
         not in ("none", "producer", "uncompressed")
         for config in configs
@@ -83,17 +86,32 @@ def _of_overlaps(script: Script, step: Step) -> Iterator[str]:
             yield f'"{step.do}": a rehearsal cannot end this fault while another fault keeps {target.node} down'
 
 
+def _of_coordinators(script: Script, step: Step) -> Iterator[str]:
+    counts = {
+        "coordinator": [len(topic.assignment) for topic in script.topics if topic.name == OFFSETS_TOPIC],
+        "transaction_coordinator": [
+            int(s.config.get("transaction.state.log.num.partitions", 1)) for s in script.servers
+        ],
+    }
+    for target in (*step.who, *step.sources, *step.to):
+        if not target.key and max(counts.get(target.role or "", []), default=1) > 1:
+            yield f'"{step.do}": this cluster has several coordinators, so write {target.role}(ID)'
+
+
 def _of_step(script: Script, step: Step) -> Iterator[str]:
     named = {target.node for target in step.who}
     if step.do not in KINDS:
         yield f'"{step.do}": a rehearsal cannot play this fault'
         return
-    if named & {client.name for client in (script.producers if KINDS[step.do].hits_consumers else script.clients)}:
+    if script.needs_application and APPLICATION in named and step.do not in _OF_APPLICATION:
+        yield f'"{step.do}": the application can only crash, stop, start, pause, resume, or lose its links'
+    elif named & {client.name for client in (script.producers if KINDS[step.do].hits_consumers else script.clients)}:
         yield f'"{step.do}": a rehearsal can cut clients off, and can crash, pause and start only consumers'
     elif step.do == "wipe" and ZOOKEEPER in named:
         yield '"wipe": the recording is made from the disk of ZooKeeper, so that disk cannot be replaced'
     if step.at_ms is not None and step.at_ms < 0:
         yield f'"at": a rehearsal cannot play a fault before 0, during the boot ({step.text})'
+    yield from _of_coordinators(script, step)
     yield from _of_trigger(step)
     yield from _of_overlaps(script, step)
 
@@ -120,7 +138,7 @@ def _of_virtual_machine(script: Script) -> Iterator[str]:
 def _of_search(script: Script) -> Iterator[str]:
     if script.search is None:
         return
-    goal, names = script.search.goal, names_for(script.is_kraft)
+    goal, names = script.search.goal, [*names_for(script.is_kraft), *outcomes.names_in(script)]
     if goal and goal not in names:
         hint = "".join(f'; did you mean "{name}"?' for name in difflib.get_close_matches(goal, names, 1, 0.8))
         yield f"--breaks: these plays check no invariant {goal}{hint or '; docs/guide/rehearse.md has a list'}"

@@ -8,6 +8,7 @@ from __future__ import annotations
 import json
 import math
 from dataclasses import dataclass, field
+from functools import cached_property
 from pathlib import Path
 from typing import Any
 
@@ -15,7 +16,9 @@ from fencepost.rehearse.errors import UnavailableError
 
 FORMAT = 1
 OFFSETS_TOPIC = "__consumer_offsets"
+TRANSACTIONS_TOPIC = "__transaction_state"
 ZOOKEEPER = "zk"
+APPLICATION = "application"  # the program of --client on the virtual clock
 
 
 @dataclass(frozen=True)
@@ -84,9 +87,10 @@ class Target:
     """A node by name, or the nodes that have a role when the step is played."""
 
     node: str | None = None
-    role: str | None = None  # controller, leader, follower, isr or replica
+    role: str | None = None  # controller, leader, follower, isr, replica, coordinator or transaction_coordinator
     partition: str = ""
     rank: int = 0
+    key: str = ""  # the group or the transactional.id of a coordinator; empty: there is only one coordinator
 
 
 @dataclass(frozen=True)
@@ -134,6 +138,7 @@ class Step:
     replicas: list[int] = field(default_factory=list)
     topic: str = ""
     config: dict[str, str] = field(default_factory=dict)
+    release: str = ""  # of an upgrade; without `who`, the upgrade is of the whole cluster
 
 
 @dataclass(frozen=True)
@@ -148,7 +153,7 @@ class Latency:
 
 @dataclass(frozen=True)
 class Application:
-    """The user's own client program."""
+    """The user's own client program, with real processes."""
 
     command: str  # for the shell
     folder: str  # its working directory
@@ -189,7 +194,24 @@ class Script:
 
     @property
     def checks_each_recovery(self) -> bool:
-        return bool(self.on_kafka.get("check_each_recovery"))
+        return bool(self.on_kafka.get("check_each_recovery") or self.upgrades)
+
+    @cached_property
+    def upgrades(self) -> list[Step]:
+        """In the order of their times."""
+        steps = (step for step in self.steps if step.do == "upgrade")
+        return sorted(steps, key=lambda step: math.inf if step.at_ms is None else step.at_ms)
+
+    @property
+    def needs_application(self) -> bool:
+        """Only the command line names that program."""
+        return bool(self.on_kafka.get("application"))
+
+    @property
+    def own_topics(self) -> list[Topic]:
+        """Without the topic of the groups, if the player has added that for an application."""
+        written = self.scenario.get("cluster", {}).get("topics", {})
+        return [each for each in self.topics if not self.needs_application or each.name in written]
 
     @property
     def delays_threads(self) -> bool:

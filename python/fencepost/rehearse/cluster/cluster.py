@@ -7,6 +7,7 @@ from collections.abc import Callable, Mapping
 from functools import partial
 from pathlib import Path
 
+from fencepost.rehearse.application.processes import CHECK, Application
 from fencepost.rehearse.cluster import wire
 from fencepost.rehearse.cluster.error_names import error_name
 from fencepost.rehearse.cluster.observer import Observer
@@ -16,7 +17,7 @@ from fencepost.rehearse.errors import RehearsalError
 from fencepost.rehearse.facts import LeaderChange
 from fencepost.rehearse.machines.contract import Machine
 from fencepost.rehearse.releases.distribution import Kafka
-from fencepost.rehearse.script import ZOOKEEPER, Latency, Script, Topic
+from fencepost.rehearse.script import APPLICATION, ZOOKEEPER, Latency, Script, Topic
 from fencepost.rehearse.workloads.clients import Clients, hosts_of_clients
 
 APPLICATION_HOST = "(application)"  # the parentheses keep it apart from the nodes of a scenario
@@ -30,12 +31,13 @@ _WARM_UP = 1
 
 def _hosts_of_nodes(script: Script) -> dict[str, str]:
     application = {APPLICATION_HOST: APPLICATION_HOST} if script.application else {}
+    application |= {APPLICATION: APPLICATION} if script.needs_application else {}
     return {**{name: name for name in script.processes}, **hosts_of_clients(script), **application}
 
 
 def hosts_of(script: Script) -> list[str]:
     """The hosts that the machine must provide."""
-    return list(dict.fromkeys(_hosts_of_nodes(script).values()))
+    return [*dict.fromkeys(_hosts_of_nodes(script).values()), *([CHECK] if script.needs_application else [])]
 
 
 class Cluster:
@@ -51,6 +53,9 @@ class Cluster:
         self.servers = Servers(script, releases[None], machine, logs)
         self.observer = Observer(script, self.servers, machine, logs)
         self.state = self.observer.state
+        # The caller provides these two, if the script needs them.
+        self.application: Application | None = None
+        self.targets: Mapping[str, Kafka] = {}  # by the release that an upgrade names
 
     def set_delays(self, of_faults: list[Latency]) -> None:
         """They add to the latencies of the script."""

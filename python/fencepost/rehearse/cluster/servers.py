@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import shutil
 import signal
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -39,7 +39,9 @@ class Exit:
 
 class Servers:
     def __init__(self, script: Script, kafka: Kafka, machine: Machine, logs: Path) -> None:
-        self._script, self._kafka, self._machine, self._logs = script, kafka, machine, logs
+        self._script, self._machine, self._logs = script, machine, logs
+        self.releases = dict.fromkeys(script.processes, kafka)  # with which each server starts next
+        self.changes: dict[str, Mapping[str, str]] = {}  # of its settings
         self._network = machine.network
         self._processes: dict[str, _Process] = {}
         self._killed: dict[str, Process] = {}
@@ -49,11 +51,19 @@ class Servers:
             Path(name).mkdir()
         self.disks = machine.mount(script.processes)
         for server in script.servers:
-            settings = server_settings(script, server, machine.network.addresses)
-            Path(f"{server.name}.properties").write_text(properties_text(settings))
+            self.install(server.name, kafka, {})
             self._prepare_disk(server.name, is_first_disk=True)
         if not script.is_kraft:
             Path(f"{ZOOKEEPER}.properties").write_text(properties_text(zookeeper_settings(script)))
+
+    def install(self, name: str, kafka: Kafka, changes: Mapping[str, str]) -> None:
+        """The server's next process has this release, and the scenario's settings with these changes."""
+        settings = server_settings(self._script, self._script.server(name), self._network.addresses)
+        Path(f"{name}.properties").write_text(properties_text({**settings, **changes}))
+        self.releases[name], self.changes[name] = kafka, changes
+
+    def has_run(self, name: str) -> bool:
+        return name in self._has_run
 
     def is_running(self, name: str) -> bool:
         return name in self._processes
@@ -99,7 +109,7 @@ class Servers:
             self._has_run.add(name)
             main = "org.apache.zookeeper.server.ZooKeeperServerMain" if name == ZOOKEEPER else "kafka.Kafka"
             log = self._logs / f"{name}.log"
-            handle = self._machine.start_java(name, self._kafka, main, [f"./{name}.properties"], log)
+            handle = self._machine.start_java(name, self.releases[name], main, [f"./{name}.properties"], log)
             self._processes[name] = _Process(handle)
         return started
 

@@ -10,6 +10,7 @@ from fencepost.rehearse.script import OFFSETS_TOPIC, ZOOKEEPER, Script, Server
 BROKER_PORT, CONTROLLER_PORT, ZOOKEEPER_PORT = 9092, 9093, 2181
 CONTROLLER_LISTENER = "CONTROLLER"
 METADATA_VERSION = "metadata.version"  # is stored when a disk is formatted, so no configuration file has it
+PROTOCOL_VERSION = "inter.broker.protocol.version"
 
 # Keeps a small machine quiet. None of these settings affects replication, and a scenario may override them.
 _SMALL = {
@@ -24,6 +25,10 @@ _FOREIGN = {"log.dir", "metadata.log.dir", "advertised.listeners", "control.plan
 
 def data_folder(name: str) -> Path:
     return Path(name, "data")
+
+
+def bootstrap_servers(script: Script, addresses: Mapping[str, str]) -> str:
+    return ",".join(f"{addresses[each.name]}:{BROKER_PORT}" for each in script.servers if each.is_broker)
 
 
 def zookeeper_settings(script: Script) -> dict[str, object]:
@@ -60,8 +65,9 @@ def server_settings(script: Script, server: Server, addresses: Mapping[str, str]
         **{key: value for key, value in server.config.items() if key not in _FOREIGN and key != METADATA_VERSION},
         "listeners": ",".join(listeners),
         "log.dirs": data_folder(server.name),
-        "auto.create.topics.enable": "false",  # the model creates no topic that the scenario does not list
     }
+    if not script.needs_application:
+        settings["auto.create.topics.enable"] = "false"  # the model creates no topic that the scenario does not list
     for topic in script.topics:
         if topic.name == OFFSETS_TOPIC:  # a coordinator counts the partitions before the topic exists
             settings["offsets.topic.num.partitions"] = len(topic.assignment)

@@ -22,9 +22,14 @@ from fencepost.rehearse.facts import (
     QuorumRole,
     Role,
     Started,
+    TopicCreated,
+    TopicDeleted,
 )
+from fencepost.rehearse.kafka_files.offsets_topic import partition_of_key
 from fencepost.rehearse.kafka_files.record_batches import LogTail
-from fencepost.rehearse.script import Script, Target
+from fencepost.rehearse.script import OFFSETS_TOPIC, TRANSACTIONS_TOPIC, Script, Target, split_partition
+
+COORDINATED_TOPICS = {"coordinator": OFFSETS_TOPIC, "transaction_coordinator": TRANSACTIONS_TOPIC}  # by role
 
 
 @dataclass(frozen=True)
@@ -78,6 +83,14 @@ class State:
         elif isinstance(fact, PartitionState):
             leader = None if fact.leader < 0 else name_of(fact.leader)
             self.partitions[fact.partition] = Partition(leader, self._names(fact.isr))
+            if fact.replicas is not None:
+                self.assignments.setdefault(fact.partition, self._names(fact.replicas))
+        elif isinstance(fact, TopicCreated):
+            for number, replicas in (fact.assignment or {}).items():
+                self.assignments[f"{fact.topic}-{number}"] = self._names(replicas)
+        elif isinstance(fact, TopicDeleted):
+            for partition in self._partitions_of(fact.topic):
+                del self.partitions[partition]
         elif isinstance(fact, AssignmentChanged):
             self.assignments[fact.partition] = self._names(fact.replicas)
         elif isinstance(fact, (ControllerElected, ControllerVacated)):
@@ -86,6 +99,9 @@ class State:
             self.registered.discard(name_of(fact.broker))
         elif isinstance(fact, BrokerRegistered) or (isinstance(fact, BrokerChanged) and fact.fenced is not None):
             (self.registered.discard if fact.fenced else self.registered.add)(name_of(fact.broker))
+
+    def _partitions_of(self, topic: str) -> list[str]:
+        return [name for name in self.partitions if split_partition(name)[0] == topic]
 
     def _apply_belief(self, fact: NodeFact) -> None:
         if isinstance(fact, Started):
@@ -109,6 +125,11 @@ class State:
 
     def _nodes_of(self, target: Target) -> list[str | None]:
         partition = self.partitions.get(target.partition, Partition(None, []))
+        replicas = self.assignments.get(target.partition, [])
+        if target.role in COORDINATED_TOPICS:
+            topic = COORDINATED_TOPICS[target.role]
+            own = partition_of_key(topic, max(len(self._partitions_of(topic)), 1), target.key)
+            return self._nodes_of(Target(role="leader", partition=own))
         if target.role == "controller":
             return [self.controller]
         if target.role == "leader":
@@ -116,11 +137,11 @@ class State:
         if target.role == "follower":
             return [next((name for name in partition.isr if name != partition.leader), None)]
         if target.role == "followers":
-            return [name for name in self.assignments[target.partition] if name != partition.leader]
+            return [name for name in replicas if name != partition.leader]
         if target.role == "isr":
             return [*partition.isr]
         if target.role == "replica":
-            return [*self.assignments[target.partition][target.rank : target.rank + 1]]
+            return [*replicas[target.rank : target.rank + 1]]
         return [target.node]
 
     def resolve(self, targets: list[Target]) -> list[str]:

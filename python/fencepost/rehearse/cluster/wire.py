@@ -8,7 +8,7 @@ The layouts are those of Kafka's protocol guide, in versions that Kafka 2.6 to 4
 from __future__ import annotations
 
 import uuid
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing
 
 from fencepost.rehearse.cluster.settings import CONTROLLER_LISTENER, CONTROLLER_PORT
@@ -24,7 +24,7 @@ NOT_LEADER_OR_FOLLOWER, NOT_CONTROLLER = 6, 41
 
 _TIMEOUT_MS = 60_000  # the admin client's default.api.timeout.ms
 _CREATE_TOPICS, _ELECT_LEADERS, _ALTER_CONFIGS, _REASSIGN, _ADD_VOTER, _REMOVE_VOTER = 19, 43, 44, 45, 80, 81
-_METADATA, _OFFSET_FETCH, _BROKER_HEARTBEAT = 3, 9, 63
+_METADATA, _OFFSET_FETCH, _API_VERSIONS, _UPDATE_FEATURES, _BROKER_HEARTBEAT = 3, 9, 18, 57, 63
 _TOPIC_RESOURCE, _SET = 2, 0
 _CLOSE_SESSION = -11  # of ZooKeeper
 _NO_TAGS = b"\0"
@@ -70,12 +70,19 @@ def _exchange(connection: Connection, message: bytes) -> Reader:
     return _receive(connection, _receive(connection, 4).integer(4))
 
 
+def _request(server: Connect, key: int, version: int, rest: bytes) -> Reader:
+    """`rest` follows the client id. Returns the response after its correlation id."""
+    with closing(server(_TIMEOUT_MS / 1000)) as connection:
+        response = _exchange(connection, _int(key, 2) + _int(version, 2) + _int(1) + _text("fencepost") + rest)
+    response.take(4)
+    return response
+
+
 def _call(server: Connect, key: int, version: int, body: bytes, is_flexible: bool = False) -> Reader:
     """Returns the response after its header and throttle_time_ms."""
     tags = _NO_TAGS if is_flexible else b""
-    with closing(server(_TIMEOUT_MS / 1000)) as connection:
-        response = _exchange(connection, _int(key, 2) + _int(version, 2) + _int(1) + _text("fencepost") + tags + body)
-    response.take(4 + len(tags) + 4)
+    response = _request(server, key, version, tags + body)
+    response.take(len(tags) + 4)
     return response
 
 
@@ -170,6 +177,41 @@ def add_voter(server: Connect, node_id: int, directory_id: uuid.UUID, host: str)
 def remove_voter(server: Connect, node_id: int, directory_id: uuid.UUID) -> int:
     body = _compact_text(CLUSTER_ID) + _int(node_id) + directory_id.bytes + _NO_TAGS
     return _call(server, _REMOVE_VOTER, 0, body, is_flexible=True).integer(2)
+
+
+def feature_levels(server: Connect) -> tuple[dict[str, int], dict[str, int]]:
+    """Returns the highest level that the server supports of each feature, and the levels that are in force."""
+    rest = _NO_TAGS + _compact_text("fencepost") + _compact_text("1") + _NO_TAGS
+    for version in (4, 3):  # only version 4, of Kafka 3.9, lists the features whose lowest level is 0
+        response = _request(server, _API_VERSIONS, version, rest)
+        if response.integer(2) == 0:
+            break
+    for _ in range(response.compact_count()):
+        response.take(6)
+        response.tagged_fields()
+    response.take(4)
+    tags = response.tagged_fields()
+
+    def highest_levels(tag: int) -> Iterator[tuple[str, int]]:
+        for _ in range(tags[tag].compact_count() if tag in tags else 0):
+            yield tags[tag].compact_text(), max(tags[tag].integer(2), tags[tag].integer(2))
+            tags[tag].tagged_fields()
+
+    return dict(highest_levels(0)), dict(highest_levels(2))
+
+
+def raise_features(server: Connect, levels: Mapping[str, int]) -> tuple[int, str]:
+    """Returns the first error code, and Kafka's message."""
+    upgrade = _int(1, 1)
+    rows = b"".join(_compact_text(name) + _int(level, 2) + upgrade + _NO_TAGS for name, level in levels.items())
+    body = _int(_TIMEOUT_MS) + _compact(len(levels)) + rows + _int(False, 1) + _NO_TAGS
+    response = _call(server, _UPDATE_FEATURES, 1, body, is_flexible=True)
+    errors = [(response.integer(2), response.compact_text())]
+    for _ in range(response.compact_count()):
+        response.compact_text()
+        errors.append((response.integer(2), response.compact_text()))
+        response.tagged_fields()
+    return next((each for each in errors if each[0] != 0), errors[0])
 
 
 def delete_controller_znode(zookeeper: Connect) -> int:

@@ -45,6 +45,7 @@ class Agenda:
         self.zero, self._latest = zero, latest
         self.rows: list[Row] = []  # of a recording's "faults"
         self.deviations: list[Deviation] = []
+        self.story: list[Row] = []  # lines of the timeline that the recording cannot give
         self.performed = 0  # planned actions
         self._clock, self._progress = clock, progress
         self._heap: list[tuple[float, int, str, Action]] = []
@@ -80,6 +81,9 @@ class Agenda:
         """Returns the stored row, to which the end of the fault can still be added."""
         self.rows.append({"t": max(round(t, 3), 0), **row})
         return self.rows[-1]
+
+    def tell(self, who: str, what: str, t: float | None = None) -> None:
+        self.story.append({"at_ms": round((self.now() if t is None else t) * 1000), "who": who, "what": what})
 
     def end_of(self, for_ms: int) -> float | None:
         """The member "until" of a fault that begins now. None: the fault outlasts the play."""

@@ -7,7 +7,9 @@ from functools import partial
 from fencepost.rehearse.cluster.cluster import Cluster
 from fencepost.rehearse.faults.agenda import Agenda, Effect
 from fencepost.rehearse.faults.holds import KILLING, Hold, Holds
-from fencepost.rehearse.script import Step
+from fencepost.rehearse.script import APPLICATION, ZOOKEEPER, Step
+
+_RESTART_OF_APPLICATION = 1.0  # seconds after a crash or a stop without "for", as under `serve`
 
 
 class ProcessFaults:
@@ -21,13 +23,21 @@ class ProcessFaults:
         t, who = self._agenda.now(), self._cluster.state.resolve(step.who)
         hit = self._inject(step.do, who)
         held = [name for name in who if step.do != "pause" or name in hit or self._servers.is_running(name)]
-        hold = Hold(step.do, held, hit)
-        self.holds.add(hold, has_end=step.for_ms is not None)
-        if step.for_ms is not None:
-            end = t + step.for_ms / 1000
-            self._agenda.plan(end, "", partial(self._release, hold, end))
+        if step.for_ms is None and step.do != "pause" and APPLICATION in held:
+            held.remove(APPLICATION)
+            self._hold(Hold(step.do, [APPLICATION], hit), t + _RESTART_OF_APPLICATION)
+        self._hold(Hold(step.do, held, hit), None if step.for_ms is None else t + step.for_ms / 1000)
         affected = _affected(step.do, who, hit)
         return Effect(affected) if affected else None
+
+    def _hold(self, hold: Hold, end: float | None) -> None:
+        self.holds.add(hold, has_end=end is not None)
+        if end is not None:
+            self._agenda.plan(end, "", partial(self._release, hold, end))
+
+    def stop_nodes(self, who: list[str]) -> None:
+        """Nothing keeps the nodes down afterwards."""
+        self._inject("stop", who)
 
     def resume(self, step: Step) -> Effect | None:
         hit = self._inject("resume", self._cluster.state.resolve(step.who))
@@ -66,13 +76,29 @@ class ProcessFaults:
         """`what` names a method of Servers. Returns the nodes whose processes have changed."""
         t, servers = self._agenda.now(), self._cluster.script.processes
         hit: list[str] = getattr(self._servers, what)([name for name in who if name in servers])
-        hit += self._cluster.clients.inject(what, [name for name in who if name not in servers])
+        others = [name for name in who if name not in servers]
+        if self._cluster.application is not None and APPLICATION in others:
+            others.remove(APPLICATION)
+            hit += [APPLICATION] if self._cluster.application.inject(what) else []
+        hit += self._cluster.clients.inject(what, others)
         self.holds.note(what, hit)
         for name in hit if what in KILLING else []:  # the fault that ends a shutdown decides when the process returns
             self._starts_after_stop.pop(name, None)
-        if affected := _affected(what, who, hit):
+        affected = _affected(what, who, hit)
+        if what == "start" and self._cluster.script.upgrades:
+            self._note_releases(affected, t)
+        elif affected:
             self._agenda.note({"what": what, "who": affected}, t)
         return hit
+
+    def _note_releases(self, started: list[str], t: float) -> None:
+        for name in started:
+            kafka = self._servers.releases.get(name) if name != ZOOKEEPER else None
+            self._agenda.note({"what": "start", "who": [name], **({"version": kafka.release} if kafka else {})}, t)
+            if kafka:
+                details = [f"{key}={value}" for key, value in self._servers.changes[name].items()]
+                details += ["your classes"] if kafka.own_classes else []
+                self._agenda.tell(name, " · ".join([f"runs Kafka {kafka.release}", *details]))
 
 
 def _affected(what: str, who: list[str], hit: list[str]) -> list[str]:

@@ -15,6 +15,7 @@ from fencepost.rehearse.faults.disks import DiskFaults
 from fencepost.rehearse.faults.links import LinkFaults
 from fencepost.rehearse.faults.operator_requests import Operator
 from fencepost.rehearse.faults.processes import ProcessFaults
+from fencepost.rehearse.faults.upgrades import Upgrades
 from fencepost.rehearse.script import Script, Step
 
 
@@ -26,6 +27,7 @@ class Faults:
         self.disks = DiskFaults(cluster, agenda, self.processes)
         self.links = LinkFaults(cluster, agenda)
         self.operator = Operator(cluster, agenda)
+        self.upgrades = Upgrades(cluster, agenda, self.processes)
 
     def apply(self, step: Step) -> Effect | None:
         return KINDS[step.do].handler(self)(step)
@@ -78,6 +80,7 @@ KINDS: Mapping[str, Kind] = {
     "remove_voter": Kind("remove a voter", lambda faults: faults.operator.remove_voter),
     "move_controller": Kind("move the controller", lambda faults: faults.operator.move_controller),
     "expire_session": Kind("end a ZooKeeper session", lambda faults: faults.operator.expire_session),
+    "upgrade": Kind("upgrade a server", lambda faults: faults.upgrades.upgrade, is_only_virtual=True),
 }
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 import json
 import os
 import re
@@ -12,6 +13,7 @@ from pathlib import Path
 from fencepost.rehearse.cluster.settings import data_folder
 from fencepost.rehearse.facts import Fact
 from fencepost.rehearse.invariants.looks import (
+    OF_APPLICATION,
     Checkpoint,
     ElectionRecord,
     LogChanged,
@@ -27,9 +29,12 @@ from fencepost.rehearse.script import OFFSETS_TOPIC, Script
 _SNAPSHOT = re.compile(r"(\d{20})-(\d{10})\.checkpoint")
 
 
-def entries_of(log: str, batch: Batch) -> list[StoredRecord]:
+def entries_of(log: str, batch: Batch, is_of_application: bool = False) -> list[StoredRecord]:
     """The offset, epoch and content of each record. The content is "PRODUCER:VALUE", or else a checksum."""
-    if is_offsets_log(log):  # a coordinator may compress its records, and may write the same record again
+    if is_of_application:
+        offsets = range(batch.base_offset, batch.end_offset)
+        contents = [(offset, f"{OF_APPLICATION}{log}:{offset}:{batch.checksum:x}") for offset in offsets]
+    elif is_offsets_log(log):  # a coordinator may compress its records, and may write the same record again
         contents = [
             (offset, f"{offset}:{zlib.crc32(batch.data):x}") for offset in range(batch.base_offset, batch.end_offset)
         ]
@@ -68,8 +73,9 @@ class _Segment:
 
 
 class _Log:
-    def __init__(self, node: str, name: str) -> None:
+    def __init__(self, node: str, name: str, is_of_application: bool = False) -> None:
         self._node, self._name, self._folder = node, name, str(data_folder(node) / name)
+        self._is_of_application, self._is_new = is_of_application, True
         self._segments: dict[str, _Segment] = {}
         self._start = 0
         self._snapshot: tuple[int, int] | None = None
@@ -81,8 +87,9 @@ class _Log:
             return []
 
     def changes(self, changed_paths: set[str] | None) -> Iterator[Fact]:
-        if changed_paths is not None and self._folder not in changed_paths:
+        if changed_paths is not None and self._folder not in changed_paths and not self._is_new:
             return
+        self._is_new = False
         names = self._files()
         files = [name for name in names if name.endswith(".log")]
         snapshots = [(int(found[1]), int(found[2])) for found in map(_SNAPSHOT.fullmatch, names) if found]
@@ -103,7 +110,7 @@ class _Log:
         if removed or appended or (start, snapshot) != (self._start, self._snapshot):
             self._start, self._snapshot = start, snapshot
             offsets = sorted(offset for each in removed for offset in range(each.base_offset, each.end_offset))
-            entries = [entry for batch in appended for entry in entries_of(self._name, batch)]
+            entries = [entry for batch in appended for entry in entries_of(self._name, batch, self._is_of_application)]
             yield LogChanged(self._node, self._name, start, offsets, entries, snapshot)
         yield from self._control_records(appended if self._name == METADATA_LOG else [])
 
@@ -139,15 +146,23 @@ class DiskWatch:
     def __init__(self, script: Script) -> None:
         brokers = [server.name for server in script.servers if server.is_broker]
         members = [server.name for server in script.servers if script.is_kraft]
-        written = {producer.topic for producer in script.producers} - {OFFSETS_TOPIC}
+        clients = script.clients if script.needs_application else script.producers
+        written = {client.topic for client in clients} - {OFFSETS_TOPIC}
         topics = [topic for topic in script.topics if topic.name in written]
         partitions = [f"{topic.name}-{number}" for topic in topics for number in range(len(topic.assignment))]
         groups = (each.config["group.id"] for each in script.consumers if each.subscribes)
         partitions += sorted({partition_of_group(script, group) for group in groups})
         self._logs = [_Log(node, METADATA_LOG) for node in members]
         self._logs += [_Log(node, partition) for node in brokers for partition in partitions]
+        self._brokers = brokers
+        self._of_application: dict[str, list[_Log]] = {}  # by partition
         self._elections = {node: _SmallFile(data_folder(node) / METADATA_LOG / "quorum-state") for node in members}
         self._checkpoints = {node: _SmallFile(data_folder(node) / "replication-offset-checkpoint") for node in brokers}
+
+    def watch_only(self, partitions: Iterable[str]) -> None:
+        """Names the application's partitions."""
+        known = self._of_application
+        self._of_application = {p: known.get(p) or [_Log(node, p, True) for node in self._brokers] for p in partitions}
 
     def changes(self, changed_paths: set[str] | None) -> Iterator[Fact]:
         """None: any file may have changed."""
@@ -155,7 +170,7 @@ class DiskWatch:
             if (text := file.new_text(changed_paths)).rstrip().endswith("}") and text.count("{") == text.count("}"):
                 state = json.loads(text)
                 yield QuorumState(node, state["leaderEpoch"], state["leaderId"], state["votedId"])
-        for log in self._logs:
+        for log in itertools.chain(self._logs, *self._of_application.values()):
             yield from log.changes(changed_paths)
         for node, file in self._checkpoints.items():
             for topic, number, offset in map(str.split, file.new_text(changed_paths).split("\n")[2:-1]):

@@ -4,13 +4,15 @@ from __future__ import annotations
 
 import math
 from collections.abc import Callable, Iterator
+from functools import partial
 from pathlib import Path
 
 from fencepost.rehearse.cluster.cluster import Cluster
 from fencepost.rehearse.errors import RehearsalError
 from fencepost.rehearse.facts import Fact, Row, Timed
 from fencepost.rehearse.faults.table import KINDS
-from fencepost.rehearse.inspection import survey
+from fencepost.rehearse.inspection import ending, survey
+from fencepost.rehearse.inspection.application_topics import ApplicationTopics
 from fencepost.rehearse.inspection.disk_watch import DiskWatch, entries_of
 from fencepost.rehearse.inspection.findings_file import findings_of
 from fencepost.rehearse.inspection.log_watch import LogWatch
@@ -49,34 +51,57 @@ class Inspection:
         self._overdue: list[str] = []
         self._next_check = self._next_survey = -math.inf
         self._has_waited = False
+        self._until = cluster.script.until
+        self._topics = ApplicationTopics(cluster.script) if cluster.script.needs_application else None
         cluster.observer.on_poll = self._look
 
     def play_steps(self, player: Player, ends_early: Callable[[], bool]) -> float:
         """Returns the time at which the play has ended. A failed recovery ends it too."""
         self._player = player
+        return player.play_steps(partial(self._ends, player, ends_early))
 
-        def is_over() -> bool:
-            if self._script.checks_each_recovery:
-                self.recovery.check(player)
-            return ends_early() or self.recovery.has_failed
+    def play_on(self, player: Player, until: float, ends_early: Callable[[], bool]) -> float:
+        return player.play_on(until, partial(self._ends, player, ends_early))
 
-        return player.play_steps(is_over)
+    def _ends(self, player: Player, ends_early: Callable[[], bool]) -> bool:
+        has_failed = self._advance(player)
+        return ends_early() or has_failed
+
+    def _advance(self, player: Player) -> bool:
+        """Returns whether a recovery or an upgrade has failed."""
+        upgrades = player.faults.upgrades
+        if self._script.checks_each_recovery:
+            self.recovery.check(player)
+        upgrades.advance(self.recovery.has_recovered, self._judge.stored.is_impaired())
+        if ended := upgrades.take_facts():
+            self._save_and_judge(ended)
+        return self.recovery.has_failed or upgrades.has_stalled
 
     def play(self, player: Player) -> Play:
-        """Plays the steps, and goes on until the cluster has recovered and the clients have finished."""
-        end = self.play_steps(player, lambda: False)
+        end = self.complete(player, self.play_steps(player, lambda: False), self._script.until)
+        return player.finish(round(end + 0.0005, 3) if end > self._script.end else end)
+
+    def complete(self, player: Player, end: float, until: float) -> float:
+        """Goes on after the steps, until the cluster has recovered and the clients have finished. Returns the end."""
+        self._until, application, before = until, self._cluster.application, player.agenda.now()
+        if not self.recovery.has_failed:
+            ending.await_upgrade(player, self._judge, until, lambda: self._advance(player))
         self.recovery.stop_waiting()
         self._cluster.observer.poll()
-        if not self.recovery.has_failed and not self._is_over():
-            end = player.play_on(math.inf, self._is_over)
+        if application is not None:
+            ending.await_application(player, self._judge, application)
+        if not self.recovery.has_failed and not player.faults.upgrades.has_stalled and not self._is_over():
+            player.play_on(math.inf, self._is_over)
         if self._has_waited:
-            self._judge.findings.now = player.zero + end
+            self._judge.findings.now = player.zero + player.agenda.now()
             self._judge.findings.report(
                 "the end", 'the play ends; it went on past "until" while nodes or records waited'
             )
-        self._cluster.observer.on_poll = None
         self._save_and_judge([looks.End(self._overdue)])
-        return player.finish(round(end + 0.0005, 3) if end > self._script.end else end)
+        if application is not None:
+            ending.check_application(player, self._judge, application)
+        self._cluster.observer.on_poll = None
+        return player.agenda.now() if player.agenda.now() > before else end
 
     def findings(self) -> Row:
         """A failed boot has no time 0, so its times count back from its end."""
@@ -89,7 +114,7 @@ class Inspection:
         if now < self._next_check or self._survey.is_running:
             return False
         self._next_check = now + _CHECK_INTERVAL
-        is_early = now < self._script.until + deadlines.LEAST
+        is_early = now < self._until + deadlines.LEAST
         if not judge.requires_recovery():  # after a breach, the verdict is certain, and the nodes may spin
             is_waiting = is_early and bool(judge.clients.busy_topics()) and not judge.findings.breaches
             self._has_waited |= is_waiting
@@ -115,7 +140,12 @@ class Inspection:
         committed = self._cluster.observer.committed_batches[self._batches_seen :]
         self._batches_seen += len(committed)
         entries = [entry for batch in committed for entry in entries_of(METADATA_LOG, batch)]
+        compacted: list[Fact] = []
+        if self._topics is not None and facts:
+            compacted = self._topics.note(each.fact for each in facts)
+            self._disks.watch_only(self._topics.read_partitions())
         of_disks = [
+            *compacted,
             *self._disks.changes(self._cluster.observer.changed_paths),
             *([looks.MetadataCommitted(entries)] if entries else []),
         ]
@@ -124,7 +154,8 @@ class Inspection:
         if self._player:  # a failed boot explains itself, and decides nothing
             errors, self._unread_lines = list(self._errors.changes(self._unread_lines)), []
         of_servers = [*self._faults(), *of_disks, *(each.fact for each in facts), *errors]
-        self._save_and_judge([*of_servers, *self._answers(), *self._processes(), *self._survey.take_answers()])
+        look = [*of_servers, *self._answers(), *self._processes(), *self._survey.take_answers()]
+        self._save_and_judge(look if self._topics is None else list(self._topics.visible(look)))
         if self._judge.blindness:
             raise RehearsalError(f"{self._judge.blindness}, so the rest of the play cannot be judged")
 
@@ -176,6 +207,7 @@ class Inspection:
         exits = self._cluster.observer.exits[self._exits_seen :]
         self._exits_seen += len(exits)
         yield from (looks.Exited(each.name, each.code) for each in exits if self._player and not each.was_told_to)
+        yield from self._cluster.application.poll() if self._cluster.application else []
         servers, faults = self._cluster.servers, self._player.faults if self._player else None
         conditions = looks.Conditions(
             awake=sorted({*filter(servers.is_awake, self._script.processes), *self._reading}),

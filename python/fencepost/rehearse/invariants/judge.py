@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from fencepost.rehearse.facts import UnknownRecord
+from fencepost.rehearse.facts import TopicDeleted, UnknownRecord
 from fencepost.rehearse.invariants import (
     client_duties,
     controller,
     leaders,
     log_shape,
+    outcomes,
     positions,
     processes,
     quorum,
@@ -40,7 +41,7 @@ def names_for(is_kraft: bool) -> list[str]:
 
 class Judge:
     def __init__(self, script: Script) -> None:
-        self.findings = findings = Findings(names_for(script.is_kraft))
+        self.findings = findings = Findings([*names_for(script.is_kraft), *outcomes.names_in(script)])
         self.stored = stored = Stored(script)
         self.blindness = ""  # why the committed metadata is no longer known; no later look is judged
         self._excuses = excuses = Excuses(stored)
@@ -59,6 +60,10 @@ class Judge:
     def look(self, look: Look) -> None:
         for unknown in (fact for fact in look.facts if isinstance(fact, UnknownRecord)):
             self.blindness = self.blindness or f"the metadata log has {unknown.what}, which is unknown"
+        script = self.stored.script
+        for topic in (fact.topic for fact in look.facts if isinstance(fact, TopicDeleted)):
+            if not script.needs_application or any(each.topic == topic for each in script.clients):
+                self.blindness = self.blindness or f"the topic {topic} was deleted"
         if self.blindness:
             return
         self.findings.now = self.stored.now = look.t
@@ -66,6 +71,7 @@ class Judge:
             self.stored.apply(fact)
         self._excuses.note(look.facts)
         self._processes.check(look.facts)
+        outcomes.check(look.facts, self.findings)
         (self._quorum if self.stored.script.is_kraft else self._controller).check(look.facts)
         if self._quorum.has_lost_metadata:
             self.blindness = "the quorum has lost committed metadata"

@@ -122,7 +122,7 @@ class LeaderCheck:
 
     def _check_inactive(self) -> None:
         inactive = self._registrations.keys() - self._stored.active
-        for partition, state in self._states.items() if inactive else []:
+        for partition, state in self._stored.partitions.items() if inactive else []:
             self._findings.observe("inactive-brokers-lead-nothing")
             serving = self._stored.names(state.isr if len(state.isr) > 1 else [state.leader])
             for broker in sorted(inactive.intersection(serving)):

@@ -10,6 +10,7 @@ from typing import NamedTuple
 from fencepost.rehearse.facts import Fact, NodeFact, Row
 
 StoredRecord = tuple[int, int, str]  # the offset, the epoch and the content
+OF_APPLICATION = "#"  # begins the content of a record that only the checksum of its batch identifies
 
 
 class Look(NamedTuple):
@@ -217,6 +218,31 @@ class ClientFailed(NodeFact):
     kind = "client_failed"
     exception: str  # the simple name of the root cause's class
     message: str
+
+
+@dataclass(frozen=True)
+class ApplicationEnded(NodeFact):
+    """The user's program has passed or failed. `node` names its log."""
+
+    kind = "application_ended"
+    complaint: str = ""
+
+
+@dataclass(frozen=True)
+class UpgradeEnded(NodeFact):
+    """The upgrade is complete, or `node` has stalled it."""
+
+    kind = "upgrade_ended"
+    complaint: str = ""
+    result: str = ""
+
+
+@dataclass(frozen=True)
+class TopicCompacted(Fact):
+    """The topic may lose records from now on, so its logs are no longer read."""
+
+    kind = "topic_compacted"
+    topic: str
 
 
 # What the running servers answer after the faults.

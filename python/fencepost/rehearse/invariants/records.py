@@ -13,7 +13,7 @@ from typing import NamedTuple
 from fencepost.rehearse.facts import Fact, PartitionState
 from fencepost.rehearse.invariants.excuses import Excuses
 from fencepost.rehearse.invariants.findings import Findings
-from fencepost.rehearse.invariants.looks import Acknowledged, Checkpoint, DiskDamaged, LogChanged, Read
+from fencepost.rehearse.invariants.looks import OF_APPLICATION, Acknowledged, Checkpoint, DiskDamaged, LogChanged, Read
 from fencepost.rehearse.invariants.stored import Stored
 from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
 from fencepost.rehearse.kafka_files.offsets_topic import is_offsets_log
@@ -68,6 +68,8 @@ class RecordCheck:
         return self._stored.script.producers[int(content.partition(":")[0])]
 
     def _words(self, partition: str, content: str) -> str:
+        if content.startswith(OF_APPLICATION):
+            return f"record at offset {self._offsets[content]} of {partition}"
         record = f"record {content.partition(':')[2]} of {self._producer_of(content).name}"
         return f"{record} (offset {self._offsets[content]} of {partition})" if content in self._offsets else record
 
@@ -78,8 +80,10 @@ class RecordCheck:
     def _lacking(self, partition: str, nodes: list[int], contents: Collection[str]) -> Iterable[_Lack]:
         """Yields the first missing record of each replica that has an excuse, and the first that has none."""
         for node in self._stored.names(nodes):
-            held, has_excused = self._stored.logs[node, partition].contents, False
-            for content in (each for each in contents if not held[each]):
+            log, has_excused = self._stored.logs[node, partition], False
+            for content in (each for each in contents if not log.contents[each]):
+                if content.startswith(OF_APPLICATION) and self._offsets[content] < log.start:
+                    continue  # the application may have deleted it, or set a retention
                 excuse = self._excuses.for_replica(node, partition, content, self._offsets.get(content))
                 if excuse is None or not has_excused:
                     yield _Lack(node, content, excuse)
@@ -89,7 +93,7 @@ class RecordCheck:
 
     def _check_holders(self, partition: str, committed: Collection[str]) -> None:
         state = self._stored.partitions.get(partition)
-        if state is None:
+        if state is None or split_partition(partition)[0] in self._stored.unread_topics:
             return
         acknowledged = [content for content in committed if self._committed[partition][content]]
         leaders = [state.leader] if state.leader >= 0 else []

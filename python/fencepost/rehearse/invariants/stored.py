@@ -14,6 +14,7 @@ from fencepost.rehearse.invariants.looks import (
     OperatorAsked,
     QuorumState,
     RecoveryAwaited,
+    TopicCompacted,
 )
 from fencepost.rehearse.kafka_files.metadata_log import ANY_DIRECTORY
 from fencepost.rehearse.script import ZOOKEEPER, Script, split_partition
@@ -72,6 +73,8 @@ class Stored:
     voters: list[str] = field(default_factory=list)
     requests: list[facts.Row] = field(default_factory=list)  # of the operator, so far
     awaited_since: float | None = None  # as in RecoveryAwaited
+    unread_topics: set[str] = field(default_factory=set)  # of the application; they are compacted or deleted
+    _settings: defaultdict[tuple[str, str], list[str]] = field(default_factory=lambda: defaultdict(list))
     _voter_directories: dict[str, str] = field(default_factory=dict)
     _new_directories: dict[str, str] = field(default_factory=dict)
 
@@ -114,7 +117,8 @@ class Stored:
         """Every value that a topic's setting may have had so far, on some server."""
         name = split_partition(partition)[0]
         own = [topic.config[key] for topic in self.script.topics if topic.name == name and key in topic.config]
-        values = own or [server.config.get(key, default) for server in self.script.servers]
+        values = own or [*(server.config.get(key, default) for server in self.script.servers), *self._settings["", key]]
+        values += self._settings[name, key]
         changes = (pair for row in self.requests if row.get("topic") == name for pair in row.get("set", "").split(","))
         values += [pair.partition("=")[2] for pair in changes if pair.startswith(f"{key}=")]
         return {value.strip().lower() for value in values}
@@ -133,8 +137,19 @@ class Stored:
             self.requests.append(fact.request)
         elif isinstance(fact, RecoveryAwaited):
             self.awaited_since = fact.since
+        elif isinstance(fact, facts.ConfigChanged) and self.script.needs_application:  # or else only `requests` count
+            self._settings[fact.topic, fact.key].append(fact.value)
+        elif isinstance(fact, (TopicCompacted, facts.TopicDeleted)):
+            self._forget(fact.topic, is_deleted=isinstance(fact, facts.TopicDeleted))
         elif not isinstance(fact, facts.NodeFact):
             self._apply_metadata(fact)
+
+    def _forget(self, topic: str, is_deleted: bool) -> None:
+        self.unread_topics.add(topic)
+        if is_deleted:
+            self.topics.discard(topic)
+            for partition in self.partitions_of(topic):
+                del self.partitions[partition]
 
     def _apply_metadata(self, fact: facts.Fact) -> None:
         name_of = self.script.name_of

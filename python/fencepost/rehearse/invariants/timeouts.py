@@ -32,6 +32,8 @@ class TimeoutCheck:
     def __init__(self, stored: Stored, findings: Findings) -> None:
         self._stored, self._script, self._findings = stored, stored.script, findings
         self._slack = _SLACK + 2 * max((row.by_us + row.jitter_us for row in self._script.latencies), default=0) / 1e6
+        releases = [self._script.version, *(step.release for step in self._script.upgrades)]
+        self._checks_quorum = min(map(numbers_of, releases)) >= _FIRST_CHECK_OF_QUORUM
         self._quorum_leaders: set[str] = set()
         self._own_voters: dict[str, list[str]] = {}
         self._since: dict[_Wait, float] = {}
@@ -89,11 +91,7 @@ class TimeoutCheck:
         for leader in sorted(self._quorum_leaders & self._stored.awake - self._hit):
             heard = [name for name in voters if not self._is_silent(name, leader)]
             is_settled = leader in voters and self._own_voters.get(leader, voters) == voters
-            if (
-                is_settled
-                and 2 * len(heard) <= len(voters)
-                and numbers_of(self._script.version) >= _FIRST_CHECK_OF_QUORUM
-            ):
+            if is_settled and 2 * len(heard) <= len(voters) and self._checks_quorum:
                 what = f"{leader} has led the quorum without a majority"
                 yield _Wait(leader, "", "controller.quorum.fetch.timeout.ms", what)
 

@@ -42,6 +42,9 @@ class ViewCheck:
                 self._refusals[fact.node] = self._findings.now, fact.error
             elif isinstance(fact, facts.BrokerRegistered):
                 self._registered_at[self._script.name_of(fact.broker)] = self._findings.now
+            elif isinstance(fact, facts.TopicCreated):
+                for number, replicas in (fact.assignment or {}).items():
+                    self._note_assignment(f"{fact.topic}-{number}", self._stored.names(replicas))
             elif isinstance(fact, facts.AssignmentChanged) and not self._script.is_kraft:
                 self._note_assignment(fact.partition, self._stored.names(fact.replicas))
         for (broker, partition), (t, controller) in list(self._removals.items()):

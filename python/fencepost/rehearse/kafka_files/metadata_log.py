@@ -13,12 +13,13 @@ from fencepost.rehearse.facts import (
     BrokerChanged,
     BrokerRegistered,
     BrokerUnregistered,
+    ConfigChanged,
     Fact,
     LeaderChange,
-    MinIsrChanged,
     PartitionState,
     Timed,
     TopicCreated,
+    TopicDeleted,
     UnknownRecord,
     VotersChanged,
 )
@@ -30,7 +31,7 @@ ANY_DIRECTORY = "0" * 32  # a voter without a directory id
 
 _LEADER_CHANGE, _KRAFT_VOTERS = 2, 6  # types of control records
 _REGISTER_BROKER, _UNREGISTER_BROKER, _TOPIC, _PARTITION, _PARTITION_CHANGE = 0, 1, 2, 3, 5
-_FENCE_BROKER, _UNFENCE_BROKER, _BROKER_CHANGE, _CLEAR_ELR = 7, 8, 17, 28
+_FENCE_BROKER, _UNFENCE_BROKER, _REMOVE_TOPIC, _BROKER_CHANGE, _CLEAR_ELR = 7, 8, 9, 17, 28
 # The newest version of each record whose layout is known to begin as this module reads it.
 _NEWEST = {
     _REGISTER_BROKER: 4,
@@ -40,6 +41,7 @@ _NEWEST = {
     _PARTITION_CHANGE: 2,
     _FENCE_BROKER: 0,
     _UNFENCE_BROKER: 0,
+    _REMOVE_TOPIC: 0,
     _BROKER_CHANGE: 3,
     _CLEAR_ELR: 0,
 }
@@ -65,7 +67,7 @@ _HARMLESS = {
     29: "UnregisterControllerRecord",
 }
 _HARMLESS_CONTROL = {5: "KRaftVersionRecord"}
-_CONFIG, _TOPIC_RESOURCE = 4, 2
+_CONFIG, _TOPIC_RESOURCE, _BROKER_RESOURCE = 4, 2, 4
 _FRAME_VERSION = 1
 _LAST_PARTITION_TAG = 8  # the directories of the replicas
 _UUID = 16
@@ -102,11 +104,11 @@ def _broker_changes(kind: int, body: Reader) -> Iterator[Fact]:
             yield BrokerChanged(broker, broker_epoch, **changes)
 
 
-def _min_isr_changes(body: Reader, offset: int) -> Iterator[Fact]:
-    if not body.is_at_end() and body.integer(1) == _TOPIC_RESOURCE:
-        topic, key, value = (body.compact_text() for _ in range(3))
-        if key == "min.insync.replicas" and value:
-            yield MinIsrChanged(topic, int(value), offset)
+def _config_changes(body: Reader, offset: int) -> Iterator[Fact]:
+    if not body.is_at_end() and (resource := body.integer(1)) in (_TOPIC_RESOURCE, _BROKER_RESOURCE):
+        name, key, value = (body.compact_text() for _ in range(3))
+        if value:
+            yield ConfigChanged(name if resource == _TOPIC_RESOURCE else "", key, value, offset)
 
 
 def _voters(body: Reader) -> dict[int, str]:
@@ -183,7 +185,7 @@ class MetadataDecoder:
                 yield replace(fact, is_recovering=None, eligible=None, last_known=None)
             elif isinstance(fact, VotersChanged):
                 yield replace(fact, directories=None)
-            elif not isinstance(fact, (UnknownRecord, MinIsrChanged)):
+            elif not isinstance(fact, (UnknownRecord, ConfigChanged, TopicDeleted)):
                 yield fact
 
     def _control(self, key: Reader, body: Reader, batch: Batch) -> Iterator[Fact]:
@@ -205,7 +207,7 @@ class MetadataDecoder:
             yield UnknownRecord(f"a record of frame version {frame}")
             return
         if (kind, version) == (_CONFIG, 0):
-            yield from _min_isr_changes(body, offset)
+            yield from _config_changes(body, offset)
         if kind not in _NEWEST:
             yield from [] if kind in _HARMLESS else [UnknownRecord(f"a record of type {kind}")]
             return
@@ -217,6 +219,10 @@ class MetadataDecoder:
             name = body.compact_text()
             self._topics[body.take(_UUID)] = name
             yield TopicCreated(name)
+        elif kind == _REMOVE_TOPIC:
+            name = self._topics[body.take(_UUID)]
+            self._partitions = {key: each for key, each in self._partitions.items() if key.rpartition("-")[0] != name}
+            yield TopicDeleted(name)
         elif kind in (_PARTITION, _PARTITION_CHANGE):
             number = body.integer(4)
             partition = f"{self._topics[body.take(_UUID)]}-{number}"

@@ -44,11 +44,15 @@ class Batch:
     is_control: bool
     data: bytes
 
+    @property
+    def checksum(self) -> int:
+        return int.from_bytes(self.data[_CHECKSUM:_ATTRIBUTES], "big")
+
     def has_valid_checksum(self) -> bool:
         checksum = 0xFFFFFFFF
         for byte in self.data[_ATTRIBUTES:]:
             checksum = _CRC32C[(checksum ^ byte) & 0xFF] ^ (checksum >> 8)
-        return checksum ^ 0xFFFFFFFF == int.from_bytes(self.data[_CHECKSUM:_ATTRIBUTES], "big")
+        return checksum ^ 0xFFFFFFFF == self.checksum
 
     def records(self) -> Iterator[Record]:
         *_, attributes, _, base_timestamp, count = _HEADER.unpack_from(self.data)

@@ -14,6 +14,7 @@ from fencepost.rehearse.facts import (
     AssignmentChanged,
     BrokerRegistered,
     BrokerUnregistered,
+    ConfigChanged,
     ControllerElected,
     ControllerEpoch,
     ControllerVacated,
@@ -23,6 +24,7 @@ from fencepost.rehearse.facts import (
     SessionOpened,
     Timed,
     TopicCreated,
+    TopicDeleted,
 )
 from fencepost.rehearse.kafka_files.binary import Reader
 
@@ -34,6 +36,8 @@ _CREATE, _DELETE, _SET_DATA, _MULTI, _CREATE2 = 1, 2, 5, 14, 15
 _CREATE_SESSION, _CLOSE_SESSION = -10, -11
 _BROKER = re.compile(r"/brokers/ids/(\d+)")
 _TOPIC = re.compile(r"/brokers/topics/([^/]+)")
+_CONFIG = re.compile(r"/config/(?:topics/([^/]+)|brokers/[^/]+)")
+_DELETION = re.compile(r"/admin/delete_topics/([^/]+)")
 _PARTITION = re.compile(r"/brokers/topics/([^/]+)/partitions/(\d+)/state")
 
 
@@ -78,7 +82,9 @@ def _writes_of(kind: int, body: Reader) -> Iterator[_Write]:
 class TransactionDecoder:
     """Takes the entries of the log in order, from the first."""
 
-    def __init__(self) -> None:
+    def __init__(self, is_for_recording: bool = True) -> None:
+        """The format of recordings has no settings and no deletions."""
+        self._is_for_recording = is_for_recording
         self._owners: dict[str, str] = {}  # the session of each ephemeral znode
         self._operators: set[str] = set()
         self._controller: int | None = None
@@ -133,6 +139,11 @@ class TransactionDecoder:
             yield PartitionState(partition, partition_epoch=None, zk_version=write.version, **members)
         elif found := _TOPIC.fullmatch(write.path):
             yield from self._assigned(found[1], write)
+        elif not self._is_for_recording and (found := _CONFIG.fullmatch(write.path)):
+            settings = json.loads(write.data)["config"] if write.data else {}
+            yield from (ConfigChanged(found[1] or "", key, value) for key, value in settings.items())
+        elif not self._is_for_recording and (found := _DELETION.fullmatch(write.path)):
+            yield TopicDeleted(found[1])
 
     def _assigned(self, topic: str, write: _Write) -> Iterator[Fact]:
         assignment = json.loads(write.data)["partitions"]
@@ -140,8 +151,8 @@ class TransactionDecoder:
             yield TopicCreated(topic, assignment)
         for number, replicas in assignment.items():
             partition = f"{topic}-{number}"
-            if self._assignments.setdefault(partition, replicas) != replicas:
-                self._assignments[partition] = replicas
+            before, self._assignments[partition] = self._assignments.get(partition), replicas
+            if write.kind != _CREATE and before != replicas:
                 yield AssignmentChanged(partition, replicas)
 
 
@@ -151,7 +162,7 @@ class TransactionFollower:
     def __init__(self, data_folder: Path, saved: Path) -> None:
         self._folder, self._saved = data_folder / "version-2", saved
         self._positions: dict[Path, int] = {}
-        self._decoder = TransactionDecoder()
+        self._decoder = TransactionDecoder(is_for_recording=False)
 
     def poll(self, changed_paths: set[str] | None = None) -> list[Timed]:
         facts: list[Timed] = []

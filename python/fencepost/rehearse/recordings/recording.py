@@ -13,14 +13,14 @@ from fencepost.rehearse.cluster.settings import data_folder
 from fencepost.rehearse.cluster.state import State
 from fencepost.rehearse.errors import RehearsalError
 from fencepost.rehearse.facts import Row, Timed
-from fencepost.rehearse.kafka_files.metadata_log import MetadataDecoder
+from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG, MetadataDecoder
 from fencepost.rehearse.kafka_files.node_log import node_facts
 from fencepost.rehearse.kafka_files.record_batches import Batch, batches_of, read_log
 from fencepost.rehearse.kafka_files.text_log import GrowingFile
 from fencepost.rehearse.kafka_files.zookeeper_log import TransactionDecoder, entries_of
 from fencepost.rehearse.player import Play
 from fencepost.rehearse.recordings.overload import signs_of_overload
-from fencepost.rehearse.script import OFFSETS_TOPIC, Script, split_partition
+from fencepost.rehearse.script import APPLICATION, OFFSETS_TOPIC, Script, split_partition
 from fencepost.rehearse.workloads.client_log import Identity, events_of, identities_in
 from fencepost.rehearse.workloads.clients import hosts_of_clients, output_of, workloads_of
 from fencepost.rehearse.workloads.workload import Remains
@@ -29,7 +29,7 @@ _ONLY_FOR_THE_PLAYER = {"started", "session_established"}
 
 
 def _partitions_of(script: Script) -> list[str]:
-    return [f"{topic.name}-{number}" for topic in script.topics for number in range(len(topic.assignment))]
+    return [f"{topic.name}-{number}" for topic in script.own_topics for number in range(len(topic.assignment))]
 
 
 def save_final_logs(script: Script, logs: Path) -> None:
@@ -82,6 +82,33 @@ def _metadata_facts(script: Script, logs: Path) -> list[Timed]:
 def _within_play(facts: Sequence[Row], play: Play) -> list[Row]:
     shifted = ({**fact, "t": round(fact["t"] - play.zero, 3)} for fact in facts)
     return [fact for fact in shifted if fact["t"] <= play.end]
+
+
+def _of_scenario(script: Script, facts: list[Row]) -> list[Row]:
+    """Leaves out the topics and partitions that an application has made."""
+    if not script.needs_application:
+        return facts
+    known = {None, METADATA_LOG, *_partitions_of(script), *(topic.name for topic in script.own_topics)}
+    return [fact for fact in facts if fact.get("partition") in known and fact.get("topic") in known]
+
+
+def _faults_of(script: Script, play: Play) -> dict[str, object]:
+    """The member "application" has the faults that name the application, and "faults" what remains of them."""
+    if not script.needs_application:
+        return {"faults": play.faults}
+    sides = ("who", "from", "to")
+    own = [row for row in play.faults if any(APPLICATION in row.get(key, []) for key in sides)]
+    rest = ({**row, **{k: [n for n in row[k] if n != APPLICATION] for k in sides if k in row}} for row in play.faults)
+    return {"faults": [row for row in rest if all(row[key] for key in sides if key in row)], "application": own}
+
+
+def _releases_of(script: Script, release: str, play: Play) -> dict[str, object]:
+    """Of each server's processes, in order. A row "start" has the time of each change."""
+    releases = {server.name: [release] for server in script.servers}
+    for row in (each for each in play.faults if each["what"] == "start" and "version" in each):
+        known = releases[row["who"][0]]
+        known += [row["version"]] if known[-1] != row["version"] else []
+    return {"releases": releases} if script.upgrades else {}
 
 
 def _is_halt_at_start(fact: Row, play: Play) -> bool:
@@ -147,9 +174,9 @@ def _require_leaders(script: Script, stored: list[Row], believed: list[Row]) -> 
 
 def _facts_of(script: Script, play: Play, logs: Path, metadata: list[Timed]) -> tuple[list[Row], list[Row]]:
     """Returns the facts of the metadata, and the facts that the nodes have logged."""
-    stored = _within_play([each.row() for each in metadata], play)
+    stored = _of_scenario(script, _within_play([each.row() for each in metadata], play))
     logged = [f.row() for each in script.servers for f in node_facts(each.name, _lines(logs / f"{each.name}.log"))]
-    believed = _within_play(sorted([*logged, *play.stops], key=lambda fact: fact["t"]), play)
+    believed = _of_scenario(script, _within_play(sorted([*logged, *play.stops], key=lambda fact: fact["t"]), play))
     return stored, [fact for fact in believed if not _is_halt_at_start(fact, play)]
 
 
@@ -169,10 +196,12 @@ def make_recording(script: Script, release: str, play: Play, logs: Path) -> dict
         if round(each.t - play.zero, 3) <= play.end:
             state.apply(each.fact)
     final_logs = _final_logs(script, play, state, logs)
+    decoded = {each.topic for each in script.clients} if script.needs_application else {t.name for t in script.topics}
+    decoded.discard(OFFSETS_TOPIC)
     records = {
         p: {name: identities_in(log) for name, log in held.items()}
         for p, held in final_logs.items()
-        if split_partition(p)[0] != OFFSETS_TOPIC
+        if split_partition(p)[0] in decoded
     }
     deciding = {p: _deciding_log(held, state.partitions[p].leader) for p, held in records.items()}
     deviations = list(play.deviations)
@@ -200,7 +229,8 @@ def make_recording(script: Script, release: str, play: Play, logs: Path) -> dict
         "mode": script.mode,
         "scenario": script.scenario,
         "node_ids": {server.name: server.id for server in script.servers},
-        "faults": play.faults,
+        **_releases_of(script, release, play),
+        **_faults_of(script, play),
         "end": play.end,
         "settling": script.settling_ms / 1000,
         "deviations": deviations,

@@ -34,7 +34,8 @@ _SERVER_PROJECTS = re.compile(r"clients|metadata|raft|(server|storage|coordinato
 _KAFKA_CLASS = re.compile(r"(org/apache/)?kafka/.*(?<!-info)\.class")
 _NOT_FOR_SERVERS = re.compile(r"connect-|trogdor-|kafka-(streams|examples|shell|tools-\d)")
 _LOG_BINDING = re.compile(r"slf4j-(reload4j|log4j12)|log4j-slf4j2?-impl")
-_ALWAYS_NEEDED = ["kafka_2.", "kafka-clients-", "scala-library-", "metrics-core-", "slf4j-api-", "reload4j-"]
+_OF_SERVERS = ["kafka_2.", "scala-library-", "metrics-core-"]
+_ALWAYS_NEEDED = ["kafka-clients-", "slf4j-api-", "reload4j-"]
 
 
 @dataclass(frozen=True)
@@ -46,6 +47,11 @@ class Kafka:
 
 def numbers_of(version: str) -> tuple[int, ...]:
     return tuple(int(number) for number in version.split("."))
+
+
+def line_of(version: str) -> tuple[int, ...]:
+    """The first two numbers of a release, or of a feature level such as "3.9-IV0"."""
+    return numbers_of(version.partition("-")[0])[:2]
 
 
 def release_of(version: str) -> str:
@@ -126,7 +132,7 @@ def from_home(home: Path) -> Kafka:
     return Kafka(releases[0], jars)
 
 
-def _damage_of(folder: Path, reads_all: bool) -> str | None:
+def _damage_of(folder: Path, reads_all: bool, has_servers: bool = True) -> str | None:
     """Describes a jar that is unreadable or missing. Unless it `reads_all`, it checks only each jar's directory."""
     jars = sorted(folder.glob("*.jar"))
     for jar in jars:
@@ -140,14 +146,16 @@ def _damage_of(folder: Path, reads_all: bool) -> str | None:
             is_whole = False
         if not is_whole:
             return f"{jar.name} is damaged"
-    missing = (name for name in _ALWAYS_NEEDED if not any(jar.name.startswith(name) for jar in jars))
+    needed = [*(_OF_SERVERS if has_servers else ["kafka-streams-"]), *_ALWAYS_NEEDED]
+    missing = (name for name in needed if not any(jar.name.startswith(name) for jar in jars))
     return next((f"{name}*.jar is missing" for name in missing), None)
 
 
-def _fetch_kafka(release: str, folder: Path) -> None:
+def _fetch_kafka(release: str, folder: Path, has_servers: bool = True) -> None:
     pom = Path(__file__).with_name("pom.xml")
     scala = "2.13" if numbers_of(release) >= (2, 4) else "2.12"
-    options = ["-B", "--strict-checksums", f"-Dkafka={release}", f"-Dscala={scala}", f"-DoutputDirectory={folder}"]
+    artifact = f"kafka_{scala}" if has_servers else "kafka-streams"
+    options = ["-B", "--strict-checksums", f"-Dkafka={release}", f"-Dpart={artifact}", f"-DoutputDirectory={folder}"]
     try:
         output = run("mvn", "-f", pom, *options, "dependency:copy-dependencies")
     except RehearsalError as error:
@@ -157,7 +165,7 @@ def _fetch_kafka(release: str, folder: Path) -> None:
         ) from error
     # Maven only warns of a bad POM, and never checks a file again that its local repository already has.
     bad_pom = re.search(r"The POM for \S+ is (invalid|missing)", output)
-    if damage := bad_pom[0] if bad_pom else _damage_of(folder, reads_all=True):
+    if damage := bad_pom[0] if bad_pom else _damage_of(folder, reads_all=True, has_servers=has_servers):
         raise UnavailableError(
             f"Maven has fetched a damaged copy of Kafka {release}; delete that artifact's folder from Maven's "
             f"local repository, which is usually ~/.m2/repository, and try again\n{damage}"
@@ -185,6 +193,16 @@ def from_maven(version: str) -> Kafka:
     if damage := _damage_of(folder, reads_all=False):
         raise UnavailableError(f"{damage} in the cache; delete {folder}, and try again")
     return Kafka(release, sorted(folder.glob("*.jar")))
+
+
+def client_libraries(version: str) -> list[Path]:
+    """The jars of the Java clients and of Kafka Streams. Maven fetches them, unless the cache has them."""
+    release = release_of(version)
+    folder = cache_folder() / f"kafka-streams-{release}"
+    _fetch_once(folder, f"Kafka Streams {release} through Maven", partial(_fetch_kafka, release, has_servers=False))
+    if damage := _damage_of(folder, reads_all=False, has_servers=False):
+        raise UnavailableError(f"{damage} in the cache; delete {folder}, and try again")
+    return sorted(folder.glob("*.jar"))
 
 
 def confluent_kafka_folder() -> Path:

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Names the jars that a rehearsal runs. -Dkafka=RELEASE and -Dscala=VERSION choose the release. -->
+<!-- Names the jars that a rehearsal runs. -Dkafka=RELEASE and -Dpart=ARTIFACT choose them. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>fencepost</groupId>
@@ -9,7 +9,7 @@
   <dependencies>
     <dependency>
       <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka_${scala}</artifactId>
+      <artifactId>${part}</artifactId>
       <version>${kafka}</version>
     </dependency>
     <!-- Kafka's artifacts leave the choice of a logger to the distribution. -->

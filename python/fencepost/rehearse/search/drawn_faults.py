@@ -14,7 +14,7 @@ from fencepost.rehearse.cluster.cluster import Cluster
 from fencepost.rehearse.faults.table import KINDS, Faults
 from fencepost.rehearse.invariants import deadlines
 from fencepost.rehearse.invariants.stored import Stored
-from fencepost.rehearse.script import OFFSETS_TOPIC, ZOOKEEPER, Search, Step, Target, Topic
+from fencepost.rehearse.script import APPLICATION, OFFSETS_TOPIC, ZOOKEEPER, Search, Step, Target, Topic
 
 _NEW_TOPICS = 4  # of one play, at most
 _LONGEST_FAULT_MS = 90_000
@@ -32,7 +32,8 @@ class FaultDraw:
         self._faults, self._stored, self._search, self._rng = faults, stored, search, rng
         self._brokers = [each.name for each in self._script.servers if each.is_broker]
         self._controllers = [each.name for each in self._script.servers if each.is_controller] or [ZOOKEEPER]
-        self._topics = [each for each in self._script.topics if each.at_boot]
+        self._topics = [each for each in self._script.own_topics if each.at_boot]
+        self._application = cluster.application
         self.new_topics: list[Topic] = []
         self._subjects: list[str] = []
         self._partition = ""
@@ -40,10 +41,21 @@ class FaultDraw:
     def begin_episode(self) -> None:
         """The faults of an episode mostly concern one partition, so that they interact."""
         used = {each.topic for each in self._script.clients}
-        if self._topics:
+        if self._application is not None:
+            self._partition = self._partition_of_application()
+        elif self._topics:
             weights = [4 if each.name in used else 1 for each in self._topics]
             (topic,) = self._rng.choices(self._topics, weights)
             self._partition = f"{topic.name}-{self._rng.randrange(len(topic.assignment))}"
+
+    def _partition_of_application(self) -> str:
+        """Each topic is equally likely, however many partitions it has. Two of the topics have the coordinators."""
+        topics = sorted(topic for topic in self._stored.topics if self._stored.partitions_of(topic))
+        return self._rng.choice(self._stored.partitions_of(self._rng.choice(topics))) if topics else ""
+
+    def _is_in_scenario(self) -> bool:
+        """An operator's request can name only a partition that the saved scenario has."""
+        return any(self._partition == f"{t.name}-{n}" for t in self._topics for n in range(len(t.assignment)))
 
     def draw(self, kind: str, subjects: list[str]) -> list[Step]:
         """`subjects` are the nodes of the event that the fault follows."""
@@ -73,8 +85,9 @@ class FaultDraw:
     def _choose(self, fitting: list[str]) -> list[str]:
         """Returns one node, and prefers those with a role."""
         roles = [self._role("leader"), self._role("followers"), [self._state.controller or ""], self._controllers]
-        groups = [[name for name in each if name in fitting] for each in [self._subjects, *roles, fitting]]
-        weights = [weight * bool(group) for weight, group in zip([16, 3, 2, 3, 1, 2], groups)]
+        own = [APPLICATION] if self._application else []
+        groups = [[name for name in each if name in fitting] for each in [self._subjects, *roles, fitting, own]]
+        weights = [weight * bool(group) for weight, group in zip([16, 3, 2, 3, 1, 2, 6], groups)]
         if not fitting:
             return []
         (group,) = self._rng.choices(groups, weights)
@@ -93,11 +106,13 @@ class FaultDraw:
         # Raft guarantees nothing once a voter has lost its disk.
         server = self._script.server(name)
         loses_disk = kind == "wipe" or (server.ephemeral and kind not in ("pause", "slow_disk", "hang_disk"))
-        return not (loses_disk and server.is_controller)
+        return not (loses_disk and (server.is_controller or self._application is not None))
 
     def hit_nodes(self, kind: str) -> list[Step]:
         names = [name for name in self._script.processes if self._can_hit(kind, name)]
         names += [each.name for each in self._script.consumers if KINDS[kind].hits_consumers]
+        if self._application is not None and self._application.is_awake() and kind in ("crash", "stop", "pause"):
+            names.append(APPLICATION)
         fitting = [
             name for name in names if self._is_free(name) or (kind == "crash" and self._servers.is_stopping(name))
         ]
@@ -115,7 +130,7 @@ class FaultDraw:
         """The others must then recover without this node."""
         voters = self._stored.voters
         is_needed = name == ZOOKEEPER or (name in voters and len(voters) < 3) or name not in self._script.processes
-        return not is_needed and all(map(self._is_free, self._script.processes))
+        return not is_needed and self._application is None and all(map(self._is_free, self._script.processes))
 
     def end_early(self, kind: str) -> list[Step]:
         if kind == "heal":
@@ -132,6 +147,7 @@ class FaultDraw:
 
     def impair_links(self, kind: str) -> list[Step]:
         servers, clients = self._script.processes, [each.name for each in self._script.clients]
+        clients += [APPLICATION] if self._application else []
         side = self._choose(servers)
         others = [name for name in servers if name not in side]
         if len(others) > 1 and self._chance(15):
@@ -142,6 +158,8 @@ class FaultDraw:
         group = self._rng.choice(
             [one, one, others, others, others + clients, replicas, replicas, self._controllers, control, clients]
         )
+        if self._application is not None and self._chance(40):
+            group = clients
         sides = [side, [name for name in group if name not in side]]
         is_one_way = kind != "reset" and self._chance(30)
         if is_one_way:
@@ -151,9 +169,10 @@ class FaultDraw:
         return [replace(step, for_ms=None if kind == "reset" else self._length_ms())] if all(sides) else []
 
     def elect(self, kind: str) -> list[Step]:
-        if not self._partition or self._role("leader") == self._state.assignments[self._partition][:1]:
+        if not self._is_in_scenario() or self._role("leader") == self._state.assignments[self._partition][:1]:
             return []
         is_unclean = not self._role("leader") and "unclean.leader.election.enable" not in self._search.fixed_keys
+        is_unclean &= self._application is None
         return [Step(kind, "", partition=self._partition, unclean=is_unclean and self._chance(50))]
 
     def _replicas(self) -> list[int]:
@@ -161,7 +180,9 @@ class FaultDraw:
         return [self._script.server(name).id for name in self._rng.sample(self._brokers, count)]
 
     def reassign(self, kind: str) -> list[Step]:
-        return [Step(kind, "", partition=self._partition, replicas=self._replicas())] if self._partition else []
+        if not self._is_in_scenario():
+            return []
+        return [Step(kind, "", partition=self._partition, replicas=self._replicas())]
 
     def create_topic(self, kind: str) -> list[Step]:
         name = f"new{len(self._script.topics)}"
@@ -205,7 +226,12 @@ class Drawn(NamedTuple):
     weight: int  # within such a play
 
 
-# Every kind of faults/table.py has a row.
+def keeps_records(kind: str) -> bool:
+    """Whether Kafka keeps every acks=all record, and an application's settings, through a fault of this kind."""
+    return not KINDS[kind].damage and kind != "alter_config"
+
+
+# Every kind of faults/table.py has a row, except the upgrade, which only --upgrade-to or a scenario adds.
 DRAWN: Mapping[str, Drawn] = {
     "crash": Drawn(FaultDraw.hit_nodes, 70, 4),
     "stop": Drawn(FaultDraw.hit_nodes, 55, 3),

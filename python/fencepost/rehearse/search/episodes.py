@@ -15,7 +15,7 @@ from fencepost.rehearse.cluster.cluster import Cluster
 from fencepost.rehearse.invariants.stored import Stored
 from fencepost.rehearse.player import Player
 from fencepost.rehearse.script import Search, Step, Target
-from fencepost.rehearse.search.drawn_faults import DRAWN, FaultDraw
+from fencepost.rehearse.search.drawn_faults import DRAWN, FaultDraw, keeps_records
 from fencepost.rehearse.search.saved_faults import fault_of, note_of_episode
 
 # A fault may wait for an election, a change of an ISR or of the replicas, or a restart.
@@ -28,6 +28,7 @@ _EVENTS: list[tuple[type[facts.Fact], ...]] = [
     (facts.BrokerRegistered, facts.BrokerChanged, facts.BrokerUnregistered, facts.Started),
 ]
 _DRAWS = 20  # for a fault that has something to change
+_LATEST_FIRST_EPISODE_MS = 10_000
 _SHUTDOWN_GRACE_MS = 30_000  # as in Kubernetes; SIGKILL follows
 
 
@@ -39,6 +40,8 @@ class Episodes:
         self._rng = rng = random.Random(f"episodes {seed}")
         self.draw = FaultDraw(cluster, player.faults, stored, search, rng)
         self._weights = {kind: row.weight for kind, row in DRAWN.items() if rng.randrange(100) < row.percent}
+        if cluster.application is not None:
+            self._weights = {kind: weight for kind, weight in self._weights.items() if keeps_records(kind)}
         if not self._weights.keys() & {"crash", "stop", "pause", "cut"}:
             self._weights["cut"] = DRAWN["cut"].weight
         self._remaining = self._next_ms = self._events_to_skip = 0
@@ -61,13 +64,22 @@ class Episodes:
 
     def begin(self) -> None:
         self.count += 1
-        self._note = note_of_episode(self.count, self._stored)
+        self._note = note_of_episode(self.count, self._stored, self._player.faults.upgrades.restarted)
         self._remaining = self._rng.randint(min(2, self._search.failures), self._search.failures)
         self._next_ms, self._awaited = 0, ()
+        if self._cluster.application is not None and self.count == 1:  # or every play would hit only its start
+            self._next_ms = self._now_ms() + self._rng.randint(1_000, _LATEST_FIRST_EPISODE_MS)
         self.draw.begin_episode()
         for name in self._cluster.script.processes:
             if not self._cluster.servers.is_running(name) and self._rng.randrange(3) > 0:
                 self._returns_ms[name] = self._now_ms() + self._pause_ms()
+
+    def end(self) -> None:
+        """Draws no further fault, and starts the servers that have stayed down."""
+        self._remaining = 0
+        for name in (each for each in self._cluster.script.processes if not self._cluster.servers.is_running(each)):
+            if self._player.faults.processes.holds.kinds_on(name) and not self._player.is_busy():
+                self._returns_ms.setdefault(name, self._now_ms())
 
     def advance(self, new: list[facts.Fact]) -> None:
         """`new` has the facts since the last call."""
@@ -99,6 +111,8 @@ class Episodes:
         return [name for name in self._stored.names(ids) if name != "none"]
 
     def _strike(self, subjects: list[str]) -> None:
+        if self._cluster.application is not None and self._note:  # it may have made its topics meanwhile
+            self.draw.begin_episode()
         kinds = self._rng.choices([*self._weights], [*self._weights.values()], k=_DRAWS)
         steps: list[Step] = next(filter(None, (self.draw.draw(kind, subjects) for kind in kinds)), [])
         most_ms = self._rng.choice([1, 10, 100] if subjects else [1, 10, 300])

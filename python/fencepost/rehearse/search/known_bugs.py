@@ -13,6 +13,7 @@ from typing import Protocol
 
 from fencepost.rehearse.facts import Fact
 from fencepost.rehearse.invariants.findings import Breach
+from fencepost.rehearse.invariants.outcomes import OF_APPLICATION
 from fencepost.rehearse.invariants.stored import Stored
 from fencepost.rehearse.search import controller_bugs, quorum_bugs, replication_bugs, zookeeper_bugs
 
@@ -65,4 +66,6 @@ class KnownBugs:
                 signature.note(fact)
 
     def cause_of(self, invariant: str, breach: Breach) -> str | None:
+        if invariant == OF_APPLICATION:  # its cause is in code that the signatures know nothing about
+            return None
         return next((name for name, each in self._signatures.items() if each.explains(invariant, breach)), None)

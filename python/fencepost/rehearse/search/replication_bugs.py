@@ -76,12 +76,12 @@ class RaisedMinIsr:
 
     def __init__(self, stored: Stored) -> None:
         self._stored = stored
-        self._changes: defaultdict[str, list[facts.MinIsrChanged]] = defaultdict(list)  # by topic
+        self._changes: defaultdict[str, list[facts.ConfigChanged]] = defaultdict(list)  # by topic
         self._fetched: defaultdict[str, int] = defaultdict(int)  # the first offset of each node's last metadata fetch
         self._unaware: set[_Replica] = set()  # these replicas became eligible while their leader had the older value
 
     def note(self, fact: facts.Fact) -> None:
-        if isinstance(fact, facts.MinIsrChanged):
+        if isinstance(fact, facts.ConfigChanged) and fact.key == "min.insync.replicas":
             self._changes[fact.topic].append(fact)
         elif isinstance(fact, looks.LogChanged) and fact.log == METADATA_LOG and fact.appended:
             self._fetched[fact.node] = fact.appended[0][0]
@@ -95,7 +95,7 @@ class RaisedMinIsr:
         """A broker may learn only with its next fetch that a record is committed. Infinite: it has missed no change."""
         leader = self._stored.script.server(self._stored.script.name_of(state.leader))
         changes = self._changes[split_partition(state.partition)[0]]
-        known = [each.value for each in changes if each.offset < self._fetched[leader.name]]
+        known = [int(each.value) for each in changes if each.offset < self._fetched[leader.name]]
         if len(known) == len(changes):
             return math.inf
         return known[-1] if known else int(leader.config.get("min.insync.replicas", 1))

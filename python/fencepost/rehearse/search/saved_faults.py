@@ -34,15 +34,17 @@ def fault_of(step: Step) -> Row:
     return {"at": f"{(step.at_ms or 0) / 1000}s", step.do: _subject_of(step), **{k: v for k, v in options.items() if v}}
 
 
-def note_of_episode(number: int, stored: Stored) -> Row:
+def note_of_episode(number: int, stored: Stored, upgraded: list[str]) -> Row:
     """With this state, tools/rehearse/search/smaller_plays.cpp plays an episode without the earlier ones."""
     script = stored.script
-    topics = {t.name: [f"{t.name}-{n}" for n in range(len(t.assignment))] for t in script.topics if t.at_boot}
+    topics = {t.name: [f"{t.name}-{n}" for n in range(len(t.assignment))] for t in script.own_topics if t.at_boot}
+    topics = {name: partitions for name, partitions in topics.items() if name in stored.topics}
     note = {
         "episode": number,
         "controller": stored.controller,
         "voters": script.has_dynamic_quorum and sorted(stored.voters),
         "down": [each.name for each in script.servers if each.name not in stored.awake],
+        "upgraded": list(dict.fromkeys(upgraded)),
         "leaders": {topic: [stored.partitions[each].leader for each in names] for topic, names in topics.items()},
         "replicas": {
             topic: [[script.server(name).id for name in stored.assignments[each]] for each in names]

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import math
 import re
+from collections.abc import Callable
 from pathlib import Path
 
+from fencepost.rehearse.application.processes import Application
 from fencepost.rehearse.cluster.cluster import Cluster
 from fencepost.rehearse.errors import RehearsalError
 from fencepost.rehearse.facts import Fact, Row
@@ -14,12 +16,14 @@ from fencepost.rehearse.inspection.inspection import Inspection
 from fencepost.rehearse.invariants.findings import Breach
 from fencepost.rehearse.invariants.judge import Judge
 from fencepost.rehearse.invariants.looks import ErrorLogged
+from fencepost.rehearse.invariants.outcomes import OF_APPLICATION
 from fencepost.rehearse.machines.virtual.machine import VirtualMachine
 from fencepost.rehearse.player import Player
 from fencepost.rehearse.progress import Progress
-from fencepost.rehearse.script import Script, Search
+from fencepost.rehearse.script import APPLICATION, Script, Search
 from fencepost.rehearse.search.episodes import Episodes
 from fencepost.rehearse.search.known_bugs import KnownBugs
+from fencepost.rehearse.search.symptoms import OF_DEATH
 
 # The budgets count thread switches, so that a play ends alike on every machine.
 _SWITCHES_PER_SECOND = 1_500  # of the time for drawing; no episode begins after their sum
@@ -27,8 +31,9 @@ _SWITCHES_WITHOUT_RECOVERY = 1_000_000
 _MOST_FAULTS = 850  # before the last episode; a scenario may have 1,000
 _LAST_WAIT = 35  # seconds after the last action, if a fault lasts for ever
 _AFTERMATH = 10  # seconds without a drawn fault, after the scenario's own faults
+_AFTER_UPGRADE = 30  # seconds in which episodes still begin
 _EXCEPTION = re.compile(r"\w+(?:Exception|Error)\b")
-_GIVING_UP = ("nothing-impossible", "no-fatal-fault", "clients-survive")
+_GIVING_UP = (*OF_DEATH, "clients-survive", OF_APPLICATION)
 
 
 class SearchedPlay:
@@ -43,13 +48,15 @@ class SearchedPlay:
         self._zero: float | None = None
         self._now = self._last_count = self._last_activity = 0.0
         self._draws_until: float | None = None  # None: the scenario's own faults go on
+        self._application: Application | None = None
+        self._until_ms: int | None = None  # of the saved scenario, once only an application's result is awaited
         self._switches = self._switches_at_recovery = self._recovered_episodes = 0
 
     def run(self, cluster: Cluster, machine: VirtualMachine, logs: Path) -> None:
         inspection = Inspection(cluster, logs, self._judge, self._after_look)
         cluster.boot()
         player = Player(cluster, Progress(math.inf))
-        self._zero = player.zero
+        self._zero, self._application = player.zero, cluster.application
         self._episodes = episodes = Episodes(cluster, player, self._judge.stored, self._search, self._seed)
 
         def is_over() -> bool:
@@ -57,13 +64,25 @@ class SearchedPlay:
             if self._ending or inspection.recovery.has_failed or self._judge.has_broken_metadata():
                 return True
             self._check_budget(machine, inspection.recovery.has_recovered)
-            return not self._goes_on(player, episodes, inspection)
+            return self._until_ms is None and not self._goes_on(player, episodes, inspection)
 
         inspection.play_steps(player, is_over)
+        if self._application is not None and not self._ending and not self._judge.findings.breaches:
+            self._await_application(player, inspection, is_over)
         if self._now >= self._script.until:
             raise RehearsalError("the cluster did not come to rest")
         if names := self._judge.clients.unacknowledged_producers():
             raise RehearsalError(f"no record of {names[0]} was acknowledged, so the play has not tested its writes")
+
+    def _await_application(self, player: Player, inspection: Inspection, is_over: Callable[[], bool]) -> None:
+        """Ends the play as a test of the saved scenario does, so that a check starts at the same moment."""
+        is_replay = not self._search.draws_for_ms
+        self._until_ms = self._search.own_end_ms if is_replay else math.ceil(self._now) * 1000
+        end = inspection.play_on(player, (self._until_ms + self._script.settling_ms) / 1000, is_over)
+        if not self._ending:
+            inspection.complete(player, end, self._until_ms / 1000)
+        for doubt in (each for each in player.agenda.deviations if each.code.endswith("-runs-on")):
+            raise RehearsalError(f"{doubt.what}; {doubt.cure}")
 
     def cut_off(self, error: Exception) -> None:
         """A breach before the error still counts. The reason names no file, because the search keeps no logs."""
@@ -79,7 +98,7 @@ class SearchedPlay:
             "episodes": episodes.count if episodes and "cut_off" not in self._ending else self._recovered_episodes,
             "switches": self._switches,
             "end_ms": end_ms,
-            "until_ms": math.ceil(end_ms / 1000 + margin) * 1000,
+            "until_ms": self._until_ms or math.ceil(end_ms / 1000 + margin) * 1000,
             "faults": episodes.faults if episodes else [],
             "topics": {
                 each.name: {"partitions": each.assignment} for each in (episodes.draw.new_topics if episodes else [])
@@ -108,35 +127,48 @@ class SearchedPlay:
             self._last_activity = self._now
         is_stuck = self._now > self._last_activity + _LAST_WAIT
         if self._draws_until is None:
-            has_ended = self._now >= self._search.own_end_ms / 1000
-            if player.planned_steps > 0 or (player.has_armed_trigger() and not has_ended):
-                return True
-            is_impaired = self._judge.stored.is_impaired() and not player.is_busy()
-            if not (watch.has_recovered or is_stuck or (has_ended and is_impaired)):
-                return True
-            # The scenario's own faults can do their harm after the recovery, but its end can be far away.
-            if not has_ended and self._now < self._last_activity + _AFTERMATH and self._awaits_aftermath():
+            if self._awaits_own_faults(player, watch.has_recovered or is_stuck):
                 return True
             if not self._search.draws_for_ms:
                 return False
             self._draws_until, self._last_activity = self._now + self._search.draws_for_ms / 1000, self._now
             episodes.end_own_faults()
             return True
+        upgrades = player.faults.upgrades
+        if self._script.upgrades and upgrades.restarted and not upgrades.is_under_way:
+            self._draws_until = min(self._draws_until, upgrades.last_action + _AFTER_UPGRADE)
+        has_exited = self._application is not None and APPLICATION in self._application.exits
+        if has_exited:
+            episodes.end()
         episodes.advance(new)
         if watch.has_recovered and not episodes.is_under_way:
             self._recovered_episodes, self._last_activity = episodes.count, self._now
             is_spent = self._switches > _SWITCHES_PER_SECOND * self._search.draws_for_ms // 1000
+            is_spent &= self._application is None  # its own work must not prevent the faults
             is_spent |= len(episodes.faults) + len(self._script.steps) > _MOST_FAULTS
-            if episodes.count > 0 and (self._now >= self._draws_until or is_spent):
-                return False
+            if has_exited or (episodes.count > 0 and (self._now >= self._draws_until or is_spent)):
+                episodes.end()
+                return upgrades.is_under_way
             episodes.begin()
             episodes.advance([])
         elif is_stuck and not episodes.is_under_way:
             raise RehearsalError("a fault lasts for ever, so the cluster cannot recover")
         return True
 
-    def _awaits_aftermath(self) -> bool:
-        return bool(self._script.steps) or not self._search.draws_for_ms
+    def _awaits_own_faults(self, player: Player, is_at_rest: bool) -> bool:
+        has_ended, draws = self._now >= self._search.own_end_ms / 1000, bool(self._search.draws_for_ms)
+        if self._application is not None and not draws:
+            return False  # _await_application plays them
+        if player.faults.upgrades.is_under_way and (not draws or player.planned_steps == 0):
+            return not (draws or has_ended)
+        if player.planned_steps > 0 or (player.has_armed_trigger() and not has_ended):
+            return True
+        is_impaired = self._judge.stored.is_impaired() and not player.is_busy()
+        if not (is_at_rest or (has_ended and is_impaired)):
+            return True
+        # The scenario's own faults can do their harm after the recovery, but its end can be far away.
+        has_aftermath = self._application is None and (bool(self._script.steps) or not draws)
+        return has_aftermath and not has_ended and self._now < self._last_activity + _AFTERMATH
 
     def _after_look(self, new: list[Fact]) -> None:
         self._new_facts += new

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import dataclasses
 import os
 import signal
 import subprocess
@@ -12,31 +11,21 @@ from pathlib import Path
 from typing import Any
 
 from fencepost.rehearse.cluster.cluster import APPLICATION_HOST, Cluster
-from fencepost.rehearse.cluster.settings import BROKER_PORT, data_folder
+from fencepost.rehearse.cluster.settings import bootstrap_servers, data_folder
 from fencepost.rehearse.machines.real.machine import POLL_INTERVAL
 from fencepost.rehearse.machines.real.network import Network
 from fencepost.rehearse.player import Player
 from fencepost.rehearse.progress import Progress
 from fencepost.rehearse.recordings.recording import overload_of
-from fencepost.rehearse.script import OFFSETS_TOPIC, Application, Script, Topic
+from fencepost.rehearse.script import OFFSETS_TOPIC, Application
 
 _WRITE_PATIENCE = 30  # seconds; an application that only reads must get its faults too
 _STOP_PATIENCE = 5  # seconds from SIGTERM until the namespaces end
 
 
-def with_offsets_topic(script: Script) -> Script:
-    """Kafka would create the topic only while three brokers are up, so an early fault could prevent every group."""
-    if any(topic.name == OFFSETS_TOPIC for topic in script.topics):
-        return script
-    brokers = sorted(server.id for server in script.servers if server.is_broker and not server.down)
-    offsets = Topic(OFFSETS_TOPIC, [brokers[:3]], {"cleanup.policy": "compact"}, at_boot=True)
-    return dataclasses.replace(script, topics=[*script.topics, offsets])
-
-
 def _start(application: Application, cluster: Cluster) -> subprocess.Popen[bytes]:
     assert isinstance(cluster.network, Network)
-    addresses = cluster.network.addresses
-    bootstrap = ",".join(f"{addresses[each.name]}:{BROKER_PORT}" for each in cluster.script.servers if each.is_broker)
+    bootstrap = bootstrap_servers(cluster.script, cluster.network.addresses)
     shell = ["sh", "-c", application.command.replace("{bootstrap}", bootstrap)]
     return subprocess.Popen(
         [*cluster.network.inside(APPLICATION_HOST), f"--wd={application.folder}", *shell],

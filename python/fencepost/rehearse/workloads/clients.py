@@ -9,7 +9,7 @@ from collections.abc import Callable, Mapping
 from functools import partial
 from pathlib import Path
 
-from fencepost.rehearse.cluster.settings import BROKER_PORT
+from fencepost.rehearse.cluster.settings import bootstrap_servers
 from fencepost.rehearse.machines.contract import Machine, Process
 from fencepost.rehearse.releases.distribution import Kafka, confluent_kafka_folder
 from fencepost.rehearse.releases.java import properties_text
@@ -69,7 +69,7 @@ class Clients:
         self._hosts, self._logs, self._zero = hosts_of_clients(script), logs, 0.0
         self._starts: dict[str, Callable[[Path], Process]] = {}
         self._outputs = [output_of(logs, client.name) for client in script.clients]
-        brokers = ",".join(f"{machine.network.addresses[s.name]}:{BROKER_PORT}" for s in script.servers if s.is_broker)
+        brokers = bootstrap_servers(script, machine.network.addresses)
         workloads = workloads_of(script)
         for client, output in zip(script.clients, self._outputs):
             name = f"client-{client.name}"

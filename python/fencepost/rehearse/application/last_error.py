@@ -1,0 +1,28 @@
+"""Finds the line of a program's output that best says why the program has failed."""
+
+from __future__ import annotations
+
+import re
+
+_LEVEL = re.compile(r"\b(TRACE|DEBUG|INFO|WARN|WARNING|ERROR|SEVERE|FATAL)\b")
+_COLOUR = re.compile(r"\x1b\[[0-9;]*m")
+_EXCEPTION = re.compile(r"(Caused by: )?(\w+\.)+[\w$]*(Exception|Error)\b")
+_LEVEL_COLUMNS = 120  # a time and a thread's name may precede the level
+_LONGEST = 300
+
+
+def shortened(text: str) -> str:
+    line = " ".join(text.split())
+    return line if len(line) <= _LONGEST else line[:_LONGEST].rsplit(" ", 1)[0] + " ..."
+
+
+def last_error(output: str) -> str:
+    """The last line that is neither indented nor a part of a log entry below the level ERROR. It may be empty."""
+    last, is_harmless = "", False
+    for line in _COLOUR.sub("", output).splitlines():
+        if level := _LEVEL.search(line[:_LEVEL_COLUMNS]):
+            is_harmless = level[1] not in ("ERROR", "SEVERE", "FATAL")
+            last = last if is_harmless else line
+        elif line[:1].strip() and not (is_harmless and _EXCEPTION.match(line)):
+            last, is_harmless = line, False
+    return shortened(last.removeprefix("Caused by: "))
