@@ -11,6 +11,7 @@ from dataclasses import replace
 from typing import NamedTuple
 
 from fencepost.rehearse.cluster.cluster import Cluster
+from fencepost.rehearse.cluster.settings import data_folder
 from fencepost.rehearse.faults.table import KINDS, Faults
 from fencepost.rehearse.invariants import deadlines
 from fencepost.rehearse.invariants.stored import Stored
@@ -167,6 +168,19 @@ class FaultDraw:
         by_us = self._rng.choice([20, 100, 400, 1200]) * 1000 if kind == "delay" else 0
         step = Step(kind, "", sources=targets_of(sides[0]), to=targets_of(sides[1]), one_way=is_one_way, by_us=by_us)
         return [replace(step, for_ms=None if kind == "reset" else self._length_ms())] if all(sides) else []
+
+    def interrupt_write(self, changed_paths: set[str]) -> list[Step]:
+        """May keep the answer to a leader's latest write from the application, which then cannot know the outcome."""
+        leaders = ((partition, self._stored.leader_of(partition)) for partition in self._stored.partitions)
+        writers = sorted({node for partition, node in leaders if str(data_folder(node) / partition) in changed_paths})
+        if not (writers and self._application is not None and self._application.is_awake() and self._chance(20)):
+            return []
+        kind = self._rng.choice(["crash", "reset", "cut", "cut", "cut"])
+        length_ms = self._length_ms() if self._chance(20) else self._rng.randint(500, 4000)
+        if kind == "crash":
+            return [Step(kind, "", who=[Target(APPLICATION)], for_ms=1000)]
+        step = Step(kind, "", sources=[Target(self._rng.choice(writers))], to=[Target(APPLICATION)])
+        return [step if kind == "reset" else replace(step, one_way=True, for_ms=length_ms)]
 
     def elect(self, kind: str) -> list[Step]:
         if not self._is_in_scenario() or self._role("leader") == self._state.assignments[self._partition][:1]:

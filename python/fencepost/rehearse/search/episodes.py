@@ -29,6 +29,7 @@ _EVENTS: list[tuple[type[facts.Fact], ...]] = [
 ]
 _DRAWS = 20  # for a fault that has something to change
 _LATEST_FIRST_EPISODE_MS = 10_000
+_WRITE_PATIENCE_MS = 5_000  # an application that does not write then gets the usual faults
 _SHUTDOWN_GRACE_MS = 30_000  # as in Kubernetes; SIGKILL follows
 
 
@@ -46,6 +47,7 @@ class Episodes:
             self._weights["cut"] = DRAWN["cut"].weight
         self._remaining = self._next_ms = self._events_to_skip = 0
         self._awaited: tuple[type[facts.Fact], ...] = ()
+        self._follows_writes = False
         self._note: facts.Row = {}
         self._returns_ms: dict[str, int] = {}  # of the nodes that have stayed down
         self._stopping_since_ms: dict[str, int] = {}
@@ -69,6 +71,8 @@ class Episodes:
         self._next_ms, self._awaited = 0, ()
         if self._cluster.application is not None and self.count == 1:  # or every play would hit only its start
             self._next_ms = self._now_ms() + self._rng.randint(1_000, _LATEST_FIRST_EPISODE_MS)
+        self._follows_writes = self._cluster.application is not None and self._rng.randrange(100) < 40
+        self._next_ms = max(self._next_ms, self._now_ms()) if self._follows_writes else self._next_ms
         self.draw.begin_episode()
         for name in self._cluster.script.processes:
             if not self._cluster.servers.is_running(name) and self._rng.randrange(3) > 0:
@@ -85,12 +89,26 @@ class Episodes:
         """`new` has the facts since the last call."""
         if self._player.planned_steps > 0 or self._supervise() or self._remaining == 0:
             return
+        if self._follows_writes:
+            self._await_write()
+            return
         events = [each for each in new if isinstance(each, self._awaited)]
         self._events_to_skip -= bool(events)
         if events and self._events_to_skip < 0:
             self._strike(self._subjects_of(self._rng.choice(events)))
         elif self._now_ms() >= self._next_ms or (self._awaited and self._has_nothing_to_await()):
             self._strike([])
+
+    def _await_write(self) -> None:
+        """The faults of such an episode do not overlap, because a blocked application writes nothing."""
+        if self._now_ms() < self._next_ms:
+            return
+        if steps := self.draw.interrupt_write(self._cluster.observer.changed_paths or set()):
+            self._add(steps)
+            self._remaining -= 1
+            self._next_ms = self._now_ms() + (steps[0].for_ms or 0) + self._rng.randint(500, 2000)
+        elif self._now_ms() > self._next_ms + _WRITE_PATIENCE_MS:
+            self._follows_writes = False
 
     def _has_nothing_to_await(self) -> bool:
         """The faults have been over for a moment, and every server has started."""
