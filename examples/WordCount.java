@@ -25,8 +25,8 @@ import org.apache.kafka.streams.kstream.Produced;
 import org.apache.kafka.streams.state.Stores;
 
 /**
- * Writes words, counts them with Kafka Streams, and checks that each word is counted exactly once. It continues its work
- * after a restart. The store is in memory, because RocksDB is native code.
+ * Writes words, counts them with Kafka Streams, and checks that each word is counted exactly once. It continues its
+ * work after a restart. The store is in memory, because RocksDB is native code.
  *
  * <pre>fencepost find --on-kafka --client 'java -cp {kafka} examples/WordCount.java {bootstrap}'</pre>
  *
@@ -84,7 +84,8 @@ public final class WordCount {
         .to(OUTPUT.topic(), Produced.with(Serdes.String(), Serdes.String()));
     Properties settings = new Properties();
     settings.putAll(common);
-    settings.putAll(Map.of("application.id", "word-count", "session.timeout.ms", 6_000, "heartbeat.interval.ms", 1_000));
+    settings.put("application.id", "word-count");
+    settings.putAll(Map.of("session.timeout.ms", 6_000, "heartbeat.interval.ms", 1_000));
     if (!MISTAKE) settings.put("processing.guarantee", "exactly_once_v2");
     KafkaStreams streams = new KafkaStreams(builder.build(), settings);
     streams.setUncaughtExceptionHandler(error -> StreamThreadExceptionResponse.REPLACE_THREAD);

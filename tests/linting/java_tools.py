@@ -30,10 +30,15 @@ def compile_into(project: Project, folder: str, files: list[str], *options: str)
     return project.findings("javac", *strictness, "-encoding", "UTF-8", *paths, *options, *files)
 
 
+def imports_kafka(path: Path) -> bool:
+    return b"\nimport org.apache.kafka." in path.read_bytes()
+
+
 def javac(project: Project, files: list[str]) -> str:
     """Compiles the runtime into java.base. If that succeeds, compiles all other files together against the result."""
     runtime = [path for path in files if path.startswith(f"{RUNTIME}/")]
-    others = [path for path in files if path not in runtime]
+    # tests/jvm/application_test.py compiles the programs that need Kafka's jars.
+    others = [path for path in files if path not in runtime and not imports_kafka(project.root / path)]
     with tempfile.TemporaryDirectory() as base, tempfile.TemporaryDirectory() as classes:
         if findings := compile_into(project, base, runtime, f"--patch-module=java.base={RUNTIME}"):
             return findings

@@ -123,8 +123,11 @@ final class Commands {
     properties.putAll(words.pairs());
     Map<String, String> environment = new HashMap<>(System.getenv());
     environment.putAll(words.pairs());
-    return new Application(properties, environment,
-        death -> notices.add("death", id, HexFormat.of().formatHex((death + "\0").getBytes(StandardCharsets.UTF_8))));
+    return new Application(properties, environment, death -> notices.add("death", id, hexOf(death + "\0")));
+  }
+
+  private static String hexOf(String text) {
+    return HexFormat.of().formatHex(text.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Processes with one class path share their classes, and therefore their static fields. */

@@ -132,9 +132,10 @@ public final class ApplicationHooks {
   /** The JDK permits one factory, and Tomcat sets one at each start. */
   @Hook(at = BEFORE, of = "java.net.URL.setURLStreamHandlerFactory")
   public static void forgetFactory(URLStreamHandlerFactory next) throws NoSuchFieldException {
+    if (current() == null) return;
     Field factory = URL.class.getDeclaredField("factory");
     Unsafe unsafe = Unsafe.getUnsafe();
-    if (current() != null) unsafe.putReference(unsafe.staticFieldBase(factory), unsafe.staticFieldOffset(factory), null);
+    unsafe.putReference(unsafe.staticFieldBase(factory), unsafe.staticFieldOffset(factory), null);
   }
 
   /** The end of a process releases its locks. An application has no disk that would close its files. */
