@@ -204,13 +204,17 @@ fail too. The remaining hits are findings: they are saved, and counted in the la
 expectations and the invariants on what Kafka stored and answered; the model has no part in the
 verdict. The default is one seed, or three moments of a window. A play that does not pass keeps its
 logs in rehearsals/. With --protocol, it plays a suite of elections and of Kafka's known bugs.
-It needs Python, JDK 17 or 21, and Maven or --kafka-home. --client adds your own Java program, which
-faults call "application". The play then passes only if that program exits with 0.
+It needs Python, JDK 17 or 21, and Maven or --kafka-home.
+
+--client runs your own Java program instead of the default clients. Faults call it "application". The
+play passes only if that program exits with 0, and none of its threads dies of an exception. Limits
+and expectations do not count its records.
 
 Examples:
   fencepost test --fault 'crash leader(t-0)' --expect 'writes_stopped <= 15s'
   fencepost test --protocol --defect votes-twice
   fencepost test --protocol --on-kafka --kafka-version 4.4 --classpath my-change
+  fencepost test --on-kafka --kafka-version 3.9 --fault 'upgrade cluster to 4.4'
   fencepost test scenarios/library --jobs 0
   fencepost test scenarios/library --seeds 1:20 --junit junit.xml
   fencepost test scenarios/library --format github --summary "$GITHUB_STEP_SUMMARY"

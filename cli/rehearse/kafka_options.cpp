@@ -103,7 +103,7 @@ Wrong read_kafka_options(RehearseArguments& rehearse) {
 }
 
 void add_application_options(Options& options, RunArguments& run) {
-  options.add({"--client", &run.client, "COMMAND", "also run your program: 'java -cp app.jar Main {bootstrap}'"});
+  options.add({"--client", &run.client, "COMMAND", "run your program: 'java -cp app.jar Main {bootstrap}'"});
   options.add({"--check", &run.check, "COMMAND", "run this Java program after the recovery; its exit code decides"});
 }
 

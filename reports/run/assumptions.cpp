@@ -100,7 +100,9 @@ std::string assumptions_sentence(const sim::Plan& plan) {
   for (const model::ProducerConfig& producer : config.producers) acks.insert(acks_setting(producer));
   // A real application chooses its own rate, and may not have written yet.
   if (!acks.empty()) parts.push_back(listed({acks.begin(), acks.end()}));
-  if (!config.has_application()) parts.push_back(acks.empty() ? "no producer" : total_rate_text(config));
+  if (!config.has_application() && !(plan.needs_application && acks.empty()))
+    parts.push_back(acks.empty() ? "no producer" : total_rate_text(config));
+  if (plan.needs_application) parts.emplace_back("your program");
   return joined(parts, ", ") + ".";
 }
 

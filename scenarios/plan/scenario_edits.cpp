@@ -126,7 +126,8 @@ Value& list_in(Value& root, std::string_view key) {
   return member_in(root, key);
 }
 
-void edit_rate(const std::string& rate, Value& root, Problems& problems) {
+void edit_rate(const ScenarioEdits& edits, Value& root, Problems& problems) {
+  const std::string& rate = edits.rate;
   bool has_producer = false;
   for (Value& client : list_in(root, "clients").items) {
     if (client.find("producer") == nullptr) continue;
@@ -134,7 +135,9 @@ void edit_rate(const std::string& rate, Value& root, Problems& problems) {
     member_in(client, "rate") = typed_value(rate);
   }
   if (!has_producer)
-    problems.error("conflict", typed_value(rate), "--rate needs a producer, and the scenario has none");
+    problems.error(
+        "conflict", typed_value(rate), "--rate needs a producer, and the scenario has none",
+        edits.needs_application ? "--client replaces the default clients, and your program sets its own rate" : "");
 }
 
 void edit_library(const std::string& library, Value& root, Problems& problems) {
@@ -219,7 +222,7 @@ void apply_edits(const ScenarioEdits& edits, Value& root, Problems& problems) {
   erase_member(root, "lesson");  // its answers belong to another run
   edit_servers(edits, member_in(root, "cluster"), problems);
   edit_topics(edits, member_in(root, "cluster"), problems);
-  if (!edits.rate.empty()) edit_rate(edits.rate, root, problems);
+  if (!edits.rate.empty()) edit_rate(edits, root, problems);
   if (!edits.consumers.empty()) edit_consumers(edits.consumers, root, problems);
   if (!edits.library.empty()) edit_library(edits.library, root, problems);
   if (!edits.client_version.empty()) edit_client_version(edits.client_version, root, problems);

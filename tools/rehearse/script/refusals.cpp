@@ -99,7 +99,7 @@ void refuse_in_upgrades(const sim::Plan& plan, const Value& cluster, RefusalList
   const std::string key(feature_level_key(plan.config.is_kraft()));
   const Value* written = part_or_null(cluster, "config").find(key);
   std::string level = written != nullptr ? written->text : plan.version;
-  std::string cure = "begin with a lower " + key;
+  std::string cure = "begin with a lower level, by --set " + key + "=RELEASE";
   std::vector<sim::Fault> upgrades = plan.faults;
   std::erase_if(upgrades, [](const sim::Fault& fault) { return fault.kind != sim::FaultKind::upgrade; });
   std::ranges::stable_sort(upgrades, {},

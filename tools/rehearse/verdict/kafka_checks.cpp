@@ -131,11 +131,20 @@ void add_played_invariants(const sim::Plan& plan, const KafkaFindings& findings,
   }
 }
 
+// A play counts only the records of the scenario's own clients.
+bool concerns_only_application(const sim::Plan& plan, const sim::Expectation& row) {
+  const std::optional<std::size_t> harm = limited_harm(row);
+  return plan.needs_application && plan.config.producers.empty() && plan.config.consumers.empty() && harm &&
+         sim::kHarmMeasures[*harm].sufferer != sim::Sufferer::cluster;
+}
+
 }  // namespace
 
 std::optional<Unobservable> why_unobservable(const sim::Plan& plan, const sim::Expectation& row) {
   if (!row.why_vacuous.empty()) return Unobservable{row.why_vacuous, ""};
   if (row.form == sim::Expectation::Form::violates) return std::nullopt;
+  if (concerns_only_application(plan, row))
+    return Unobservable{"a play does not count your program's records", "let the program or --check verify them"};
   if (row.form == sim::Expectation::Form::harm) {
     if (is_measured_by_play(plan, row.harm)) return std::nullopt;
     return Unobservable{"a play does not measure this harm", kUseModel};

@@ -115,7 +115,8 @@ class Application:
             what = f"{_NAMES[host]} exits with code {code}{f': {error}' if error else ''}"
             yield ApplicationEnded(_LOGS[host].removesuffix(".log"), what)
         elif host == CHECK or not self.has_check:
-            yield ApplicationEnded(_LOGS[host].removesuffix(".log"))
+            result = f"{_NAMES[host]} exits with code 0; nothing else counts the application's records"
+            yield ApplicationEnded(_LOGS[host].removesuffix(".log"), result=result)
 
     def _tell(self, host: str, what: str) -> None:
         assert self._agenda is not None

@@ -226,6 +226,7 @@ class ApplicationEnded(NodeFact):
 
     kind = "application_ended"
     complaint: str = ""
+    result: str = ""
 
 
 @dataclass(frozen=True)

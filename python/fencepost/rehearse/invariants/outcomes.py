@@ -21,5 +21,5 @@ def check(facts: list[Fact], findings: Findings) -> None:
             findings.breach(name, fact.node, fact.complaint)
         else:
             findings.observe(name)
-        if isinstance(fact, UpgradeEnded) and fact.result:
+        if fact.result:
             findings.report(fact.result, fact.result)
