@@ -13,6 +13,7 @@ import sys
 
 # The beginnings of the paths that each slow check covers.
 COVERED = {
+    "applications": ("examples/", "python/fencepost/rehearse/application/", "tests/jvm/application"),
     "audits": ("tools/audit/", "tools/cluster_files/"),
     "clients": ("tools/wire/", "cli/serve/sockets", "tests/real_clients/"),
     "current-toolchain": ("meson.build", "meson_options.txt"),
@@ -35,6 +36,7 @@ COVERED = {
     "sanitizers": ("model/base/", "sim/kernel/"),
     "searches": ("model/", "sim/search/", "tests/random/"),
     "threads": ("sim/run/experiment/",),
+    "upgrades": ("python/fencepost/rehearse/faults/upgrades", "scenarios/plan/upgrade", "tests/jvm/upgrade_test"),
     "virtual": ("jvm/", "python/fencepost/rehearse/machines/virtual/", "tests/jvm/"),
 }
 # This file changes along with sources of any kind.

@@ -10,7 +10,7 @@ called += ['audit_patch', 'drill', 'from_files', 'equal_answers', 'gate_script',
 called += ['blind_spots', 'limits', 'measures', 'moments', 'on_kafka', 'one_answer', 'races']
 called += ['ci_turns', 'drawn_remedies', 'history', 'known_cures', 'layout_options']
 called += ['questions', 'rehearse_virtual', 'remedies', 'small_cases', 'timeouts', 'translations', 'words']
-called += ['assumptions', 'expert_remedies', 'explanations', 'kafka_search']
+called += ['assumptions', 'expert_remedies', 'explanations', 'kafka_only', 'kafka_search']
 installing = ['docs_commands', 'installed']
 # Of these areas, the cases with `@tap.long` form a test of the suite `long`.
 split_calls = ['answers', 'audit_commands', 'audit_findings', 'audit_folders', 'audit_patch', 'audit', 'blame']
@@ -42,7 +42,7 @@ endforeach
 
 # The player of `rehearse`, without Java.
 player_areas = ['excuses', 'invariants', 'metadata', 'overlaps', 'parts', 'releases', 'saved_logs', 'search']
-foreach area : player_areas + ['signatures', 'virtual']
+foreach area : player_areas + ['programs', 'signatures', 'virtual']
   test(
     'player_' + area,
     python,

@@ -36,6 +36,10 @@ ZOOKEEPER_DEFECTS = {
 VOTES_NOT_SYNCED = f"{RAFT}.FileQuorumStateStore writeElectionStateToFile skip sync"
 LAG_BY_WRONG_CLOCK = "kafka.cluster.Partition getOutOfSyncReplicas rename milliseconds hiResClockMs"
 DEAD_BROKERS_REPORTED = "kafka.server.KafkaApis handleTopicMetadataRequest rename getAliveBrokerNodes getBrokerNodes"
+COMMITS_ALONE = "kafka.cluster.Partition $anonfun$maybeIncrementLeaderHW$2 return void"
+# These two defects of Kafka 4.4 show only in an upgrade.
+FETCHES_TOO_NEW = "org.apache.kafka.server.common.MetadataVersion fetchRequestVersion return 18"
+REFUSES_FEATURES = f"{CONTROLLER}.FeatureControlManager updateFeatures throw java.lang.UnsupportedOperationException"
 # The leader of Kafka 4.4 forgets its followers' log end offsets in every new epoch, as if `isNewLeader` were true.
 SKIPPED_EPOCH_FIX = "org.apache.kafka.server.replica.Replica resetReplicaState parameter 2 1"
 

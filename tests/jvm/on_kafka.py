@@ -22,6 +22,24 @@ def results(*arguments: str) -> Any:
     return json.loads(done.stdout)["scenarios"]
 
 
+def printed(verb: str, *arguments: str) -> tuple[int, str]:
+    """Returns the exit code, and all output with single spaces."""
+    command = [PLACE.program, verb, "--on-kafka", *arguments]
+    done = subprocess.run(command, cwd=PLACE.name, capture_output=True, text=True, check=False)
+    return done.returncode, " ".join((done.stdout + done.stderr).split())
+
+
+def recorded(*arguments: str) -> Any:
+    """Returns the recording of a play that passes."""
+    with tempfile.TemporaryDirectory() as folder:
+        code, output = printed("run", "--out", folder, *arguments)
+        assert code == 0, output
+        (path,) = Path(folder).glob("*/recording.json")
+        recording = json.loads(path.read_text())
+    assert recording["virtual"]["fingerprint"]
+    return recording
+
+
 def broken_in(result: Any) -> set[str]:
     return {row["name"] for row in result["invariants"] if not row["held"]}
 

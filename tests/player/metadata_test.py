@@ -13,7 +13,7 @@ sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
 from parts_test import error_of  # noqa: E402
 
 import tap  # noqa: E402
-from fencepost.rehearse.facts import UnknownRecord  # noqa: E402
+from fencepost.rehearse.facts import TopicDeleted, UnknownRecord  # noqa: E402
 from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG, MetadataDecoder, MetadataFollower  # noqa: E402
 from fencepost.rehearse.kafka_files.record_batches import batches_of  # noqa: E402
 from tap import has, same  # noqa: E402
@@ -59,13 +59,13 @@ def test_unknown():
     same(decode(decoder, b"\1\x14\0\0"), [])
     for value, key, words in [
         (b"\1\x63\0\0", b"", "type 99"),
-        (b"\1\x09\0" + b"t" * 16 + b"\0", b"", "type 9"),
         (b"\2\x14\0\0", b"", "frame version 2"),
         (b"\1\5\2" + bytes(4) + b"t" * 16 + b"\1\x09\0", b"", "tagged field 9"),
         (b"\0\7\0\0\0\1", b"\0\0\0\2", "version 7 of control record type 2"),
         (b"\0\0", b"\0\0\0\x63", "control record type 99"),
     ]:
         has(decode(decoder, value, key)[0].what, words)
+    same(decode(decoder, b"\1\x09\0" + b"t" * 16 + b"\0"), [TopicDeleted("t")])
     for name in ("kraft-3.9", "kraft-4.4", "voters-4.4"):
         decoder = MetadataDecoder(is_for_recording=False)
         facts = [each.fact for batch in batches_of(saved_log(name)) for each in decoder.facts_of(batch)]

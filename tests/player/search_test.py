@@ -43,7 +43,10 @@ def drawn(script, rounds):
     state.partitions = {"t-0": Partition("b2", ["b1", "b2"]), "t-1": Partition(None, ["b3"])}
     holds.add(Hold("pause", ["b3"], ["b3"]), has_end=True)
     holds.add(Hold("crash", ["c4"], ["c4"]), has_end=True)
-    cluster, faults = mock.Mock(script=script, state=state), mock.Mock(processes=mock.Mock(holds=holds))
+    cluster, faults = (
+        mock.Mock(script=script, state=state, application=None),
+        mock.Mock(processes=mock.Mock(holds=holds)),
+    )
     cluster.servers.is_stopping = cluster.servers.has_failed_disk = lambda _: False
     faults.links.impaired = lambda: {("b1", "p1")}
     draw, steps = FaultDraw(cluster, faults, Stored(script), script.search, random.Random(1)), []
@@ -66,7 +69,7 @@ def test_saved_faults():
         same([*map(plain, again.steps)], [*map(plain, steps)])
         same(refusals_of(again, "3.9.1", can_mount_disks=True, is_virtual=True), [])
         kinds |= {step.do for step in steps}
-    same(kinds, {*KINDS})
+    same(kinds, {*KINDS} - {"upgrade"})
 
 
 def test_refusals():

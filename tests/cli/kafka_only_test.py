@@ -1,0 +1,97 @@
+#!/usr/bin/env python3
+"""Upgrades and --client, with fake players: `kafka_only_test.py PROGRAM`; speaks TAP."""
+
+import json
+import shlex
+import sys
+from pathlib import Path
+
+import kafka_search_test as searcher
+import tap
+from on_kafka_test import NAME, PLACE, changed, played
+from tap import has, same
+
+CLIENT = "java -cp app.jar Main {bootstrap}"
+
+
+def refused(code, command, *words):
+    result = PLACE.run(*shlex.split(command))
+    assert result.returncode == code, (command, result.out, result.err)
+    has(" ".join((result.out + result.err).split()), *words)
+
+
+def test_model_refuses():
+    """The model refuses an upgrade and a program, and points to --on-kafka"""
+    for command in (
+        "run --fault 'upgrade cluster to 4.4'",
+        "why --fault 'upgrade b1 to 4.4'",
+        "test --fault 'crash application'",
+        "test --client 'java Main'",
+        "find --upgrade-to 4.4",
+    ):
+        refused(64, command, "--on-kafka")
+
+
+def test_unsupported_upgrades():
+    """An upgrade that Kafka does not support is refused with the reason"""
+    on_kafka = "test --on-kafka --kafka-version"
+    refused(64, f"{on_kafka} 3.9 --mode zookeeper --fault 'upgrade cluster to 4.0'", "4.0 has no ZooKeeper mode")
+    refused(64, f"{on_kafka} 3.9 --fault 'upgrade p1 to 4.4'", "p1 is neither")
+    refused(64, f"{on_kafka} 3.9 --fault 'upgrade cluster to latest'", "is not a release")
+    refused(65, f"{on_kafka} 4.4 --fault 'upgrade b1 to 3.9'", "does not support the metadata.version of 4.4")
+    back = "--fault 'upgrade cluster to 4.4 at 5s' --fault 'upgrade cluster to 3.9 at 50s'"
+    refused(65, f"{on_kafka} 3.9 {back}", "before a rollback")
+
+
+def test_script():
+    """The player gets the release of an upgrade, the roles of a program, and the commands"""
+    played(changed(faults=["upgrade b2 to 4.4 at 5s"], expect=[]))
+    (step,) = json.loads(PLACE.read("script.json"))["steps"]
+    same((step["do"], step["who"], step["release"]), ("upgrade", [{"node": "b2"}], "4.4"))
+    faults = ["crash application at 5s", "pause coordinator(billing) at 6s for 1s", "stop leader(own-2) at 9s"]
+    played(changed(faults=faults, expect=[]), "--client", CLIENT, "--check", "java Check")
+    same(
+        [step["who"] for step in json.loads(PLACE.read("script.json"))["steps"]],
+        [
+            [{"node": "application"}],
+            [{"role": "coordinator", "key": "billing"}],
+            [{"role": "leader", "partition": "own-2"}],
+        ],
+    )
+    has(PLACE.read("calls"), CLIENT, "java Check")
+
+
+def test_records_of_program():
+    """No limit or guard passes because the program's records were not counted"""
+    for option, words in [("--never", "record_lost"), ("--expect", "records_duplicated == 0")]:
+        result = played("--client", CLIENT, option, words)
+        same(result.returncode, 12)
+        has(result.err, "a play does not count your program's records")
+
+
+def test_no_code_in_scenario():
+    """A scenario can ask for a program, but cannot name one"""
+    refused(65, f"test --on-kafka {changed(on_kafka={'application': CLIENT})}", "application")
+    refused(65, f"test --on-kafka {changed(on_kafka={'client': CLIENT})}", "client")
+    refused(64, f"test --on-kafka {NAME} --check 'java Check'", "--client, which is missing")
+
+
+def test_searched_upgrade():
+    """Each play of --upgrade-to begins with the old release, and has the upgrade"""
+    result = searcher.find(["none"], "--runs", "3", "--kafka-version", "3.9", "--upgrade-to", "4.4")
+    same(result.returncode, 14)
+    for script in result.scripts:
+        same((script["version"], [step["release"] for step in script["steps"]]), ("3.9", ["4.4"]))
+    same(len(result.scripts), 3)
+
+
+def test_searched_program():
+    """A finding with a program is repeated with --client, and its file has no command"""
+    result = searcher.find(["breach"], "--client", CLIENT, "--jobs", "1")
+    has(result.text, f"--on-kafka --client '{CLIENT}'")
+    saved = [each.read_text() for each in Path(searcher.PLACE.path("kafka-found")).glob("isr-complete-*")]
+    same({("app.jar" in text, json.loads(text)["on_kafka"]["application"]) for text in saved}, {(False, True)})
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,0 +1,164 @@
+#!/usr/bin/env python3
+"""The user's Java program on the virtual clock: `application_test.py PROGRAM [TEST...]`. Speaks TAP."""
+
+import os
+import shlex
+import subprocess
+import sys
+import zipfile
+from pathlib import Path
+
+from kafka_edits import COMMITS_ALONE, write_classes
+from on_kafka import PLACE, broken, printed, recorded
+
+import tap
+from fencepost.rehearse.machines.virtual.jdk import find_jdk, installed_homes
+from fencepost.rehearse.releases.distribution import client_libraries
+from place import ROOT, source
+from tap import has, same
+
+SOURCES = Path(__file__).resolve().parent / "applications"
+ONE_SERVER = ["--kafka-version", "4.4", "--brokers", "1", "--replicas", "1", "--controllers", "1", "--combined"]
+CLUSTER = ["--kafka-version", "4.4", "--controllers", "1"]
+
+
+def javac(*arguments):
+    subprocess.run([find_jdk(installed_homes()).tool("javac"), *arguments], check=True)
+
+
+def java(path, *arguments, options=("-cp", "{kafka}")):
+    return shlex.join(["java", *options, str(path), *arguments])
+
+
+def conduct(*arguments, options=()):
+    return java(SOURCES / "Conduct.java", *arguments, options=options)
+
+
+def example(name, *options):
+    return java(Path(ROOT, "examples", name), "{bootstrap}", options=("-cp", "{kafka}", *options))
+
+
+def faults(*texts):
+    return [word for text in texts for word in ("--fault", text)]
+
+
+def ends_with(code, words, client, *arguments):
+    found, output = printed("test", *ONE_SERVER, "--until", "10s", "--client", client, *arguments)
+    assert found == code, output
+    has(output, words)
+
+
+def test_warnings():
+    """The programs that need Kafka's jars compile without a warning"""
+    files = [*SOURCES.glob("*.java"), *Path(ROOT, "examples").glob("*.java")]
+    jars = os.pathsep.join(map(str, client_libraries("4.4")))
+    javac("-Xlint:all,-path,-classfile", "-Werror", "-proc:none", "-cp", jars, "-d", PLACE.path("linted"), *files)
+
+
+def test_failures():
+    """An exit code and an uncaught exception each fail the play, which quotes the error"""
+    ends_with(11, "the application exits with code 3: ERROR order 7 is missing", conduct("fails"))
+    ends_with(11, "IndexOutOfBoundsException", conduct("loses-thread"))
+
+
+def test_restart():
+    """A restarted program has fresh fields, properties and locks, and keeps its files"""
+    client = conduct("restarts", "{bootstrap}", options=["-Dorigin=typed"])
+    ends_with(0, "PASS", client, *faults("crash application at 2s"))
+    ends_with(11, "the program has never crashed", client)
+
+
+def test_undecided():
+    """A play is undecided if the program never exits, exits before a fault, or opens a real socket"""
+    ends_with(12, "judge a service with --check", conduct("serves"))
+    ends_with(12, "before the fault", conduct("returns"), *faults("pause b1 at 8s for 1s"))
+    ends_with(12, "opened a real socket", conduct("opens-socket"))
+
+
+def test_check():
+    """The check judges a service, whose own end does not count"""
+    ends_with(0, "PASS", conduct("serves"), "--check", conduct("returns"))
+    ends_with(11, "the check exits with code 3", conduct("serves"), "--check", conduct("fails"))
+
+
+def jar(name, manifest, files):
+    with zipfile.ZipFile(PLACE.path(name), "w") as archive:
+        archive.writestr("META-INF/MANIFEST.MF", "".join(f"{line}\r\n" for line in manifest))
+        for entry, path in files.items():
+            archive.write(PLACE.path(path), entry)
+    return name
+
+
+def test_jars():
+    """-jar follows a manifest and unpacks a jar of Spring Boot; other nested jars are refused"""
+    javac("-d", PLACE.name, SOURCES / "Conduct.java")
+    main, file = "applications.Conduct", "applications/Conduct.class"
+    library = jar("my library.jar", [], {file: file})
+    plain = jar("plain.jar", [f"Main-Class: {main}", "Class-Path: my%20library.jar"], {})
+    nested = {"BOOT-INF/classes/unused": file, "BOOT-INF/lib/library.jar": library}
+    boot = jar("boot.jar", ["Main-Class: unused.Launcher", f"Start-Class: {main}"], nested)
+    for name in (plain, boot):
+        ends_with(11, "order 7 is missing", f"java -jar {name} fails")
+    other = jar("other.jar", [f"Main-Class: {main}"], {file: file, "lib/library.jar": library})
+    ends_with(64, "other.jar has nested jars", f"java -jar {other} fails")
+
+
+def test_rocksdb():
+    """RocksDB ends the play with its cure"""
+    text = source("examples", "WordCount.java").replace("inMemoryKeyValueStore", "persistentKeyValueStore")
+    code, output = printed("test", *CLUSTER, "--client", java(PLACE.write("WordCount.java", text), "{bootstrap}"))
+    assert code == 12, output
+    has(output, "give Kafka Streams in-memory stores")
+
+
+def test_own_topics():
+    """The program's logs are checked, but may be compressed, compacted, trimmed and deleted, in both modes"""
+    client = ["--client", java(SOURCES / "Topics.java", "{bootstrap}"), "--set", "log.cleaner.backoff.ms=1000"]
+    restart = faults("stop leader(kept-0) at 4s for 14s", "stop leader(compacted-0) at 24s for 2s")
+    for cluster in (CLUSTER, ["--kafka-version", "3.9", "--mode", "zookeeper"]):
+        code, output = printed("test", *cluster, *client, *restart)
+        assert code == 0, output
+    classes = write_classes("4.4", COMMITS_ALONE, PLACE.path("alone"))
+    cut = faults("cut follower(kept-0) from leader(kept-0) at 8s for 15s")
+    assert "isr-complete" in broken(*CLUSTER, *client, *cut, "--classpath", classes)
+
+
+def passes_twice(name, leader, coordinator_at):
+    crashes = faults(
+        f"crash leader({leader}) at 5s for 5s",
+        "crash application at 18s",
+        f"crash transaction_coordinator at {coordinator_at} for 5s",
+    )
+    first, second = (recorded("--kafka-version", "4.4", *crashes, "--client", example(name)) for _ in range(2))
+    same(first, second)
+    same([row["what"] for row in first["application"]], ["crash", "start"])
+
+
+def test_transactions():
+    """The transactional writer survives three crashes, with the same play twice"""
+    passes_twice("Transactions.java", "t-0", "25s")
+
+
+def test_word_count():
+    """The word count survives three crashes, with the same play twice"""
+    passes_twice("WordCount.java", "words-0", "28s")
+
+
+def test_delayed_end():
+    """The transactional writer shows KAFKA-17754 on Kafka 3.8, and not on 4.4"""
+    arguments = [f"{ROOT}/examples/delayed-end-txn.json", "--client", example("Transactions.java")]
+    code, output = printed("test", *arguments)
+    assert code == 11, output
+    has(output, "a reader sees the aborted transaction")
+    same(printed("test", *arguments, "--kafka-version", "4.4")[0], 0)
+
+
+def test_search():
+    """A search finds the mistake of the word count's twin"""
+    code, output = printed("find", "--client", example("WordCount.java", "-Dmistake=true"))
+    assert code == 11, output
+    has(output, "times, but counted", "crash application")
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

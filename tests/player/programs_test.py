@@ -1,0 +1,97 @@
+#!/usr/bin/env python3
+"""The command of --client, its class path, its errors and its topics, without Java. Speaks TAP."""
+
+import sys
+import tempfile
+import zipfile
+from pathlib import Path
+from unittest import mock
+
+from parts_test import error_of
+
+import tap
+from fencepost.rehearse import facts
+from fencepost.rehearse.application.command import Command, parse_command
+from fencepost.rehearse.application.last_error import last_error
+from fencepost.rehearse.application.programs import program_of
+from fencepost.rehearse.inspection.application_topics import ApplicationTopics
+from fencepost.rehearse.invariants.looks import TopicCompacted
+from tap import has, same
+
+
+def test_command():
+    """Options end at the main class, and quoted text stays text"""
+    same(
+        parse_command("--client", """/opt/jdk/bin/java -Da=b=c -cp 'my app.jar' com.acme.Orders -Dx "a;b" '$(c)'"""),
+        Command("--client", "my app.jar", {"a": "b=c"}, "com.acme.Orders", arguments=["-Dx", "a;b", "$(c)"]),
+    )
+
+
+def test_other_commands():
+    """Any other command is refused with its cause"""
+    for text, words in [
+        ("python3 app.py", "fencepost serve"),
+        ("java Main | tee log", "cannot have |"),
+        ("java -Xmx1g Main", "not -Xmx1g"),
+        ("java app.jar", "write -jar"),
+        ("java -cp", "needs a value"),
+        ("java -cp app.jar", "no main class"),
+        ("java 'Main", "closing quotation"),
+    ]:
+        error = error_of(parse_command, "--check", text)
+        same(error.exit_code, 64)
+        has(str(error), "--check: ", words)
+
+
+def test_class_path():
+    """A wildcard and a manifest add jars in Java's order, and a missing part is named"""
+    with tempfile.TemporaryDirectory() as name:
+        folder = Path(name)
+        for path, files in [
+            ("a.jar", {"META-INF/MANIFEST.MF": "Class-Path: c.z\r\n ip absent.jar a.jar\r\n"}),
+            ("b.jar", {"Main.class": ""}),
+            ("c.zip", {"Nested.class": "", "lib/d.jar": ""}),
+        ]:
+            with zipfile.ZipFile(folder / path, "w") as jar:
+                for entry, text in files.items():
+                    jar.writestr(entry, text)
+
+        def program(text):
+            return program_of(parse_command("--client", text), folder, "4.4", mock.Mock())
+
+        same([each.name for each in program("java -cp '*' Main").entries], ["a.jar", "c.zip", "b.jar"])
+        for text, words in [
+            ("java -cp b.jar Mian", "has no class Mian"),
+            ("java -cp c.zip Nested", "nested jars, such as lib/d.jar"),
+            ("java -cp 'lib/*' Main", "matches no jar"),
+            ("java -jar b.jar", "no Main-Class"),
+            ("java -jar absent.jar", "does not exist"),
+        ]:
+            has(str(error_of(program, text)), words)
+
+
+def test_last_error():
+    """The last error is the root cause, and not a later warning or its stack"""
+    trace = "java.lang.Error: outer\n\tat A.b(A.java:1)\nCaused by: java.io.IOException: disk\n\t... 3 more\n"
+    same(last_error(trace), "java.io.IOException: disk")
+    same(last_error(f"\x1b[31mERROR\x1b[0m no order\n[main] WARN retrying\n{trace}"), "ERROR no order")
+    same(last_error("INFO started\n"), "")
+
+
+def test_topics():
+    """The invariants read the program's topics until they are compacted or deleted"""
+
+    def created(topic):
+        return mock.Mock(spec=facts.PartitionState, partition=f"{topic}-0")
+
+    topics = ApplicationTopics(mock.Mock(producers=[], clients=[], servers=[]))
+    same(topics.note(map(created, ("a", "b", "c"))), [])
+    same(topics.read_partitions(), ["a-0", "b-0", "c-0"])
+    changes = [facts.ConfigChanged("b", "cleanup.policy", "compact,delete"), facts.TopicDeleted("c"), created("c")]
+    same(topics.note(changes), [TopicCompacted("b")])
+    same(topics.read_partitions(), ["a-0"])
+    same([each.partition for each in topics.visible(map(created, ("a", "b", "c")))], ["a-0", "b-0"])
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
