@@ -42,6 +42,15 @@ def test_late_registration():
     check("gap-late-registration", KRAFT, "fencing-follows-life", breach, steps, looks.ProcessStarted("b2"))
 
 
+def test_unlisted_leader_on_older_release():
+    """Kafka 3.9's exception does not name the leader, so the signature reads the member's stored leader"""
+    exception = "Expected to be Follower, but the current state is Unattached(epoch=4, votedKey=null, voters=[102])"
+    death = looks.ErrorLogged("b2", t=0, message="fatal fault", exception=exception, is_fatal=True)
+    for leader, bug in [(101, "unlisted-leader"), (102, None), (-1, None)]:
+        steps = [looks.VotersRecord("b2", 0, [102]), looks.QuorumState("b2", 4, leader), death]
+        same(cause(KRAFT, "no-fatal-fault", Breach(0, "b2", "b2 logs a fatal fault", None), steps), bug)
+
+
 def test_pending_isr_change():
     """A pending ISR change needs a conflict in ZooKeeper, and ends with the partition's next change"""
     line = "[2026-01-01 00:00:30,000] ERROR [Controller id=1] Failed to update ISR X for partition t-0, bad ZK version."

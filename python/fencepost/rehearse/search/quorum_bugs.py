@@ -61,9 +61,10 @@ class AddedVoter(_VoterOutsideItsOwnSet):
 class _DeathOverNonVoter:
     """A member dies of an exception about a node that its own log does not list as a voter."""
 
-    exception: ClassVar[str]  # a pattern, whose group is the id of that node
+    exception: ClassVar[str]  # a pattern, whose group is the id of that node; without the group, it is the stored leader
 
-    def __init__(self, _stored: Stored) -> None:
+    def __init__(self, stored: Stored) -> None:
+        self._stored = stored
         self._voters: dict[str, list[int]] = {}
         self._victims: set[str] = set()
 
@@ -72,7 +73,9 @@ class _DeathOverNonVoter:
             self._voters[fact.node] = fact.voters
         elif isinstance(fact, looks.ErrorLogged) and fact.is_fatal and fact.node in self._voters:
             found = re.search(self.exception, fact.exception)
-            if found and int(found[1]) not in self._voters[fact.node]:
+            state = self._stored.quorum_states.get(fact.node)
+            other = int(found[1] or (state.leader if state else -1)) if found else -1
+            if other >= 0 and other not in self._voters[fact.node]:
                 self._victims.add(fact.node)
 
     def explains(self, invariant: str, breach: Breach) -> bool:
@@ -85,7 +88,8 @@ class RemovedVoterAnswers(_DeathOverNonVoter):
 
 class UnlistedLeader(_DeathOverNonVoter):
     exception = (
-        r"Expected to be Follower, but the current state is Unattached\w*\(epoch=\d+, leaderId=OptionalInt\[(\d+)"
+        r"Expected to be Follower, but the current state is Unattached\w*\(epoch=\d+, "
+        r"(?:leaderId=OptionalInt\[(\d+)|votedKey=)"  # Kafka 3.9 does not print the leader
     )
 
 
