@@ -206,9 +206,9 @@ verdict. The default is one seed, or three moments of a window. A play that does
 logs in rehearsals/. With --protocol, it plays a suite of elections and of Kafka's known bugs.
 It needs Python, JDK 17 or 21, and Maven or --kafka-home.
 
---client runs your own Java program instead of the default clients. Faults call it "application". The
-play passes only if that program exits with 0, and none of its threads dies of an exception. Limits
-and expectations do not count its records.
+--client runs your own Java program instead of the default clients. Faults call it "application".
+The play passes only if that program exits with 0, and none of its threads dies of an exception.
+Limits and expectations do not count its records.
 
 Examples:
   fencepost test --fault 'crash leader(t-0)' --expect 'writes_stopped <= 15s'

@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "model/rules/releases.h"
 #include "reports/describe/tables.h"
 #include "sim/kernel/fault_kind.h"
 
@@ -22,6 +23,14 @@ std::string example_in_words(std::string_view json) {
   return words;
 }
 
+// The kernel knows no release, so its examples write NEWEST.
+std::string example_of(const sim::FaultTraits& row) {
+  constexpr std::string_view kNewest = "NEWEST";
+  std::string example(row.example);
+  const std::size_t at = example.find(kNewest);
+  return at == std::string::npos ? example : example.replace(at, kNewest.size(), model::release_lines().back().name);
+}
+
 }  // namespace
 
 Table faults_table() {
@@ -35,7 +44,7 @@ Table faults_table() {
   for (const sim::FaultTraits& row : sim::all_faults()) {
     const std::string undone = row.undoing.empty() ? "Takes no \"for\"." : fmt::format("\"for\" {}.", row.undoing);
     table.rows.push_back({std::string(row.name), std::string(row.description),
-                          fmt::format("{} Vacuous if {}. Example: {}", undone, row.vacuous_if, row.example)});
+                          fmt::format("{} Vacuous if {}. Example: {}", undone, row.vacuous_if, example_of(row))});
   }
   table.rows.push_back({"isolate", R"(A "cut" between these nodes and all other nodes.)",
                         R"("for" heals the cut. Example: {"at": "10s", "isolate": "b1", "for": "20s"})"});

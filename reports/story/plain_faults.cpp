@@ -132,6 +132,11 @@ Wording power_loss_wording(const FaultParts& parts) {
           parts.hits_only_servers() ? "Only data that has reached the disk can survive." : ""};
 }
 
+// A heal also ends delays and packet loss, so there may have been no cut.
+Wording partial_heal_wording(const FaultParts& parts) {
+  return {"the network heals", fmt::format("*The network works normally again* for packets {}.", parts.way())};
+}
+
 Wording onset_wording(const FaultParts& parts) {
   using sim::FaultKind;
   const sim::Fault& fault = parts.fault;
@@ -152,9 +157,7 @@ Wording onset_wording(const FaultParts& parts) {
     case FaultKind::cut:
       return cut_wording(parts);
     case FaultKind::heal:
-      if (parts.applied.from.empty()) return heal_wording(parts);
-      // A heal also ends delays and packet loss, so there may have been no cut.
-      return {"the network heals", fmt::format("*The network works normally again* for packets {}.", parts.way())};
+      return parts.applied.from.empty() ? heal_wording(parts) : partial_heal_wording(parts);
     case FaultKind::delay:
       return {"packets are delayed", fmt::format("The packets {} now *take {}{} longer*.", parts.way(),
                                                  fault.jitter.us == 0 ? "" : "about ", short_seconds(fault.by))};

@@ -396,7 +396,7 @@ constexpr auto kTraits = std::to_array<FaultTraits>({
                     "the cluster has recovered. \"cluster\" means the controllers, then the brokers, and then raises "
                     "the feature levels.",
      .vacuous_if = "the servers run that release already, or a lasting fault blocks it",
-     .example = R"j({"at": "10s", "upgrade": "cluster", "to": "4.4"})j"},
+     .example = R"j({"at": "10s", "upgrade": "cluster", "to": "NEWEST"})j"},
 });
 static_assert(kTraits.size() == kFaultKinds + 1 && std::ranges::is_sorted(kTraits, {}, &FaultTraits::kind));
 

@@ -95,9 +95,9 @@ def default_cluster(seed: int) -> Json:
 
 @functools.cache
 def fault_table(place: Any) -> dict[str, bool]:
-    """Returns the program's kinds of fault, and whether each takes a "for"."""
+    """Returns the model's kinds of fault, and whether each takes a "for"."""
     rows = json.loads(place.run("describe", "faults", "--format", "json").out)["faults"]
-    return {row["name"]: row["why"].startswith('"for"') for row in rows if row["name"] not in SHORTHANDS}
+    return {row["name"]: row["why"].startswith('"for"') for row in rows if row["name"] not in (*SHORTHANDS, "upgrade")}
 
 
 def actions(draw: random.Random, settings: Json, clients: list[str]) -> dict[str, Json]:

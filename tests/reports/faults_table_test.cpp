@@ -26,14 +26,16 @@ TEST_CASE("the example of each kind of fault is one that a scenario may have, an
     const std::size_t begin = row.why.find("Example: {");
     REQUIRE(begin != std::string::npos);
     const std::string example = row.why.substr(begin + 9);
-    const bool about_voters = row.name == "add_voter" || row.name == "remove_voter";
-    const std::string mode = about_voters ? R"("mode": "kraft", "version": "4.0", "controllers": 4,
+    const bool needs_kraft = row.name == "add_voter" || row.name == "remove_voter" || row.name == "upgrade";
+    const std::string mode = needs_kraft ? R"("mode": "kraft", "version": "4.0", "controllers": 4,
         "voters": ["c1", "c2", "c3"], "config": {"kraft.version": 1}, )"
-                                          : "";
+                                         : "";
     const auto load = [&](const std::string& fault) {
-      return scenarios::load_scenario("example.json", R"({"cluster": {)" + mode + R"("brokers": 3,
+      return scenarios::load_scenario("example.json",
+                                      R"({"cluster": {)" + mode + R"("brokers": 3,
         "topics": {"t": {"partitions": [[1, 2, 3]]}}}, "clients": [{"consumer": "app"}], "until": "100s", "faults": [)" +
-                                                          fault + "]}");
+                                          fault + "]}",
+                                      {.is_for_kafka = row.name == "upgrade"});
     };
     const auto result = load(example);
     for (const scenarios::Problem& problem : result.errors) FAIL_CHECK(scenarios::text_of(problem));
