@@ -139,7 +139,7 @@ std::optional<Target> read_role(const Role& role, const Call& call, const Value&
 bool is_of_application(const Call& call, const Names& names) {
   if (call.role == kApplicationKey) return !call.has_parentheses;
   if (call.role == "coordinator" || call.role == kTransactionCoordinator) return call.arguments.size() <= 1;
-  const auto* const role = std::ranges::find(kTargetRoles, call.role, &Role::word);
+  const auto role = std::ranges::find(kTargetRoles, call.role, &Role::word);
   if (role == kTargetRoles.end() || role->example.find("(t-0") == std::string_view::npos ||
       call.arguments.size() != role->arguments)
     return false;

@@ -134,7 +134,7 @@ void read_saved(const Value& value, const std::string& what, T& target, Problems
   } else if constexpr (std::is_same_v<T, std::string>) {
     target = read_text(value, what, problems).value_or("");
   } else if constexpr (std::is_same_v<T, sim::Origin>) {
-    const auto* const word = std::ranges::find(kOriginWords, value.text);
+    const auto word = std::ranges::find(kOriginWords, value.text);
     if (word == kOriginWords.end())
       return problems.error("bad-value", value, what + " is assumed, kafka_default or read");
     target = static_cast<sim::Origin>(word - kOriginWords.begin());

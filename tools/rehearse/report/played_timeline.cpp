@@ -154,7 +154,7 @@ class PlayedTimeline {
 
   void add_shown(const sim::ShownFact& fact) {
     if (fact.name == "controller_resigned" && !ends_term(fact)) return;
-    const auto* const row = std::ranges::find(kShownWords, fact.name, &ShownWords::fact);
+    const auto row = std::ranges::find(kShownWords, fact.name, &ShownWords::fact);
     if (row == kShownWords.end() || fact.t < 0) return;
     const std::string *node = sim::field_of(fact.fields, "node"), *value = sim::field_of(fact.fields, row->field);
     Draft draft = played_draft(sim::time_of(fact.t), node != nullptr ? *node : store_at(fact.t),

@@ -51,12 +51,12 @@ bool has_mode_of_scenario(std::string_view name, const std::string& version, std
 }
 
 std::string_view later_release_for(std::string_view name, const std::string& version) {
-  const auto* const row = std::ranges::find(kSuiteRows, name, &SuiteRow::name);
+  const auto row = std::ranges::find(kSuiteRows, name, &SuiteRow::name);
   return row != kSuiteRows.end() && model::release_of(version) < model::release_of(row->since) ? row->since : "";
 }
 
 std::string_view standing_of_bug(std::string_view name, const sim::Summary& summary) {
-  const auto* const row = std::ranges::find(kSuiteRows, name, &SuiteRow::name);
+  const auto row = std::ranges::find(kSuiteRows, name, &SuiteRow::name);
   if (row == kSuiteRows.end() || row->breaks.front().empty() || summary.runs.empty()) return "";
   if (summary.worst.verdict == sim::Verdict::passed) return "not seen";
   const auto is_documented = [&](const sim::Check& check) {
