@@ -104,7 +104,6 @@ cli_sources += files(
   'serve/sockets.cpp',
 )
 
-# A separate library keeps this file out of the unity groups, so that a new commit recompiles nothing else.
 version_source = custom_target(
   'version_source',
   output: 'version.cpp',
@@ -117,26 +116,31 @@ version_source = custom_target(
   ],
   build_always_stale: true,
 )
-version_lib = static_library(
-  'version',
-  version_source,
-  include_directories: root,
-  implicit_include_directories: false,
-  override_options: ['unity=off'],
-)
 
-fencepost = executable(
-  'fencepost',
+cli_lib = static_library(
+  'cli',
   cli_sources,
-  install: true,
-  link_with: version_lib,
   cpp_pch: 'precompiled/precompiled.h',
   include_directories: root,
   implicit_include_directories: false,
-  override_options: not_hot,
+  override_options: cold,
   dependencies: [playground_dep, tools_dep, asio_dep, cli11_dep, libedit_dep],
   cpp_args: [
     '-DFENCEPOST_VERSION="@0@"'.format(meson.project_version()),
     '-DFENCEPOST_LIBEDIT=@0@'.format(libedit_dep.found().to_int()),
   ],
+)
+
+# The version is the program's only source of its own, so a new commit recompiles nothing else.
+fencepost = executable(
+  'fencepost',
+  version_source,
+  install: true,
+  # The linker keeps the first copy of an inline function, so the optimised libraries come first. sim_lib contains the
+  # kernel and the model.
+  link_whole: [sim_lib, scenarios_lib, reports_lib, protocol_lib, wire_lib],
+  link_with: cli_lib,
+  include_directories: root,
+  implicit_include_directories: false,
+  override_options: ['unity=off'],
 )

@@ -29,7 +29,7 @@ playground_lib = static_library(
   extra_files: files('wasm/exports.cpp'),
   include_directories: root,
   implicit_include_directories: false,
-  override_options: not_hot,
+  override_options: cold,
   dependencies: [remedies_dep],
   cpp_args: '-DFENCEPOST_VERSION="@0@"'.format(meson.project_version()),
 )

@@ -117,7 +117,7 @@ tools_lib = static_library(
   cpp_pch: 'precompiled/precompiled.h',
   include_directories: root,
   implicit_include_directories: false,
-  override_options: not_hot,
+  override_options: cold,
   dependencies: [remedies_dep, utfcpp_dep, yaml_dep],
 )
 tools_dep = declare_dependency(link_with: tools_lib, dependencies: [remedies_dep, wire_dep])

@@ -6,6 +6,7 @@ The script runs in a copy of the sources, with a stand-in for ninja that only no
 
 import glob
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -69,6 +70,15 @@ def test_progress():
     done = subprocess.run(["./fencepost"], cwd=PLACE.name, env=environment, check=True, capture_output=True, text=True)
     has(done.stderr, "playground/index.html", "built 5 of 50", "built 50 of 50")
     same((done.stdout, done.stderr.count(" of 50")), ("", 10))
+
+
+def test_time_left():
+    """The remaining time follows from the pace of the steps so far"""
+    function = re.search(r"^time_left\(\).*?^}", source("fencepost"), re.M | re.S)[0]
+    cases = {"20 60 100": ", about 3 minutes left", "20 60 400": ", about 13 minutes left"}
+    cases |= {"58 60 500": ", about a minute left", "2 60 30": "", "20 60 3": "", "60 60 500": ""}
+    for arguments, wanted in cases.items():
+        same(subprocess.check_output(["bash", "-c", f"{function}\ntime_left {arguments}"], text=True), wanted)
 
 
 def test_no_needless_build():

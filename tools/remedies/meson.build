@@ -21,7 +21,7 @@ remedies_lib = static_library(
   remedies_sources,
   include_directories: root,
   implicit_include_directories: false,
-  override_options: not_hot,
+  override_options: cold,
   dependencies: [scenarios_dep, reports_dep],
 )
 remedies_dep = declare_dependency(link_with: remedies_lib, dependencies: [scenarios_dep, reports_dep])
