@@ -14,7 +14,15 @@
 namespace cli {
 
 // The headings of `fencepost --help`.
-enum class Task : std::uint8_t { run_and_test, check_a_cluster, investigate, learn, set_up };
+enum class Task : std::uint8_t {
+  run_and_test,
+  check_a_cluster,
+  write_scenarios,
+  investigate,
+  learn,
+  check_the_model,
+  set_up
+};
 
 struct CommandHelp {
   const char* name = "";

@@ -21,22 +21,25 @@ namespace {
 
 constexpr const char* kAbout =
     "Fencepost simulates a Kafka cluster, with KRaft or with ZooKeeper. It injects the faults of a JSON\n"
-    "scenario and checks the protocol's invariants. The same scenario and seed always give the same run.\n";
+    "scenario and checks the protocol's invariants. The same scenario and seed always give the same run.\n"
+    "With --on-kafka, run, test and find use Kafka's own code instead of the model.\n";
 constexpr const char* kFirstSteps =
     "\nFirst steps:\n"
     "  fencepost run --fault 'crash b1 for 20s'       see what a failure costs, at any moment\n"
+    "  fencepost why --fault 'crash b1 for 20s'       see why, and what helps\n"
+    "  fencepost test scenarios/library               test the whole library, as CI does\n"
+    "  fencepost find leader-crash --lost             search for faults that lose records\n"
     "  fencepost list                                 list the scenarios of the library\n"
-    "  fencepost run zombie-controller                run one scenario and show what happens\n"
     "  fencepost new mine && fencepost run mine.json  write a scenario of your own\n"
     "  fencepost audit --from server.properties       check whether your cluster can lose data\n"
-    "  fencepost test scenarios/library               run the whole library, as CI does\n"
     "  fencepost COMMAND --help                       show the options and examples of a command";
 constexpr const char* kVersionFlagAbout = "print the version";
 constexpr const char* kHelpFlagAbout = "print this help; -h prints a short one";
 
 // In the order of Task.
 constexpr auto kTaskHeadings =
-    std::to_array<const char*>({"Run and test", "Check a cluster", "Investigate", "Learn", "Set up editor and shell"});
+    std::to_array<const char*>({"Run, test and search", "Check a cluster or an application", "Write scenarios",
+                                "Investigate", "Learn", "Check the model", "Set up editor and shell"});
 
 std::string exit_code_table() {
   std::string text = "Exit codes:\n";

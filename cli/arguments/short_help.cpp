@@ -40,27 +40,26 @@ std::string option_row(const Option& option) {
 }  // namespace
 
 std::string short_help(std::span<const Command* const> commands) {
-  constexpr auto kEveryday =
-      std::to_array<std::string_view>({"run", "why", "compare", "test", "new", "audit", "serve", "describe"});
-  std::string text =
-      "fencepost run --fault 'crash leader(t-0) for 20s'\n"
-      "fencepost why --fault 'cut b2 from b1 at 20s for 60s'\n"
-      "fencepost test --fault 'crash b1' --expect 'writes_stopped <= 15s'\n\n"
-      "Fencepost simulates a Kafka cluster: how bad a failure can get, and what helps.\n\n";
-  std::vector<std::string> others;
-  for (const Command* command : commands) {
-    if (std::ranges::count(kEveryday, command->help.name) == 0) {
-      others.emplace_back(command->help.name);
-    } else {
-      text += fmt::format("  {:<10}{}\n", command->help.name, command->help.summary);
+  const auto rows = [&](std::initializer_list<std::string_view> names) {
+    std::string text;
+    for (const Command* command : commands) {
+      if (std::ranges::count(names, command->help.name) > 0)
+        text += fmt::format("  {:<10}{}\n", command->help.name, command->help.summary);
     }
-  }
-  reports::append_wrapped(text += "\n", "Also: " + reports::joined(others, " "), 2, 80, 0);
-  return text + "\"fencepost COMMAND -h\" shows a command, and --help shows everything.\n";
+    return text;
+  };
+  return "fencepost run --fault 'crash leader(t-0) for 20s'\n"
+         "fencepost test --fault 'crash b1' --expect 'writes_stopped <= 15s'\n"
+         "fencepost find leader-crash --lost\n\n"
+         "Fencepost simulates a Kafka cluster: how bad a failure can get, and what helps.\n\n"
+         "These use the model, or Kafka's own code with --on-kafka:\n" +
+         rows({"run", "test", "find"}) + "\nAlso:\n" + rows({"why", "audit", "serve", "describe", "rehearse"}) +
+         "\n\"fencepost COMMAND -h\" shows a command, and --help shows all commands.\n";
 }
 
 std::string short_help(const CommandHelp& help, const Options& options) {
-  constexpr auto kEveryday = std::to_array<std::string_view>({"--fault", "--set", "--expect", "--quiet,-q", "--from"});
+  constexpr auto kEveryday =
+      std::to_array<std::string_view>({"--fault", "--set", "--expect", "--quiet,-q", "--from", "--on-kafka"});
   std::vector<Option> ranked = options.all;
   std::ranges::stable_sort(ranked, {}, [&](const Option& option) {
     if (!option.names.starts_with('-')) return 0;

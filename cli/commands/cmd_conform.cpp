@@ -189,6 +189,6 @@ Wrong read_conform(const Texts& texts, ConformArguments& conform) {
 }  // namespace
 
 constexpr Command kConformCommand = make_command<ConformArguments, add_conform_options, read_conform, conform_command>(
-    {"conform", Task::investigate, "compare the model with recordings of a real cluster", kConformHelp});
+    {"conform", Task::check_the_model, "compare the model with recordings of a real cluster", kConformHelp});
 
 }  // namespace cli

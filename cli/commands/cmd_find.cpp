@@ -211,6 +211,6 @@ Wrong read_find(const Texts& texts, FindCall& find) {
 }  // namespace
 
 constexpr Command kFindCommand = make_command<FindCall, add_find_options, read_find, find_command>(
-    {"find", Task::check_a_cluster, "search for the smallest set of faults that reaches a goal", kFindHelp});
+    {"find", Task::run_and_test, "search for the fewest faults that do harm", kFindHelp});
 
 }  // namespace cli

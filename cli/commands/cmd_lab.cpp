@@ -89,7 +89,7 @@ int lab_command(const LabArguments& arguments) {
 }
 
 constexpr const char* kLabHelp = R"(
-"lab list" shows the short topics of a first course, which are numbered from 100, and fourteen
+"lab list" shows the short units of a first course, which are numbered from 100, and fourteen
 longer lessons.
 
 "lab start" writes an answer sheet, which has a story and questions with a blank for each

@@ -82,6 +82,6 @@ Wrong read_list(const Texts& texts, ListArguments& list) {
 }  // namespace
 
 constexpr Command kListCommand = make_command<ListArguments, add_list_options, read_list, list_command>(
-    {"list", Task::run_and_test, "list scenarios", kListHelp});
+    {"list", Task::write_scenarios, "list scenarios", kListHelp});
 
 }  // namespace cli

@@ -77,6 +77,6 @@ void add_merge_options(Options& options, SearchArguments& merge) {
 }  // namespace
 
 constexpr Command kMergeCommand = make_command<SearchArguments, add_merge_options, read_search, merge_command>(
-    {"merge", Task::check_a_cluster, "combine the results of a search that ran in shards", kMergeHelp});
+    {"merge", Task::investigate, "combine the results of a search that ran in shards", kMergeHelp});
 
 }  // namespace cli

@@ -257,6 +257,6 @@ Wrong read_new(const Texts& texts, NewArguments& arguments) {
 }  // namespace
 
 constexpr Command kNewCommand = make_command<NewArguments, add_new_options, read_new, new_command>(
-    {"new", Task::run_and_test, "write a scenario from a template or from your cluster's files", kNewHelp});
+    {"new", Task::write_scenarios, "write a scenario from a template or from your cluster's files", kNewHelp});
 
 }  // namespace cli

@@ -274,7 +274,6 @@ Wrong read_rehearse(const Texts& texts, RehearseArguments& rehearse) {
 
 constexpr Command kRehearseCommand =
     make_command<RehearseArguments, add_rehearse_options, read_rehearse, rehearse_command>(
-        {"rehearse", Task::investigate, "play scenarios on Kafka's own code and compare it with the model",
-         kRehearseHelp});
+        {"rehearse", Task::check_the_model, "check the model against Kafka's own code", kRehearseHelp});
 
 }  // namespace cli

@@ -371,6 +371,6 @@ Wrong read_run(const Texts& texts, RunCommandArguments& arguments) {
 }  // namespace
 
 constexpr Command kRunCommand = make_command<RunCommandArguments, add_run_options, read_run, run_command>(
-    {"run", Task::run_and_test, "run scenarios and show what happened", kRunHelp});
+    {"run", Task::run_and_test, "show what a failure does", kRunHelp});
 
 }  // namespace cli

@@ -358,6 +358,6 @@ Wrong read_serve(const Texts& texts, ServeArguments& arguments) {
 }  // namespace
 
 constexpr Command kServeCommand = make_command<ServeArguments, add_serve_options, read_serve, serve_command>(
-    {"serve", Task::run_and_test, "run a real application against the simulated cluster", kServeHelp});
+    {"serve", Task::check_a_cluster, "run a real application against the simulated cluster", kServeHelp});
 
 }  // namespace cli

@@ -80,6 +80,6 @@ Wrong read_shrink(const Texts& texts, SearchArguments& shrink) {
 }  // namespace
 
 constexpr Command kShrinkCommand = make_command<SearchArguments, add_shrink_options, read_shrink, shrink_command>(
-    {"shrink", Task::check_a_cluster, "make a failing scenario as small as possible", kShrinkHelp});
+    {"shrink", Task::write_scenarios, "make a failing scenario as small as possible", kShrinkHelp});
 
 }  // namespace cli

@@ -281,6 +281,6 @@ Wrong read_test(const Texts& texts, TestArguments& test) {
 }  // namespace
 
 constexpr Command kTestCommand = make_command<TestArguments, add_test_options, read_test, test_command>(
-    {"test", Task::run_and_test, "run all scenarios in a folder, for CI", kTestHelp});
+    {"test", Task::run_and_test, "check limits and invariants, and fail if one is broken", kTestHelp});
 
 }  // namespace cli

@@ -133,6 +133,6 @@ Wrong read_twice(const Texts& texts, RunArguments& run) {
 }  // namespace
 
 constexpr Command kTwiceCommand = make_command<RunArguments, add_twice_options, read_twice, twice_command>(
-    {"twice", Task::run_and_test, "run scenarios twice and check that the runs are identical", kTwiceHelp});
+    {"twice", Task::check_the_model, "run scenarios twice and check that the runs are identical", kTwiceHelp});
 
 }  // namespace cli

@@ -54,6 +54,6 @@ Wrong read_validate(const Texts& texts, ValidateArguments& validate) {
 
 constexpr Command kValidateCommand =
     make_command<ValidateArguments, add_validate_options, read_validate, validate_command>(
-        {"validate", Task::run_and_test, "check scenarios without running them", kValidateHelp});
+        {"validate", Task::write_scenarios, "check scenarios without running them", kValidateHelp});
 
 }  // namespace cli

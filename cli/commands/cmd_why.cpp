@@ -429,6 +429,6 @@ Wrong read_why(const Texts& texts, WhyArguments& why) {
 }  // namespace
 
 constexpr Command kWhyCommand = make_command<WhyArguments, add_why_options, read_why, why_command>(
-    {"why", Task::investigate, "explain a harm or an event, and try what helps", kWhyHelp});
+    {"why", Task::run_and_test, "explain a harm or an event, and try what helps", kWhyHelp});
 
 }  // namespace cli

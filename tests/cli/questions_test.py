@@ -126,6 +126,18 @@ def test_short_help():
         assert "--fault" in lines[0] or command not in ("", "run", "test", "why", "compare")
 
 
+def test_few_commands():
+    """-h names at most ten commands, among them the three verbs, and --help names all 24"""
+    commands = set(commands_in(PLACE.run("--help").out))
+    short = PLACE.run("-h").out
+    named = set(re.findall(r"(?m)^  (\w+)", short))
+    same(len(commands), 24)
+    assert {"run", "test", "find", "why", "rehearse"} <= named, named
+    assert len(commands & set(re.findall(r"\w+", short))) <= 10, short
+    for verb in ("run", "test", "find"):
+        has(PLACE.run(verb, "-h").out, "\n  --on-kafka ")
+
+
 def test_describe():
     """describe takes the names that results print"""
     known = {row["name"].lower() for row in ask_json(PLACE, "describe errors")["errors"]}
