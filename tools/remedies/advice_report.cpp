@@ -126,13 +126,17 @@ std::vector<std::string> words_of_options(const Trial& trial) {
   return words;
 }
 
-std::string change_words(const Trial& trial) {
-  std::vector<std::string> parts = trial.proposal.instructions;
+std::string quoted_options(const Trial& trial) {
   std::vector<std::string> words = words_of_options(trial);
   for (std::string& word : words) {
     if (word.find_first_of(" *") != std::string::npos) word = fmt::format("'{}'", word);
   }
-  if (!words.empty()) parts.push_back((parts.empty() ? "" : "add ") + reports::joined(words, " "));
+  return reports::joined(words, " ");
+}
+
+std::string change_words(const Trial& trial) {
+  std::vector<std::string> parts = trial.proposal.instructions;
+  if (!trial.proposal.options.empty()) parts.push_back((parts.empty() ? "" : "add ") + quoted_options(trial));
   return reports::joined(parts, ", and ");
 }
 
@@ -223,8 +227,12 @@ void write_offer(reports::JsonWriter& json, const Advice& advice, const Trial& t
 }  // namespace
 
 OfferWords words_of_offer(const Advice& advice, const Trial& trial) {
-  return {change_words(trial), harm_words(trial.harm), range_of_runs(advice.before, trial.harm),
-          range_of_runs(trial.runs, trial.harm), price_text(advice, trial)};
+  return {change_words(trial),
+          harm_words(trial.harm),
+          range_of_runs(advice.before, trial.harm),
+          range_of_runs(trial.runs, trial.harm),
+          price_text(advice, trial),
+          quoted_options(trial)};
 }
 
 std::string remarks_on(const Advice& advice) {

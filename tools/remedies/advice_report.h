@@ -16,6 +16,7 @@ namespace remedies {
 struct OfferWords {
   std::string change;  // the options and the edits
   std::string harm, before, after, price;
+  std::string options;  // only the options, quoted for a shell; may be empty
 };
 OfferWords words_of_offer(const Advice& advice, const Trial& trial);
 // Says for which harm nothing was found, whether the limit stays broken, which fix an upgrade brings, where two harms

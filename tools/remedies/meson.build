@@ -3,6 +3,7 @@ remedies_sources = files(
   'action_proposals.cpp',
   'advice_report.cpp',
   'catalogue.cpp',
+  'change_sentence.cpp',
   'client_proposals.cpp',
   'design_proposals.cpp',
   'design_rules.cpp',
