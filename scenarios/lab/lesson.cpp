@@ -120,14 +120,7 @@ void read_question(const Value& object, char part, std::vector<Question>& questi
     const auto since_start = read_duration(*curtain, "\"curtain\"", kCurtainRange, problems);
     if (since_start) question.curtain = sim::Time{since_start->us};
   }
-  if (const Value* picture = object.find("picture")) {
-    constexpr auto kPictures = std::to_array<std::string_view>({"cluster", "leaders", "partition"});
-    question.picture = picture->text;
-    if (std::ranges::count(kPictures, question.picture) == 0) {
-      problems.error("bad-value", *picture, describe(*picture) + " is not a picture",
-                     did_you_mean_or_list(question.picture, kPictures, "known"));
-    }
-  }
+  if (object.find("picture") != nullptr) question.picture = read_picture(object, problems);
   question.because = read_optional_text(object, "because", problems);
   question.kafka4 = read_optional_text(object, "kafka4", problems);
   if (const Value* answer = find_needed(object, "answer", "the question", problems)) question.answer = *answer;

@@ -48,7 +48,7 @@ struct Question {
   std::string kafka4;      // how the answer differs in Kafka 4; may be empty
   std::vector<WrongAnswer> wrong;
   std::optional<sim::Time> curtain;   // how far the page shows the run before it asks; empty: rounds.h decides
-  std::string picture = "partition";  // what the page draws: "partition", "cluster" or "leaders"
+  std::string picture = "partition";  // what the page draws (read_picture)
   Show show;
   int part() const { return id.starts_with('2') ? 2 : 1; }
 };

@@ -80,12 +80,13 @@ sim::Expectation read_awaited_fact(const Value& row, std::string_view what, cons
 }
 
 ShownStep read_shown_step(const Value& object, const Direction& inherited, const sim::Plan& plan, Problems& problems) {
-  constexpr auto kKeys = std::to_array<std::string_view>({"at", "headline", "layers", "subjects", "when"});
+  constexpr auto kKeys = std::to_array<std::string_view>({"at", "headline", "layers", "picture", "subjects", "when"});
   ShownStep step;
   step.written = object;
   if (!is_object_or_error(object, "a step", problems)) return step;
   check_keys(object, kKeys, "a step", problems);
   step.direction = read_direction(object, inherited, plan, problems);
+  step.picture = read_picture(object, problems);
   const Value *at = object.find("at"), *when = object.find("when");
   if (at != nullptr && when != nullptr) {
     problems.error("conflict", *when, R"(a step has either "at" or "when")", "remove one of them");
@@ -189,6 +190,17 @@ void read_measure(const Value& object, Lesson& lesson, Problems& problems) {
 }
 
 }  // namespace
+
+std::string read_picture(const Value& object, Problems& problems) {
+  constexpr auto kPictures = std::to_array<std::string_view>({"brokers", "cluster", "leaders", "partition"});
+  const Value* picture = object.find("picture");
+  if (picture == nullptr) return "";
+  if (std::ranges::count(kPictures, picture->text) == 0) {
+    problems.error("bad-value", *picture, describe(*picture) + " is not a picture",
+                   did_you_mean_or_list(picture->text, kPictures, "known"));
+  }
+  return picture->text;
+}
 
 void read_staging(const Value& value, Lesson& lesson, Problems& problems) {
   auto question = lesson.questions.begin();

@@ -35,7 +35,8 @@ struct ShownStep {
   Kind kind{};
   sim::Expectation when;
   Direction direction;
-  Value written;  // for the place of a problem
+  std::string picture;  // empty: the picture of the question
+  Value written;        // for the place of a problem
 };
 
 // The member "show". Its direction holds at the start of a part, or at the curtain of a question.
@@ -52,6 +53,10 @@ struct Measure {
   std::array<sim::Expectation, 2> rows;  // by part: the state of a number, or the fact that ends a time
   std::array<std::string, 2> questions;  // by part: an id
 };
+
+// Reads the member "picture" of a question or a step: "brokers", "cluster", "leaders" or "partition". Returns "" if the
+// member is missing.
+std::string read_picture(const Value& object, Problems& problems);
 
 struct Lesson;
 // Reads every "show" and the "measure" of `value`, which is the member "lesson". The lesson has its questions and its

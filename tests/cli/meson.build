@@ -10,7 +10,7 @@ called += ['audit_patch', 'drill', 'from_files', 'equal_answers', 'gate_script',
 called += ['blind_spots', 'limits', 'measures', 'moments', 'on_kafka', 'one_answer', 'races']
 called += ['ci_turns', 'drawn_remedies', 'history', 'known_cures', 'layout_options']
 called += ['questions', 'rehearse_virtual', 'remedies', 'small_cases', 'timeouts', 'translations', 'words']
-called += ['assumptions', 'expert_remedies', 'explanations', 'kafka_only', 'kafka_search']
+called += ['assumptions', 'expert_remedies', 'explanations', 'fair_lessons', 'kafka_only', 'kafka_search']
 installing = ['docs_commands', 'installed']
 # Of these areas, the cases with `@tap.long` form a test of the suite `long`.
 split_calls = ['answers', 'audit_commands', 'audit_findings', 'audit_folders', 'audit_patch', 'audit', 'blame']
@@ -19,7 +19,7 @@ split_calls += ['exhaustive', 'harms', 'history', 'impact', 'incidents', 'json_d
 split_calls += ['moments', 'new_cluster', 'one_input', 'outcome', 'own_invariants']
 split_calls += ['protocol', 'random_clusters', 'rehearse_client', 'rehearse_script', 'rehearse']
 split_calls += ['released_outputs', 'saved_files', 'workloads', 'wrapper']
-split_calls += ['expert_remedies', 'explanations', 'kafka_search']
+split_calls += ['expert_remedies', 'explanations', 'fair_lessons', 'kafka_search']
 foreach area : called + installing
   cases = area in slow_areas ? {'slow': 'all'} : {'unit': 'all'}
   if area in split_calls
