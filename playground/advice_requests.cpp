@@ -5,6 +5,7 @@
 #include "playground/run_requests.h"
 #include "reports/run/answer.h"
 #include "reports/run/assumptions.h"
+#include "reports/run/harm_table.h"
 #include "reports/run/setting_defaults.h"
 #include "scenarios/loader.h"
 #include "scenarios/plan/settings.h"
@@ -12,6 +13,7 @@
 #include "sim/kernel/fault_moment.h"
 #include "sim/why/tested_waits.h"
 #include "tools/remedies/advice_report.h"
+#include "tools/remedies/change_sentence.h"
 #include "tools/remedies/explained_harms.h"
 
 namespace playground {
@@ -55,6 +57,32 @@ std::optional<sim::Plan> changed_plan(const std::string& text, const scenarios::
   return std::ranges::all_of(problems, [](const ProblemList& some) { return some.empty(); }) ? plan : std::nullopt;
 }
 
+// Writes the members of a bar. An open bar is a lower bound, because the run ended during the harm.
+void write_bar(reports::JsonWriter& json, const std::vector<sim::Measure>& measures, const std::string& text) {
+  const sim::Measure worst = worst_of(measures);
+  json.member("text", text);
+  json.member("least", std::ranges::min(measures).value);
+  json.member("most", worst.value);
+  json.member("is_open", !worst.is_exact());
+}
+
+void write_harm_bars(reports::JsonWriter& json, const sim::Summary& summary) {
+  json.key("harms");
+  json.begin_array();
+  for (std::size_t harm = 0; harm < sim::kEpisodeKinds; ++harm) {
+    const auto is_absent = [&](const sim::RunResult& run) { return reports::adds_nothing(run.harms, harm); };
+    if (std::ranges::all_of(summary.runs, is_absent)) continue;
+    const bool needs_race = worst_of(measures_of(summary.typical(), harm)).value == 0;
+    json.begin_object();
+    json.member("label", sim::kHarmMeasures[harm].label);
+    json.member("is_time", sim::kHarmMeasures[harm].is_time());
+    write_bar(json, measures_of(summary.runs, harm),
+              reports::range_text(summary, harm) + (needs_race ? ", in a race" : ""));
+    json.end_object();
+  }
+  json.end_array();
+}
+
 void write_remedy(reports::JsonWriter& json, const KeptRange& kept, const remedies::Advice& advice,
                   const remedies::Trial& trial) {
   const remedies::OfferWords words = words_of_offer(advice, trial);
@@ -64,9 +92,16 @@ void write_remedy(reports::JsonWriter& json, const KeptRange& kept, const remedi
   write_options(changed_plan(text, options).value(), options, changed);
   json.begin_object();
   json.member("change", words.change);
-  json.member("harm", words.harm);
-  json.member("before", words.before);
-  json.member("after", words.after);
+  json.member("sentence", change_sentence(trial.proposal));
+  json.member("options", words.options);
+  json.member("harm", sim::kHarmMeasures[trial.harm].label);
+  for (const bool is_after : {false, true}) {
+    json.key(is_after ? "after" : "before");
+    json.begin_object();
+    write_bar(json, measures_of(is_after ? trial.runs : advice.before, trial.harm),
+              is_after ? words.after : words.before);
+    json.end_object();
+  }
   json.member("price", words.price);
   json.member("is_trade_off", trial.proposal.kind == remedies::Kind::weakens_durability);
   json.key("edits");
@@ -82,6 +117,7 @@ ProblemList answer_range(const scenarios::Value& request, Session& session, repo
   const auto& [text, plan, period, summary] = *session.range;
   json.member("tried", reports::assumptions_sentence(plan) + " Tried " + reports::runs_text(summary) + ".");
   json.member("range", reports::range_sentences(plan, summary));
+  write_harm_bars(json, summary);
   json.member("settings", reports::responsible_settings(plan, summary.worst.impact));
   std::vector<std::string> caveats(summary.caveats.begin(), summary.caveats.end());
   for (const std::string& note : reports::answer_notes(plan, worst_harms_of(summary)))

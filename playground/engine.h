@@ -15,7 +15,7 @@ namespace playground {
 
 // The page refuses a module with another number. Raise the number, here and in requests.ts, whenever the page can no
 // longer read the answers of an older module.
-inline constexpr int kDataFormat = 4;
+inline constexpr int kDataFormat = 5;
 
 // The last run, which is kept so that `why` need not repeat it.
 struct KeptRun {

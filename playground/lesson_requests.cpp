@@ -148,6 +148,7 @@ void write_played_steps(JsonWriter& json, const Judgement& key, const std::vecto
   for (const auto& [step, point] : steps) {
     json.begin_object();
     write_direction(json, step->direction);
+    if (!step->picture.empty()) json.member("picture", step->picture);
     write_run_point(json, "point", key.runs.front(), point);
     json.member("is_proof", step->kind == scenarios::ShownStep::Kind::proof);
     json.member("is_watch", step->kind == scenarios::ShownStep::Kind::watch);

@@ -53,6 +53,7 @@ test('the playground', async ({ page }) => {
 
 test('frames while a run plays', async ({ page }) => {
   await page.goto(`${writePlayground().url}#new`);
+  await page.getByRole('button', { name: 'More', exact: true }).click();
   await page.getByRole('button', { name: 'More partitions' }).dblclick();
   await expect(page.getByRole('group', { name: 'Partitions' })).toContainText('3');
   await page.getByRole('button', { name: 'Play', exact: true }).click();

@@ -13,7 +13,7 @@ import {
   expect, expectAccessible, fencepost, picturePath, scratchPath, test, writePlayground, writeReport,
 } from './fixture.ts';
 import { labelFaults } from './label_faults.ts';
-import { button, clock, curtain, momentOf, press, sentence } from './stage.ts';
+import { button, clock, curtain, momentOf, press, sentence, showMore } from './stage.ts';
 
 test.beforeEach(({ page }) => page.emulateMedia({ reducedMotion: 'reduce' }));
 
@@ -250,6 +250,7 @@ test('a member\'s countdown ends with its removal, also after a restart, and a m
 
 test('the name of each button has its visible words, and the slider is easy to hit', async ({ page }) => {
   await page.goto(`${writePlayground().url}#new`);
+  await showMore(page);
   for (const view of ['Partition', 'Cluster']) {
     await button(page, view).click();
     const { violations } = await new AxeBuilder({ page }).setLegacyMode().include('.view-picture').include('.scrubber')

@@ -3,7 +3,9 @@ import { readFileSync } from 'node:fs';
 import type { Page } from '@playwright/test';
 import { expect, picturePath, test, writePlayground } from './fixture.ts';
 import { labelFaults } from './label_faults.ts';
-import { controlsOf, gradeSheets, holdPlayback, LESSONS, rightAnswer, type Shown } from './lesson_files.ts';
+import {
+  advance, controlsOf, goOn, gradeSheets, holdPlayback, LESSONS, rightAnswer, type Shown,
+} from './lesson_files.ts';
 import { curtain, sentence } from './stage.ts';
 
 const SIZES = [{ width: 1280, height: 720 }, { width: 390, height: 664 }];
@@ -30,6 +32,11 @@ function findStagingFaults(subjects: string[]): string[] {
     const isCut = box.scrollWidth > box.clientWidth + 1 || box.scrollHeight > box.clientHeight + 1;
     if (isCut) faults.push(`"${box.textContent.slice(0, 40)}" overflows ${box.className || box.tagName}`);
   }
+  const brokers = [...document.querySelectorAll<HTMLElement>(':is(.replica .card, .broker-card)[data-node]')];
+  const names = brokers.map((one) => one.dataset.node ?? '');
+  if (names.join() !== [...names].sort().join()) faults.push(`the order of the nodes is ${names.join()}`);
+  const producer = picture?.querySelector('[data-node="p1"]')?.getBoundingClientRect();
+  if (innerWidth > 700 && producer?.width && producer.x < innerWidth / 2) faults.push('the producer is on the left');
   const text = document.querySelector('.panel-text');
   if (text && text.clientWidth < innerWidth / 2) faults.push('the text of the panel is squeezed');
   return faults;
@@ -121,3 +128,14 @@ for (const language of ['en', 'ko']) {
       { lesson: name, first: lesson.questions.length + lesson.switch.questions.length, proved: true })));
   });
 }
+
+test('the question about the replicas draws no follower, and its answer draws all brokers', async ({ page }) => {
+  await holdPlayback(page);
+  await page.goto(`${writePlayground().url}#lesson=100&question`);
+  await advance(page, curtain(page).getByRole('button', { name: '1, after A' }));
+  await goOn(page);
+  await expect(curtain(page)).toContainText('Which other brokers copy record C?');
+  await expect(page.locator('.broker-card b')).toHaveText(['b1']);
+  await advance(page, curtain(page).getByRole('button', { name: 'only b2' }));
+  await expect(page.locator('.broker-card b')).toHaveText(['b1', 'b2', 'b3']);
+});

@@ -4,12 +4,12 @@ import type { Page } from '@playwright/test';
 import { placed } from '../../reports/page/src/playground/placement.ts';
 import { diceOf, expectClearPicture, expectImpact, expectSample, runJson } from './drawn.ts';
 import { expect, expectAccessible, picturePath, scratchPath, test, writePlayground } from './fixture.ts';
-import { button, clock, curtain, press, sentence } from './stage.ts';
+import { button, clock, curtain, press, sentence, showMore } from './stage.ts';
 
 test.beforeEach(async ({ page }) => {
   await page.emulateMedia({ reducedMotion: 'reduce' });
   await page.goto(`${writePlayground().url}#new`);
-  await expect(sentence(page)).toBeVisible();
+  await showMore(page);
 });
 
 const settled = (page: Page) => expect(page.locator('.toast')).toHaveCount(0);

@@ -5,7 +5,7 @@ import type { Page } from '@playwright/test';
 import { expectClearPicture } from './drawn.ts';
 import { expect, expectAccessible, fencepost, picturePath, scratchPath, test, writePlayground } from './fixture.ts';
 import { goOn, holdPlayback } from './lesson_files.ts';
-import { button, clock, curtain, sentence } from './stage.ts';
+import { button, clock, curtain, sentence, showMore } from './stage.ts';
 
 const node = (page: Page, name: string) => page.locator(`.view-picture [data-node="${name}"]`).first();
 const count = (page: Page, size: string) => page.getByRole('group', { name: size, exact: true }).locator('b');
@@ -16,6 +16,7 @@ test.beforeEach(({ page }) => page.emulateMedia({ reducedMotion: 'reduce' }));
 
 async function makeGroup(page: Page): Promise<void> {
   await page.goto(`${writePlayground().url}#new`);
+  await showMore(page);
   await button(page, 'More partitions').click();
   await groupBox(page).click();
   await button(page, 'More consumers').click();
@@ -28,6 +29,7 @@ async function open(page: Page, topics: object, member: object): Promise<void> {
   writeFileSync(file, JSON.stringify({ cluster: { mode: 'kraft', brokers: 3, topics }, clients, until: '30s' }));
   expect(fencepost('playground', file, '-o', html)).toMatchObject({ status: 0 });
   await page.goto(pathToFileURL(html).href);
+  await showMore(page);
 }
 
 async function goTo(page: Page, seconds: number): Promise<void> {

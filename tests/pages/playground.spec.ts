@@ -8,7 +8,7 @@ import {
   WIDTHS, writePlayground,
 } from './fixture.ts';
 import { labelFaults } from './label_faults.ts';
-import { button, clock, curtain, press, sentence } from './stage.ts';
+import { button, clock, curtain, press, sentence, showMore } from './stage.ts';
 
 const CLUSTER = { mode: 'zookeeper', brokers: 3, topics: { t: { partitions: [[2, 3, 1]] } } };
 
@@ -20,6 +20,7 @@ const item = (page: Page, title: string) => page.getByRole('dialog').getByText(t
 async function open(page: Page, address: string): Promise<void> {
   await page.goto(writePlayground().url + address);
   await expect(sentence(page)).toBeVisible();
+  if (!address.startsWith('#lesson')) await showMore(page);
 }
 
 async function save(page: Page): Promise<{ path: string; text: string }> {
@@ -283,6 +284,7 @@ test('the address and the shared link hold the changed scenario', async ({ page 
   await button(page, 'Crash the leader').click();
   await page.waitForURL(/#s=/);
   await page.reload();
+  await showMore(page);
   await button(page, 'Next').click();
   await expect(band(page)).toContainText('crash b2');
   await button(page, 'Next').click();
@@ -293,6 +295,7 @@ test('the address and the shared link hold the changed scenario', async ({ page 
   await page.goto('about:blank');
   await page.goto(link);
   await expect(clock(page)).toHaveText(time);
+  await showMore(page);
   await button(page, /^Library/).click();
   await page.getByLabel('Search the library').fill('zombie-leader');
   await page.getByRole('link', { name: /zombie-leader$/ }).click();

@@ -1,4 +1,5 @@
-// The proof of every answer draws what its expectation names. LESSON_PICTURES=1 keeps a screenshot of each proof.
+// The proof of every answer draws what its expectation names. LESSON_PICTURES=1 keeps a screenshot of each
+// question and each proof.
 import { readFileSync } from 'node:fs';
 import type { Page } from '@playwright/test';
 import { expect, picturePath, test, writePlayground } from './fixture.ts';
@@ -57,6 +58,8 @@ async function expectProofs(page: Page, name: string, address: string, file: Les
   for (let asked = 0, proved = 0; proved < questions.length;) {
     const tag = await page.locator('.panel-tag').innerText();
     if (tag.startsWith('Predict')) {
+      const picture = picturePath(`question-${name}-${questions[asked].id}`);
+      if (process.env.LESSON_PICTURES) await page.screenshot({ path: picture });
       await advance(page, await rightAnswer(page, questions[asked++]));
       continue;
     }

@@ -44,7 +44,7 @@ test('a paused leader loses records', async ({ page }) => {
   const loss = page.locator('.sentence [data-ink=bad]', { hasText: /lost/ });
   while (await loss.count() === 0) {
     await button(page, 'Next').click();
-    if (SHOWN_STOPS.test(await page.locator('.rail [aria-current] button').innerText())) await record(2500);
+    if (SHOWN_STOPS.test(await page.locator('.rail [aria-current] .stop').innerText())) await record(2500);
   }
   frames[frames.length - 1].milliseconds = 5000;
   writePicture('playground-animation.png', frames);

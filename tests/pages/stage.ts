@@ -7,6 +7,13 @@ export const sentence = (page: Page): Locator => page.locator('.sentence > span'
 export const clock = (page: Page): Locator => page.locator('.sentence time');
 export const curtain = (page: Page): Locator => page.getByRole('region', { name: /^(Curtain|질문과 설명)$/ });
 
+/** Shows all controls of free play, unless they are shown already. */
+export async function showMore(page: Page): Promise<void> {
+  const more = button(page, 'More');
+  if (await more.getAttribute('aria-pressed') === 'false') await more.click();
+  await more.blur();
+}
+
 /** Presses keys, whose names are separated by spaces. */
 export async function press(page: Page, keys: string): Promise<void> {
   for (const key of keys.split(' ')) await page.keyboard.press(key);

@@ -5,7 +5,7 @@ import type { Page } from '@playwright/test';
 import {
   expect, expectAccessible, expectNoSidewaysScroll, fencepost, picturePath, scratchPath, test, writePlayground,
 } from './fixture.ts';
-import { button, curtain, press } from './stage.ts';
+import { button, curtain, press, showMore } from './stage.ts';
 
 const QUESTION = ['--fault', 'cut b2 from b1 for 60s'];
 const TRIALS = { timeout: 120_000 };
@@ -17,6 +17,7 @@ async function open(page: Page, command: string, ...words: string[]): Promise<vo
   expect(fencepost(command, ...words, '-o', path).status).toBe(0);
   await page.emulateMedia({ reducedMotion: 'reduce' });
   await page.goto(pathToFileURL(path).href);
+  if (command === 'playground') await showMore(page);
 }
 
 async function savedFile(page: Page): Promise<string> {
@@ -38,9 +39,17 @@ test("the README's question has the range and the first remedy of the command li
   await button(page, /^Next$/).click();
   await expect(page.locator('.sentence')).not.toHaveText(before ?? '');
   await expect(sheet.getByRole('status')).toContainText('Trying');
-  await expect(sheet.locator('h3')).toHaveText(range, TRIALS);
+  await expect(sheet.locator('.range-words')).toHaveText(range, TRIALS);
   const first = sheet.locator('.remedy').first();
   for (const part of [change, after, price]) await expect(first).toContainText(part, TRIALS);
+  await expect(first.locator('h3')).toHaveText('Set the time for which a follower may lag to 15 s.');
+  // The lengths of the bars are the numbers beside them.
+  const worst = (await first.locator('.harm-bar b').allInnerTexts()).map((text) => Number(/([\d.]+) s$/.exec(text)?.[1]));
+  const [now, changed] = await first.locator('.most').evaluateAll((bars) => bars.map((bar) => bar.clientWidth));
+  expect(changed / now).toBeCloseTo(worst[1] / worst[0], 1);
+  await page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
+  await first.getByRole('button', { name: 'Copy' }).click();
+  expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(change);
   await expectAccessible(page);
   await page.screenshot({ path: picturePath('what-helps') });
   await first.getByRole('button', { name: 'Apply' }).click();
@@ -93,7 +102,22 @@ test('a crash of the leader with acks=1 loses a record in a race, and acks=all i
   await button(page, 'What helps?').click();
   const sheet = page.getByRole('region', { name: 'What helps' });
   await expect(sheet).toContainText('acks=all', TRIALS);
+  await expect(sheet.locator('.harms')).toContainText(/records lost.*in a race/);
   await expect(sheet).toContainText(/acks=1.*races/);
   await expect(sheet).not.toContainText('No record was lost');
   await page.screenshot({ path: picturePath('what-helps-race') });
+});
+
+test('"What helps" is never open while the page asks what will happen', async ({ page }) => {
+  await page.goto(`${writePlayground().url}#new`);
+  await showMore(page);
+  await button(page, 'Crash the leader').click();
+  await expect(curtain(page)).toContainText('What will happen now?');
+  await button(page, 'What helps').click();
+  await expect(page.locator('.harms')).toContainText('time with stopped writes', TRIALS);
+  await expect(curtain(page)).toContainText('Impact over the whole run');
+  await page.locator('[data-node="b3"]').click();
+  await page.getByRole('dialog').getByText('Crash', { exact: true }).click();
+  await expect(curtain(page)).toContainText('What will happen now?');
+  await expect(page.locator('.what-helps')).toHaveCount(0);
 });

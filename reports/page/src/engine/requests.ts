@@ -3,7 +3,7 @@ import type { Comparison } from '../charts/overview.ts';
 import type { RunData } from '../data.ts';
 
 /** The format of requests and answers that this script understands. It equals kDataFormat in playground/engine.h. */
-export const DATA_FORMAT = 4;
+export const DATA_FORMAT = 5;
 
 /** A mistake in a text. Lines and columns count from 1, and columns count code points. Line 0 means no place. */
 export interface Problem {
@@ -67,20 +67,34 @@ export interface RunAnswer {
   warnings: Problem[];
 }
 
-/** Sentences about the harms over many moments of the faults. `settings` may be empty. */
+/** A harm over many moments, in microseconds or records. An open range is a lower bound. */
+export interface HarmRange {
+  text: string;
+  least: number;
+  most: number;
+  is_open: boolean;
+}
+
+/** The harms over many moments of the faults, as bars and as sentences. `settings` may be empty. */
 export interface RangeAnswer {
   tried: string;
   range: string;
+  harms: (HarmRange & { label: string; is_time: boolean })[];
   settings: string;
   caveats: string[];
 }
 
 /** A row of the table of `fencepost why`. */
 export interface Remedy {
+  /** The options and the edits, as `why` prints them. */
   change: string;
+  /** The same in plain words. */
+  sentence: string;
+  /** Only the options. It may be empty. */
+  options: string;
   harm: string;
-  before: string;
-  after: string;
+  before: HarmRange;
+  after: HarmRange;
   price: string;
   is_trade_off: boolean;
   edits: Edit[];

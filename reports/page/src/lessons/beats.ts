@@ -15,8 +15,8 @@ export interface Beat extends Direction {
 
 const PLAYED_CAUSES_MAX = 5;
 
-const beatAt = (moment: number, { headline, subjects, layers, partition }: Direction): Beat =>
-  ({ moment, headline, subjects, layers, partition });
+const beatAt = (moment: number, { headline, subjects, layers, partition, picture }: Direction): Beat =>
+  ({ moment, headline, subjects, layers, partition, picture });
 
 /** Fills in what the lesson has not named. */
 function withSubjects(beat: Beat, { partition, nodes }: Subjects): Beat {

@@ -37,14 +37,14 @@ function Cards({ entries, deeper = [], kind }: CardsProps): JSX.Element {
       {entries.map((entry) => (
         <li key={entry.name}>
           <a href={lessonAddress(entry)}>
-            {kind === 'topics' && <i>{entry.number}</i>}
+            <i>{entry.number}</i>
             <b>{titleOf(entry)}</b>
             <span>{stateOf(texts, entry)}</span>
           </a>
           {deeper.filter(({ topic }) => topic === entry.name).map((lesson) => (
             <a key={lesson.name} class="home-deeper" href={lessonAddress(lesson)}>
               <span>{texts.deeper}</span>
-              <cite>{titleOf(lesson)}</cite>
+              <cite>{lesson.number}. {titleOf(lesson)}</cite>
               <span>{stateOf(texts, lesson)}</span>
             </a>
           ))}

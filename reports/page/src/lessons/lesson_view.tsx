@@ -69,7 +69,7 @@ function directionOf({ beats, beat, cursor }: Progress, isCalm: boolean): Direct
 type Slots = Pick<StageProps, 'home' | 'heading' | 'pinned' | 'tools' | 'side'>;
 
 function LessonStage(props: Running & { slots: Slots; isCalm: boolean }): JSX.Element {
-  const { engine, embedded, progress, moves, problem, slots, isCalm } = props;
+  const { engine, embedded, entry, progress, moves, problem, slots, isCalm } = props;
   const { steps, at, text, ran: { run: data }, cursor } = progress;
   const texts = useTexts();
   const [menu, setMenu] = useState<{ target: Target; place: DOMRect }>();
@@ -81,7 +81,8 @@ function LessonStage(props: Running & { slots: Slots; isCalm: boolean }): JSX.El
   return (
     <>
       <Stage {...slots} {...{ data, cursor, panel }} lifted={steps[at].kind === 'reveal'} onCursor={moves.setCursor}
-        screen={2 * at + Number(isCalm)} direction={directionOf(progress, isCalm)} lanes={isCalm ? false : undefined}
+        screen={2 * at + Number(isCalm)} lanes={isCalm ? false : undefined}
+        direction={{ ...directionOf(progress, isCalm), isCourse: entry.isTopic }}
         calmFooter={isCalm ? <CalmFooter {...{ progress, moves }}>{panel}</CalmFooter> : undefined}
         why={{ ...(isCalm || !isAway ? whyOf(progress) : {}), words: texts }} explain={explainWith(engine, text)}
         limit={limitOf(progress)} picture={asked?.question.picture} language={progress.lesson.language} prefersRecords

@@ -1,6 +1,6 @@
 // The requests that playground/lesson_requests.h answers.
 import type { Json } from '../engine/requests.ts';
-import type { Direction } from '../picture/layers.ts';
+import type { Direction, PictureKind } from '../picture/layers.ts';
 
 /** A position in a run: a time, and the last row that has happened. */
 export interface RunPoint {
@@ -31,7 +31,7 @@ export interface Question extends Direction {
   options: string[];
   /** By option: its words in the language of the lesson. */
   labels: string[];
-  picture: 'partition' | 'cluster' | 'leaders';
+  picture: PictureKind;
   /** The largest number of faults in a design. 0 means no limit. */
   budget?: number;
   /** Designs to choose from, right and wrong ones. */

@@ -56,12 +56,13 @@ function Registry({ isQuorum }: { isQuorum: boolean }): JSX.Element {
 
 export function BoardHead(props: ChoiceProps & { board: Board; columns: Columns; isQuorum: boolean }): JSX.Element {
   const { board, columns, isQuorum } = props;
+  const { isBare } = useSight();
   const rule = board.alarm ? <b class="note bad">{board.alarm}</b> : board.rule;
   return (
     <div class="board-head">
       <Registry isQuorum={isQuorum} />
       <div class="frame">
-        <BoardChoice {...props} />
+        {!isBare && <BoardChoice {...props} />}
         <Ruler columns={columns} />
         {rule && <div class="rule">{rule}</div>}
       </div>

@@ -10,12 +10,13 @@ import { Others, othersOf, Tiles } from './others.tsx';
 import { ReplicaRow } from './replica_row.tsx';
 import { boardAt, boardNames, frameAt } from './scene.ts';
 import { classes, coloursOf, hasLayer, serverOf, type Sight, SightContext } from './sight.ts';
+import { stagedBoard } from './staged_board.ts';
 import { Gap, gapsOf, gridLineOf, Lines } from './traffic.tsx';
 import './cluster.css';
 import './log.css';
 import './traffic.css';
 
-export interface ClusterProps {
+export interface ClusterProps extends Pick<Sight, 'picksOnlyNodes' | 'isCourse' | 'isBare'> {
   data: RunData;
   /** An index into `data.moments`. */
   moment: number;
@@ -33,23 +34,23 @@ export interface ClusterProps {
 
 /** Draws the cluster at one moment. The picture fills its parent's width, and its height if there is room. */
 export function Cluster(props: ClusterProps): JSX.Element {
-  const { moment, onPick, picked, pinned, onPin, directed, language } = props;
+  const { moment, onPick, picked, pinned, onPin, directed, language, picksOnlyNodes, isCourse, isBare } = props;
   const data = useMemo(() => (language ? withWording(props.data, language) : props.data), [props.data, language]);
   const { scene } = data;
   const names = boardNames(scene);
   const chosen = pinned === undefined ? -1 : names.indexOf(pinned);
   const frame = frameAt(scene, moment);
   const index = chosen < 0 ? directed ?? frame.board : chosen;
-  const board = boardAt(scene, index, moment);
+  const view: Sight = { data, moment, frame, messages: [], onPick, picked, picksOnlyNodes, isCourse, isBare };
+  const board = stagedBoard(view, boardAt(scene, index, moment));
   const isQuorum = scene.hasQuorum && index === scene.partitions.length;
   const arrived = index === frame.board ? frame.messages ?? [] : [];
   const pending = (board.messages ?? [])
     .filter((one) => !arrived.some(({ from, to }) => from === one.from && to === one.to));
-  const messages = [...arrived, ...pending];
-  const sight: Sight = { data, moment, frame, messages, onPick, picked };
+  const sight: Sight = { ...view, messages: [...arrived, ...pending] };
   if (hasLayer(sight, isQuorum ? 'controller-epochs' : 'epochs')) sight.colours = coloursOf(board);
   const columns = columnsOf(board.edges);
-  const others = othersOf(sight, index, board);
+  const others = isBare ? [] : othersOf(sight, index, board);
   const gaps = gapsOf(sight, board);
   const drawing = useFit([data.fingerprint, isQuorum, board.rows.length]);
   const isRegistryStopped = !isQuorum && frame.registry >= 0 && serverOf(sight, frame.registry).look !== 'plain';

@@ -6,6 +6,9 @@ import './layers.css';
 
 export { type Layer, LAYERS };
 
+/** One partition, all partitions, only their leaders, or the brokers without any log. */
+export type PictureKind = 'partition' | 'cluster' | 'leaders' | 'brokers';
+
 /** What a lesson says about one screen. Without a headline, the stage uses the sentence of the story. */
 export interface Direction {
   headline: string;
@@ -14,7 +17,9 @@ export interface Direction {
   layers: readonly Layer[];
   /** The log of the Partition view: the name of a partition, or '' for the metadata log. */
   partition?: string;
-  picture?: 'partition' | 'cluster' | 'leaders';
+  picture?: PictureKind;
+  /** The course draws the brokers in the order of their ids, and every client on the right. */
+  isCourse?: boolean;
 }
 
 export function classOfLayers(layers: readonly Layer[]): string {

@@ -71,16 +71,17 @@ function ClientBox({ node, routes, reads }: { node: number; routes: Route[]; rea
 }
 
 /** A member of a group has a box even while it owns no partition. */
-function Clients({ routes, reads }: { routes: Route[]; reads: boolean }): JSX.Element | null {
+function Clients({ routes, kinds }: { routes: Route[]; kinds: ('writes' | 'reads')[] }): JSX.Element | null {
   const sight = useSight();
-  const routed = routes.filter(({ client }) => Boolean(client.reads) === reads).map(({ client }) => client.node);
-  const nodes = [...new Set([...routed, ...(reads ? membersOf(sight) : [])])].sort((a, b) => a - b);
-  return nodes.length === 0 ? null : (
-    <div class={classes('client-column', reads && 'readers')}>
-      {nodes.map((node) =>
-        <ClientBox key={node} {...{ node, reads }} routes={routes.filter(({ client }) => client.node === node)} />)}
-    </div>
-  );
+  const boxes = kinds.flatMap((kind) => {
+    const reads = kind === 'reads';
+    const routed = routes.filter(({ client }) => Boolean(client.reads) === reads).map(({ client }) => client.node);
+    const nodes = [...new Set([...routed, ...(reads ? membersOf(sight) : [])])].sort((a, b) => a - b);
+    return nodes.map((node) =>
+      <ClientBox key={node} {...{ node, reads }} routes={routes.filter(({ client }) => client.node === node)} />);
+  });
+  if (boxes.length === 0) return null;
+  return <div class={classes('client-column', !kinds.includes('writes') && 'readers')}>{boxes}</div>;
 }
 
 function RecordLegend({ hasFollowers }: { hasFollowers: boolean }): JSX.Element {
@@ -154,7 +155,7 @@ export function Matrix(props: MatrixProps): JSX.Element {
   return (
     <>
       <div class={classes('matrix', isDense && 'dense')}>
-        <Clients routes={routes} reads={false} />
+        {!sight.isCourse && <Clients routes={routes} kinds={['writes']} />}
         <div class="broker-lines" style={{ '--partitions': boards.length }}>
           <div class="broker-line head">
             <b>{say(sight, 'Brokers')}</b>
@@ -162,7 +163,7 @@ export function Matrix(props: MatrixProps): JSX.Element {
           </div>
           {brokers.map((node) => <BrokerLine key={node} {...props} {...{ node, boards }} />)}
         </div>
-        <Clients routes={routes} reads />
+        <Clients routes={routes} kinds={sight.isCourse ? ['writes', 'reads'] : ['reads']} />
         <Routes routes={routes} />
       </div>
       <div class="whole-foot">

@@ -1,6 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import type { Target } from '../data.ts';
-import { classes, say, useSight } from './sight.ts';
+import { canPick, classes, say, useSight } from './sight.ts';
 
 interface PickProps {
   target: Target;
@@ -15,9 +15,10 @@ const keyOf = (target: Target) =>
 
 /** A node, a link or a rack. It is a button if the page lets the user choose it. */
 export function Pick({ target, label, class: look, children }: PickProps): JSX.Element {
-  const { onPick, picked } = useSight();
+  const sight = useSight();
+  const { onPick, picked } = sight;
   const shared = { 'aria-label': label, 'data-node': target.kind === 'node' ? target.name : undefined };
-  if (!onPick) return <div class={look} role="group" {...shared}>{children}</div>;
+  if (!onPick || !canPick(sight, target.kind)) return <div class={look} role="group" {...shared}>{children}</div>;
   const isPicked = picked !== undefined && keyOf(picked) === keyOf(target);
   return (
     <button type="button" class={classes(look, isPicked && 'picked')} aria-haspopup="dialog" title={label} {...shared}
@@ -40,7 +41,7 @@ export function Rack({ name }: { name: string }): JSX.Element {
   const members = nodes.filter((_, node) => scene.racks[node] === name).map((node) => node.name);
   return (
     <Pick class="rack" label={label} target={{ kind: 'rack', name, nodes: members }}>
-      <span>{label}</span><Bolt />
+      <span>{label}</span>{canPick(sight, 'rack') && <Bolt />}
     </Pick>
   );
 }

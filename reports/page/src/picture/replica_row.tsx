@@ -62,7 +62,7 @@ export function ReplicaRow({ row, columns, isQuorum, line }: ReplicaRowProps): J
         <Card row={row} hasBadge={!isQuorum} />
         {columns.edges.length > 0 && <Log {...{ row, columns }} hasLetters={!isQuorum} />}
         <div class="beside-log">
-          {rack && <Rack name={rack} />}
+          {rack && !sight.isBare && <Rack name={rack} />}
           {row.distances?.map((text) => <span key={text} class="distance">{text}</span>)}
           <div class="asides">
             <ProgressBar progress={row.progress ?? serverOf(sight, row.node).progress} />

@@ -23,15 +23,17 @@ const APART = 14;
 function arrowsIn(matrix: Element, routes: Route[]): Arrow[] {
   const origin = matrix.getBoundingClientRect();
   const boxOf = (selector: string) => matrix.querySelector(selector)?.getBoundingClientRect();
+  const isRight = ({ client }: Route) =>
+    matrix.querySelector(`.broker-lines ~ .client-column [data-place^="${client.node} "]`) !== null;
   return routes.flatMap((route) => {
-    const { node, broker, reads } = route.client;
+    const { node, broker } = route.client;
     const entry = boxOf(`[data-place="${node} ${route.board}"]`);
     const box = boxOf(`.client-box:has([data-place="${node} ${route.board}"])`);
     const line = boxOf(`[data-broker="${broker}"]`);
     if (!entry || !box || !line) return [];
-    const peers = routes.filter(({ client }) => client.broker === broker && client.reads === reads);
+    const peers = routes.filter((one) => one.client.broker === broker && isRight(one) === isRight(route));
     const shift = (peers.indexOf(route) - (peers.length - 1) / 2) * Math.min(APART, line.height / (peers.length + 1));
-    const [clientX, brokerX] = reads ? [box.left, line.right] : [box.right, line.left];
+    const [clientX, brokerX] = isRight(route) ? [box.left, line.right] : [box.right, line.left];
     const brokerY = line.y + line.height / 2 + shift;
     // An arrow is straight if its entry lies beside the broker.
     const clientY = brokerY > entry.top + TIP && brokerY < entry.bottom - TIP ? brokerY : entry.y + entry.height / 2;
@@ -42,16 +44,18 @@ function arrowsIn(matrix: Element, routes: Route[]): Arrow[] {
 
 function ArrowShape({ arrow: { client, board, atClient, atBroker } }: { arrow: Arrow }): JSX.Element {
   const [[x0, y0], [x1, y1]] = client.reads ? [atBroker, atClient] : [atClient, atBroker];
-  const [from, to] = [x0 + 2, x1 - 2];
+  const sign = Math.sign(x1 - x0);
+  const tip = sign * TIP;
+  const [from, to] = [x0 + 2 * sign, x1 - 2 * sign];
   const isBroken = client.flow === 'broken';
-  const [begin, end] = [client.reads && isBroken ? from + TIP : from, client.reads && isBroken ? to : to - TIP];
+  const [begin, end] = [client.reads && isBroken ? from + tip : from, client.reads && isBroken ? to : to - tip];
   const middle = (begin + end) / 2;
   const half = TIP / 2;
-  const cross = `M${client.reads ? from : to - TIP} ${atBroker[1] - half}l${TIP} ${TIP}m0 ${-TIP}l${-TIP} ${TIP}`;
+  const cross = `M${client.reads ? from : to - tip} ${atBroker[1] - half}l${tip} ${TIP}m0 ${-TIP}l${-tip} ${TIP}`;
   return (
     <g class={classes(client.flow, client.reads && 'reads')} data-route={`${client.node} ${board}`}>
       <path class="shaft" d={`M${begin} ${y0}C${middle} ${y0} ${middle} ${y1} ${end} ${y1}`} />
-      {isBroken ? <path d={cross} /> : <path class="point" d={`M${to - TIP} ${y1 - half}v${TIP}L${to} ${y1}z`} />}
+      {isBroken ? <path d={cross} /> : <path class="point" d={`M${to - tip} ${y1 - half}v${TIP}L${to} ${y1}z`} />}
     </g>
   );
 }

@@ -17,6 +17,12 @@ export interface Sight {
   colours?: Map<number, number>;
   onPick?: (target: Target, place: DOMRect) => void;
   picked?: Target;
+  /** `onPick` gets only nodes, and no links or racks. */
+  picksOnlyNodes?: boolean;
+  /** As in a Direction. */
+  isCourse?: boolean;
+  /** The picture has no logs, clients or racks. */
+  isBare?: boolean;
 }
 
 export const SightContext = createContext<Sight | undefined>(undefined);
@@ -32,6 +38,10 @@ export const hasLayer = ({ data }: Sight, layer: Layer): boolean => shows(data.s
 /** Without the high watermark, nothing would explain why some records are hollow, so all are simply "stored". */
 export function cellLook(sight: Sight, look: string): string {
   return (look === 'open' || look === 'committed') && !hasLayer(sight, 'watermarks') ? 'stored' : look;
+}
+
+export function canPick({ onPick, picksOnlyNodes }: Sight, kind: Target['kind']): boolean {
+  return onPick !== undefined && (kind === 'node' || !picksOnlyNodes);
 }
 
 export function nameOf({ data }: Sight, node: number): string {

@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import { Bolt, Pick } from './pick.tsx';
 import type { Board, Link, Message, Row } from './scene.ts';
-import { classes, joins, linkTarget, nameOf, say, type Sight, useSight } from './sight.ts';
+import { canPick, classes, joins, linkTarget, nameOf, say, type Sight, useSight } from './sight.ts';
 
 const LANES = 3;
 /** About this many letters fit on one line of a gap. */
@@ -51,7 +51,7 @@ function LinkPill({ link }: { link: Link }): JSX.Element {
 /** Each gap offers the link between the leader and the neighbouring row that is further from the leader. */
 function LinkButton({ board, gap }: { board: Board; gap: number }): JSX.Element | null {
   const sight = useSight();
-  if (!sight.onPick || gap + 1 >= board.rows.length) return null;
+  if (!canPick(sight, 'link') || gap + 1 >= board.rows.length) return null;
   const leader = Math.max(0, board.rows.findIndex(({ look }) => look === 'leader' || look === 'elected'));
   const [from, to] = [board.rows[leader].node, board.rows[gap < leader ? gap : gap + 1].node];
   const names = [nameOf(sight, from), nameOf(sight, to)];

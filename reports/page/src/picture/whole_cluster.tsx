@@ -13,9 +13,10 @@ const LINKS_MAX = 3;
 export type Layout = 'cells' | 'records' | 'leaders';
 
 export function WholeCluster(props: Omit<ClusterProps, 'language' | 'directed'> & { layout: Layout }): JSX.Element {
-  const { data, moment, onPick, picked, onPin, layout } = props;
+  const { data, moment, onPick, picked, onPin, layout, picksOnlyNodes, isCourse } = props;
   const frame = frameAt(data.scene, moment);
-  const sight: Sight = { data, moment, frame, messages: frame.messages ?? [], onPick, picked };
+  const messages = frame.messages ?? [];
+  const sight: Sight = { data, moment, frame, messages, onPick, picked, picksOnlyNodes, isCourse };
   const open = (board: number) => onPin?.(data.scene.partitions[board]);
   const more = frame.links.length > LINKS_MAX ? [say(sight, 'and {} more', frame.links.length - LINKS_MAX)] : [];
   const troubles = [...(frame.alarms ?? []), ...frame.links.slice(0, LINKS_MAX).map(({ text }) => text), ...more];

@@ -10,6 +10,8 @@ import { editsToResize, editsToToggleGroup, type Size } from './sizes.ts';
 const RESTARTED = 'The run restarted';
 const FAULT_IS_NEXT = 'What will happen now? Press Play or Next to find out.';
 
+export const asksForPrediction = ({ notice }: Shown): boolean => notice?.title === FAULT_IS_NEXT;
+
 const timeOf = ({ answer, cursor }: Shown) => answer.run.moments[cursor.moment].t;
 
 /** A notice that also says what `withEdits` removes from the text. */

@@ -1,6 +1,7 @@
 // The menus for the mode, the version and the settings. Each change starts a new run.
 import type { JSX } from 'preact';
 import type { Catalogue, Edit, ResolvedSetting, RunAnswer, SettingChoice } from '../engine/requests.ts';
+import { modeText } from '../stage/words.ts';
 
 interface MenusProps {
   catalogue: Catalogue;
@@ -35,6 +36,12 @@ function settingsOf({ catalogue, answer }: MenusProps): { setting: ResolvedSetti
     const setting = answer.settings.find((one) => one.key === choice.key);
     return setting ? [{ setting, choice }] : [];
   });
+}
+
+/** What the chips say, as a text: "Kafka 3.9 · ZooKeeper · acks=1". */
+export function summaryOf({ run, settings }: RunAnswer): string {
+  const acks = settings.filter(({ key }) => key === 'acks').map(({ value }) => `acks=${String(value ?? 'mixed')}`);
+  return [`Kafka ${run.kafka}`, modeText(run.mode), ...acks].join(' · ');
 }
 
 export function Chips(props: MenusProps): JSX.Element {

@@ -9,15 +9,15 @@ import { useDocumentTitle, useIsNarrow } from '../stage/hooks.ts';
 import { Sheet } from '../stage/sheet.tsx';
 import { isRevealed, Stage } from '../stage/stage.tsx';
 import { addressOf } from './address.ts';
-import { movingFault, removingFault, restarting, typing } from './changes.ts';
+import { asksForPrediction, movingFault, removingFault, restarting, typing } from './changes.ts';
 import { type Dialog, Dialogs } from './dialogs.tsx';
 import { type Draft, Editor, useDraft } from './editor.tsx';
 import { type Change, type Experiment, type Shown, useExperiment } from './experiment.ts';
 import { explainWith } from './explain.ts';
-import { Chips } from './menus.tsx';
+import { Chips, summaryOf } from './menus.tsx';
 import { saveFile } from './share.tsx';
-import { Steppers } from './steppers.tsx';
-import { History, Toast } from './tools.tsx';
+import { Steppers, WriteButton } from './steppers.tsx';
+import { History, Toast, useHistoryKeys } from './tools.tsx';
 import { TurnPanel } from './turn_panel.tsx';
 import { TwoRuns, type Variant, variantsOf } from './two_runs.tsx';
 import { FreshStart, HOME, Unrunnable } from './unrunnable.tsx';
@@ -29,6 +29,9 @@ interface PlaygroundProps {
   /** The name of the scenario's file, without its extension. */
   name: string;
   first: Change;
+  /** Whether all controls are shown. The choice outlives the scenario. */
+  hasMore: boolean;
+  onMore: (hasMore: boolean) => void;
 }
 
 interface RunningProps extends PlaygroundProps, Draft {
@@ -63,7 +66,8 @@ function useAddress({ text, past, future }: Shown, first: Change): void {
   }, [text]);
 }
 
-function Running({ engine, embedded, name, first, experiment, shown, draft, setDraft }: RunningProps): JSX.Element {
+function Running(props: RunningProps): JSX.Element {
+  const { engine, embedded, name, first, experiment, shown, draft, setDraft, hasMore, onMore } = props;
   const { text, answer, cursor } = shown;
   const { apply, refused, lanes, setLanes } = experiment;
   const data = answer.run;
@@ -73,12 +77,17 @@ function Running({ engine, embedded, name, first, experiment, shown, draft, setD
   // If the first text could not run, the user has just repaired it in the editor.
   const [sheet, setSheet] = useState<'Scenario' | 'What helps' | ''>(text === first.text ? '' : 'Scenario');
   const isEditing = sheet === 'Scenario';
-  const findings = useFindings(embedded.module, text, sheet === 'What helps');
   const [dialog, setDialog] = useState<Dialog>();
   const revealed = isRevealed({ data, cursor, lifted });
+  // "What helps" tells the outcome, so it closes as soon as the page asks what will happen.
+  const isPredicting = !revealed || asksForPrediction(shown);
+  const showsHelp = sheet === 'What helps' && !isPredicting;
+  const findings = useFindings(embedded.module, text, showsHelp);
+  useLayoutEffect(() => setSheet((now) => (now === 'What helps' && isPredicting ? '' : now)), [isPredicting]);
   const title = revealed && data.title ? data.title : 'Playground';
   useDocumentTitle(`${title} · Fencepost`);
   useAddress(shown, first);
+  useHistoryKeys(experiment);
   useLayoutEffect(() => setDialog((now) => (now?.name === 'Fault' ? undefined : now)), [answer]);
   const opener = (popup: 'Library' | 'Settings' | 'Faults' | 'Share') => ({
     'aria-haspopup': 'dialog' as const,
@@ -87,7 +96,11 @@ function Running({ engine, embedded, name, first, experiment, shown, draft, setD
   });
   const restart = (edits: Edit[], what: string) => apply((now) => restarting(now, edits, what));
   const { catalogue } = embedded;
-  const onWhatHelps = () => setSheet('What helps');
+  const onWhatHelps = () => {
+    setLifted(true);
+    experiment.setCursor(cursor); // this ends the notice
+    setSheet('What helps');
+  };
   const own = variantsOf(catalogue, answer);
   // A second click must not apply the edits to a text for which they were not made.
   const onKeep = ({ edits, label }: Variant) =>
@@ -99,13 +112,22 @@ function Running({ engine, embedded, name, first, experiment, shown, draft, setD
   }
   const toolbar = (
     <div class="toolbar">
-      <Steppers shown={shown} apply={apply} />
-      <button class="chip" {...opener('Settings')}>Settings</button>
-      <button class="chip" {...opener('Faults')}>Faults</button>
-      <button class="chip" onClick={onWhatHelps}>What helps</button>
+      <WriteButton shown={shown} apply={apply} />
+      {hasMore && (
+        <>
+          <Steppers shown={shown} apply={apply} />
+          <button class="chip" {...opener('Settings')}>Settings</button>
+          <button class="chip" {...opener('Faults')}>Faults</button>
+          <button class="chip" onClick={onWhatHelps}>What helps</button>
+        </>
+      )}
     </div>
   );
-  const menus = <><Chips {...{ catalogue, answer }} onRestart={restart} />{isNarrow && toolbar}</>;
+  const foldsToolbar = isNarrow && hasMore;
+  const menus = <><Chips {...{ catalogue, answer }} onRestart={restart} />{foldsToolbar && toolbar}</>;
+  const more = <button class="quiet more" aria-pressed={hasMore} onClick={() => onMore(!hasMore)}>More</button>;
+  const heading = hasMore ? <button {...opener('Library')}><b>Library ▾</b> {revealed && data.title}</button>
+    : <>{title} <small class="release">{summaryOf(answer)}</small></>;
   const tools = (
     <>
       <History experiment={experiment} />
@@ -116,7 +138,7 @@ function Running({ engine, embedded, name, first, experiment, shown, draft, setD
       <button class="quiet" {...opener('Share')}>Share</button>
     </>
   );
-  const side = sheet !== '' && (
+  const side = (isEditing || showsHelp) && (
     <Sheet key={sheet} title={sheet} onClose={() => setSheet('')}>
       {isEditing
         ? <Editor {...{ draft, setDraft, refused }} warnings={draft === text ? answer.warnings : []} />
@@ -125,12 +147,13 @@ function Running({ engine, embedded, name, first, experiment, shown, draft, setD
   );
   return (
     <>
-      <Stage {...{ data, cursor, lifted, lanes, menus, tools, side }} home={HOME} explain={explainWith(engine, text)}
-        heading={<button {...opener('Library')}><b>Library ▾</b> {revealed && data.title}</button>}
-        panel={<TurnPanel {...{ experiment, shown, lifted, onWhatHelps }} isRevealed={revealed} onLifted={setLifted} />}
+      <Stage {...{ data, cursor, lifted, lanes, side, heading }} {...(hasMore && { menus, tools })} home={HOME}
+        pinned={more} isCalm={!hasMore} explain={explainWith(engine, text)}
+        panel={<TurnPanel {...{ experiment, shown, lifted, onWhatHelps, hasMore }} isRevealed={revealed}
+          onLifted={setLifted} />}
         editor={faultEditorOf(shown, apply, setDialog)} picked={dialog?.name === 'Break' ? dialog.target : undefined}
         onPick={(target, place) => setDialog({ name: 'Break', target, place })}
-        toolbar={!isNarrow && toolbar} prefersRecords isHeld={dialog !== undefined || experiment.isRunning}
+        toolbar={!foldsToolbar && toolbar} prefersRecords isHeld={dialog !== undefined || experiment.isRunning}
         onCursor={experiment.setCursor} onLift={() => setLifted(true)} onLanes={setLanes} />
       {dialog && <Dialogs {...{ dialog, embedded, shown }} onChange={apply} onDialog={setDialog} />}
       <Toast experiment={experiment} showsProblems={!isEditing || refused?.text !== draft} showsNotice={lanes} />

@@ -17,17 +17,23 @@ interface RoutesProps {
   embedded: Embedded;
 }
 
+interface ViewProps extends RoutesProps {
+  hasMore: boolean;
+  onMore: (hasMore: boolean) => void;
+}
+
 function BadLink({ problem }: { problem: string }): JSX.Element {
   return <Unrunnable title={problem}><div class="popup-actions"><FreshStart /></div></Unrunnable>;
 }
 
-interface LinkProps extends RoutesProps {
+interface LinkProps extends ViewProps {
   code: string;
   t?: number;
   row: number;
 }
 
-function Link({ engine, embedded, code, t, row }: LinkProps): JSX.Element {
+function Link({ code, t, row, ...props }: LinkProps): JSX.Element {
+  const { engine, embedded } = props;
   const [decoded, setDecoded] = useState<{ text: string } | { problem: string }>();
   useEffect(() => void decodeScenario(code, embedded.catalogue.limits.text_bytes).then(setDecoded), [code]);
   if (!decoded) return <Unrunnable title="Running the scenario…" />;
@@ -37,15 +43,16 @@ function Link({ engine, embedded, code, t, row }: LinkProps): JSX.Element {
     const lessons = [{ name: 'shared', title, text: decoded.text, own: true as const }];
     return <LessonView engine={engine} embedded={{ ...embedded, lessons }} name="shared" atQuestion={false} />;
   }
-  return <Playground engine={engine} embedded={embedded} name="playground" first={{ text: decoded.text, t, row }} />;
+  return <Playground {...props} name="playground" first={{ text: decoded.text, t, row }} />;
 }
 
-function viewOf(hash: string, { engine, embedded }: RoutesProps): JSX.Element {
+function viewOf(hash: string, props: ViewProps): JSX.Element {
+  const { engine, embedded } = props;
   const address = new URLSearchParams(hash.slice(1));
   const t = /^-?\d{1,12}$/.test(address.get('t') ?? '') ? Number(address.get('t')) : undefined;
-  const open = ({ name, text }: EmbeddedScenario) => <Playground {...{ engine, embedded, name }} first={{ text, t }} />;
+  const open = ({ name, text }: EmbeddedScenario) => <Playground {...props} name={name} first={{ text, t }} />;
   const code = address.get('s');
-  if (code !== null) return <Link {...{ engine, embedded, code, t }} row={Number(address.get('row') ?? Infinity)} />;
+  if (code !== null) return <Link {...props} {...{ code, t }} row={Number(address.get('row') ?? Infinity)} />;
   if (address.has('library')) {
     const scenario = embedded.library.find(({ name }) => name === address.get('library'));
     return scenario ? open(scenario) : <BadLink problem="The library of this page has no scenario with that name." />;
@@ -66,10 +73,11 @@ function Guarded({ children }: { children: JSX.Element }): JSX.Element {
 export function Routes(props: RoutesProps): JSX.Element {
   // The playground rewrites the address without an event, so the same address can be visited twice in a row.
   const [{ hash, visit }, setAddress] = useState({ hash: location.hash, visit: 0 });
+  const [hasMore, onMore] = useState(false);
   useLayoutEffect(() => {
     const follow = () => setAddress((now) => ({ hash: location.hash, visit: now.visit + 1 }));
     addEventListener('hashchange', follow);
     return () => removeEventListener('hashchange', follow);
   }, []);
-  return <Guarded key={visit}>{viewOf(hash, props)}</Guarded>;
+  return <Guarded key={visit}>{viewOf(hash, { ...props, hasMore, onMore })}</Guarded>;
 }

@@ -4,8 +4,21 @@ import type { Experiment, Shown } from './experiment.ts';
 import { hasGroup } from './scenario_text.ts';
 import { type Size, sizeOf, SIZES } from './sizes.ts';
 
-/** The buttons that build the cluster and write a record. */
-export function Steppers({ shown, apply }: { shown: Shown; apply: Experiment['apply'] }): JSX.Element {
+interface ToolProps {
+  shown: Shown;
+  apply: Experiment['apply'];
+}
+
+export function WriteButton({ shown, apply }: ToolProps): JSX.Element {
+  return (
+    <button class="btn go" disabled={sizeOf(shown, 'Producers')[0] === 0} onClick={() => apply(writingRecord)}>
+      Write a record
+    </button>
+  );
+}
+
+/** The buttons that build the cluster. */
+export function Steppers({ shown, apply }: ToolProps): JSX.Element {
   const step = (size: Size, by: number) => {
     const [, isPossible] = sizeOf(shown, size, by);
     return (
@@ -22,9 +35,6 @@ export function Steppers({ shown, apply }: { shown: Shown; apply: Experiment['ap
   );
   return (
     <>
-      <button class="btn go" disabled={sizeOf(shown, 'Producers')[0] === 0} onClick={() => apply(writingRecord)}>
-        Write a record
-      </button>
       {SIZES.map((size) => (
         <div key={size} class="stepper" role="group" aria-label={size}>
           {size}<span>{step(size, -1)}<b>{sizeOf(shown, size)[0]}</b>{step(size, 1)}</span>

@@ -3,8 +3,8 @@ import { useLayoutEffect } from 'preact/hooks';
 import type { Experiment } from './experiment.ts';
 import { problemText } from './explain.ts';
 
-/** Undo and Redo, as buttons and with the usual keys. Text fields keep those keys for themselves. */
-export function History({ experiment: { shown, undo, redo } }: { experiment: Experiment }): JSX.Element | null {
+/** Undo and Redo with the usual keys. Text fields keep those keys for themselves. */
+export function useHistoryKeys({ undo, redo }: Experiment): void {
   useLayoutEffect(() => {
     const pressed = (event: KeyboardEvent) => {
       const key = event.key.toLowerCase();
@@ -16,6 +16,9 @@ export function History({ experiment: { shown, undo, redo } }: { experiment: Exp
     addEventListener('keydown', pressed);
     return () => removeEventListener('keydown', pressed);
   });
+}
+
+export function History({ experiment: { shown, undo, redo } }: { experiment: Experiment }): JSX.Element | null {
   if (!shown || shown.past.length + shown.future.length === 0) return null;
   return (
     <>

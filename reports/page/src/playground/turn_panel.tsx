@@ -14,13 +14,15 @@ interface TurnPanelProps {
   lifted: boolean;
   onLifted: (lifted: boolean) => void;
   onWhatHelps: () => void;
+  hasMore: boolean;
 }
 
 /** What the curtain says in the playground: an invitation, the last change, a running outage, or the outcome. */
 export function TurnPanel(props: TurnPanelProps): JSX.Element {
-  const { experiment, shown, isRevealed, lifted, onLifted, onWhatHelps } = props;
+  const { experiment, shown, isRevealed, lifted, onLifted, onWhatHelps, hasMore } = props;
   const data = shown.answer.run;
-  const curtain = (lifted || !isRevealed) && (
+  const hidesSomething = hasMore || shown.answer.faults.some(({ index }) => index >= 0);
+  const curtain = (lifted || (!isRevealed && hidesSomething)) && (
     <button class="btn second" onClick={() => onLifted(!lifted)}>{lifted ? 'Lower' : 'Lift'} the curtain</button>
   );
   if (shown.notice) {
@@ -59,6 +61,8 @@ export function TurnPanel(props: TurnPanelProps): JSX.Element {
   if (isRevealed) return <OutcomePanel data={data} moment={shown.cursor.moment} actions={<>{helps}{curtain}</>} />;
   if (isOutage(shown)) return <OutagePanel {...{ experiment, shown, curtain }} />;
   const repair = <RepairButton {...{ experiment, shown }} />;
-  const title = `Break something. Choose a broker, a link or a ${hasGroup(shown.text) ? 'consumer' : 'rack'}.`;
+  const targets = hasGroup(shown.text) ? `a broker${hasMore ? ', a link' : ''} or a consumer`
+    : hasMore ? 'a broker, a link or a rack' : 'a broker in the picture';
+  const title = `Break something. Choose ${targets}.`;
   return <Panel tag="Your turn" title={title} actions={<>{crash}{repair}{curtain}</>} />;
 }

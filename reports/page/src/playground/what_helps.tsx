@@ -1,8 +1,9 @@
 // The range of the harm over many moments, and the remedies of `fencepost why`.
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
+import './what_helps.css';
 import { Engine } from '../engine/client.ts';
-import type { AdviceAnswer, RangeAnswer, Remedy } from '../engine/requests.ts';
+import type { AdviceAnswer, HarmRange, RangeAnswer, Remedy } from '../engine/requests.ts';
 import { problemText } from './explain.ts';
 import type { Variant } from './two_runs.tsx';
 
@@ -50,23 +51,86 @@ interface WhatHelpsProps {
   onCompare: (label: string) => void;
 }
 
+interface BarProps {
+  label: string;
+  range: HarmRange;
+  /** The value at which a bar fills its track. */
+  scale: number;
+  isBetter?: boolean;
+}
+
+/** The solid part is the harm at the best moment, and the pale part reaches to the worst moment. */
+function Bar({ label, range: { text, least, most, is_open: isOpen }, scale, isBetter }: BarProps): JSX.Element {
+  const width = (value: number) => `${(100 * value) / Math.max(1, scale)}%`;
+  return (
+    <div class={isBetter ? 'harm-bar better' : 'harm-bar'}>
+      <span>{label}</span>
+      <b>{text}</b>
+      <i aria-hidden="true">
+        <i class={isOpen ? 'most open' : 'most'} style={{ width: width(most) }} />
+        <i class="least" style={{ width: width(least) }} />
+      </i>
+    </div>
+  );
+}
+
+function Harms({ range: { harms, range, caveats } }: { range: RangeAnswer }): JSX.Element {
+  const scaleOf = (isTime: boolean) => Math.max(...harms.filter((one) => one.is_time === isTime).map((one) => one.most));
+  return (
+    <div class="harms">
+      <h3>Without a change</h3>
+      {harms.map((harm) => <Bar key={harm.label} label={harm.label} range={harm} scale={scaleOf(harm.is_time)} />)}
+      {harms.length === 0 ? <p>{range}</p>
+        : <p>The failure was tried at many moments. A bar is solid up to the best one, and ends at the worst.</p>}
+      {caveats.map((line) => <p key={line}>{line}</p>)}
+    </div>
+  );
+}
+
+function CopyButton({ text }: { text: string }): JSX.Element {
+  const [label, setLabel] = useState('Copy');
+  const copy = async () => {
+    try {
+      await navigator.clipboard.writeText(text);
+      setLabel('Copied');
+    } catch {
+      setLabel('Select it to copy');
+    }
+  };
+  return <button class="quiet" aria-live="polite" onClick={() => void copy()}>{label}</button>;
+}
+
+function Offer({ remedy, onApply, onCompare }: Pick<WhatHelpsProps, 'onApply' | 'onCompare'> & { remedy: Remedy }) {
+  const { sentence, change, options, harm, before, after, price } = remedy;
+  const scale = Math.max(before.most, after.most);
+  return (
+    <div class="remedy" role="group" aria-label={sentence}>
+      {remedy.is_trade_off && <p data-ink="warn">A trade-off that weakens durability</p>}
+      <h3>{sentence}</h3>
+      <Bar label={`${harm}, now`} range={before} scale={scale} />
+      <Bar label="with the change" range={after} scale={scale} isBetter />
+      <p>The price: {price}.</p>
+      <div class="option"><code>{change}</code>{options && <CopyButton text={options} />}</div>
+      <button class="btn go" onClick={() => onApply(variantOf(remedy))}>Apply</button>
+      <button class="btn" onClick={() => onCompare(change)}>Compare</button>
+    </div>
+  );
+}
+
 export function WhatHelps({ findings, own, onApply, onCompare }: WhatHelpsProps): JSX.Element {
   const { range, advice, problem } = findings;
   return (
     <div class="side-body what-helps" tabIndex={0} role="group" aria-label="Range and remedies">
-      {range && <h3>{range.range}</h3>}
-      {range && [`${range.settings} ${range.tried}`, ...range.caveats].map((line) => <p key={line}>{line}</p>)}
+      {range && <Harms range={range} />}
       <p role="status">{problem ?? advice?.note ?? (range ? 'Trying what helps…' : 'Trying other moments…')}</p>
-      {advice?.remedies.map((remedy) => (
-        <div class="remedy" key={remedy.change} role="group" aria-label={remedy.change}>
-          {remedy.is_trade_off && <p data-ink="warn">A trade-off that weakens durability</p>}
-          <b>{remedy.change}</b>
-          <p class="effect">{remedy.harm}: <b>{remedy.after}</b> instead of {remedy.before}</p>
-          <p class="price">The price: {remedy.price}.</p>
-          <button class="btn go" onClick={() => onApply(variantOf(remedy))}>Apply</button>
-          <button class="btn" onClick={() => onCompare(remedy.change)}>Compare</button>
-        </div>
-      ))}
+      {advice?.remedies.map((remedy) => <Offer key={remedy.change} {...{ remedy, onApply, onCompare }} />)}
+      {range && (
+        <details>
+          <summary>The measurement in words</summary>
+          <p class="range-words">{range.range}</p>
+          <p>{range.settings} {range.tried}</p>
+        </details>
+      )}
       <select class="chip" aria-label="Compare your own change"
         onChange={(event) => onCompare(event.currentTarget.value)}>
         <option selected disabled>Compare your own change…</option>

@@ -24,6 +24,7 @@ interface FooterProps {
   /** They replace the time bar. */
   charts?: ComponentChildren;
   extras?: ComponentChildren;
+  isCalm?: boolean;
   isStoryShown: boolean;
   onStory: () => void;
   onHelp: () => void;
@@ -48,7 +49,7 @@ export function Scrubber(props: Pick<FooterProps, 'moment' | 'onMoment'> & { dat
 
 /** The time bar, its controls and the curtain. */
 export function Footer(props: FooterProps): JSX.Element {
-  const { run, stops, moment, last, horizon, isOpen, player, editor, panel, isStoryShown, onStory } = props;
+  const { run, stops, moment, last, horizon, isOpen, player, editor, panel, isStoryShown, onStory, isCalm } = props;
   const data: RunData = run.data;
   const go = (to: number) => {
     player.setPlaying(false);
@@ -62,27 +63,32 @@ export function Footer(props: FooterProps): JSX.Element {
     '.': () => go(moment + 1), ',': () => go(moment - 1), Home: () => go(0), End: () => go(last),
     ' ': () => player.setPlaying(!player.playing),
   });
+  const extras = (
+    <>
+      <span class="small-steps" role="group" aria-label="Moments between the stops">
+        <button class="quiet" aria-label="Previous moment" title="Previous moment (,)" aria-disabled={moment === 0}
+          onClick={() => go(moment - 1)}>‹</button>
+        {!props.extras && <span aria-hidden="true">Moment</span>}
+        <button class="quiet" aria-label="Next moment" title="Next moment (.)" aria-disabled={moment >= last}
+          onClick={() => go(moment + 1)}>›</button>
+      </span>
+      <select class="quiet" aria-label="Speed" value={player.speed}
+        onChange={(event) => player.setSpeed(Number(event.currentTarget.value))}>
+        {SPEEDS.map((speed) => <option key={speed} value={speed}>{speed}×</option>)}
+      </select>
+      <button class="quiet" aria-pressed={isStoryShown} onClick={onStory}>Whole story</button>
+      {props.extras}
+      <WhyButton quiet />
+      <button class="quiet help" aria-haspopup="dialog" onClick={props.onHelp}>Help</button>
+    </>
+  );
   return (
     <footer class={props.charts ? 'bottom with-charts' : 'bottom'}>
       <Scrubber data={data} moment={moment} onMoment={go} />
-      {props.charts ?? <TimeBar {...{ run, stops, moment, horizon, editor }} onMoment={go} />}
+      {props.charts ?? <TimeBar {...{ run, stops, moment, horizon, editor, isCalm }} onMoment={go} />}
       <Transport playing={player.playing} canGoBack={moment > 0} canGoOn={moment < last} onStep={step}
         onPlay={player.setPlaying}>
-        <span class="small-steps" role="group" aria-label="Moments between the stops">
-          <button class="quiet" aria-label="Previous moment" title="Previous moment (,)" aria-disabled={moment === 0}
-            onClick={() => go(moment - 1)}>‹</button>
-          {!props.extras && <span aria-hidden="true">Moment</span>}
-          <button class="quiet" aria-label="Next moment" title="Next moment (.)" aria-disabled={moment >= last}
-            onClick={() => go(moment + 1)}>›</button>
-        </span>
-        <select class="quiet" aria-label="Speed" value={player.speed}
-          onChange={(event) => player.setSpeed(Number(event.currentTarget.value))}>
-          {SPEEDS.map((speed) => <option key={speed} value={speed}>{speed}×</option>)}
-        </select>
-        <button class="quiet" aria-pressed={isStoryShown} onClick={onStory}>Whole story</button>
-        {props.extras}
-        <WhyButton quiet />
-        <button class="quiet help" aria-haspopup="dialog" onClick={props.onHelp}>Help</button>
+        {isCalm ? <WhyButton quiet /> : extras}
       </Transport>
       <section class={isOpen ? 'curtain open' : 'curtain'} aria-label="Curtain">{panel}</section>
     </footer>

@@ -55,6 +55,8 @@ export interface StageProps extends ViewProps, Pick<ClusterProps, 'onPick' | 'pi
   /** Replaces the footer. The stage then offers no other views. */
   calmFooter?: ComponentChildren;
   why?: WhyOfLesson;
+  /** The stage offers only its nodes, its slider, Back, Play, Next and "Why?". The keys still work. */
+  isCalm?: boolean;
 }
 
 const runs = new WeakMap<RunData, Run>();
@@ -91,7 +93,8 @@ function Picture({ data, cursor: { moment }, onPick, picked, views, player, ...s
       : headlineAt(data, moment, layout !== undefined, views.skips);
   useSubjectInView(box, headline.text, `${layout} ${moment} ${directed}`, subjects);
   useFlights(isElsewhere ? undefined : box, drawn, moment, player.speed);
-  const shared = { data: drawn, moment, onPick, picked, pinned, onPin };
+  const staging = { picksOnlyNodes: slots.isCalm, isCourse: slots.direction?.isCourse, isBare: views.isBare };
+  const shared = { data: drawn, moment, onPick, picked, pinned, onPin, ...staging };
   return (
     <main class={`view ${classOfLayers(layers)}`}>
       <Sentence {...headline} t={data.moments[moment].t} playing={player.playing} />
@@ -151,11 +154,13 @@ export function Stage(props: StageProps): JSX.Element {
   // A sheet needs the height that the charts would take.
   const charts = views.layout !== 'cells' || beside ? undefined
     : <RunCharts {...{ data, moment, horizon, editor }} onMoment={visit} />;
+  // A calm stage needs its tabs once the user has left the first view, to get back there.
+  const hasTabs = !props.calmFooter && (!props.isCalm || views.isChosen);
   return (
     <AskWhy.Provider value={askWhy}>
       <div class="shell">
         <Header home={props.home} heading={props.heading} menus={props.menus} tools={props.tools}
-          pinned={<>{!props.calmFooter && views.tabs}{props.pinned}</>} />
+          pinned={<>{hasTabs && views.tabs}{props.pinned}</>} />
         {lanes && data.withoutLanes ? (
           <main class="lanes-frame"><p class="lanes-awaited" role="status">Collecting the events…</p></main>
         ) : lanes ? (
@@ -167,7 +172,7 @@ export function Stage(props: StageProps): JSX.Element {
             {props.calmFooter ?? (
               <Footer {...{ run, stops, moment, last, horizon, player, onMoment, editor }} isOpen={lifted || isOpen}
                 panel={props.panel} isStoryShown={sheet === 'story'} onStory={toggleStory} onHelp={() => setHelp(true)}
-                charts={isNarrow ? undefined : charts} extras={views.chartsButton} />
+                charts={isNarrow ? undefined : charts} extras={views.chartsButton} isCalm={props.isCalm} />
             )}
           </>
         )}

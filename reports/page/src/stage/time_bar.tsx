@@ -26,6 +26,8 @@ interface TimeBarProps {
   /** The last moment that the curtain does not hide. */
   horizon: number;
   editor?: FaultEditor;
+  /** The stops are only labels. */
+  isCalm?: boolean;
   onMoment: (moment: number) => void;
 }
 
@@ -83,7 +85,7 @@ function Bands({ run, stops, horizon, editor, onMoment, scale }: TimeBarProps & 
 
 /** The story as stops at equal distances, with the real time between them. Only the stops in sight are rendered. */
 export function TimeBar(props: TimeBarProps): JSX.Element {
-  const { run, stops, moment, horizon, onMoment } = props;
+  const { run, stops, moment, horizon, onMoment, isCalm } = props;
   const data: RunData = run.data;
   const box = useRef<HTMLDivElement>(null);
   const width = useWidthInRem(box);
@@ -98,6 +100,12 @@ export function TimeBar(props: TimeBarProps): JSX.Element {
   // Between two stops, the cursor would cover the text of the gap.
   const isCursorAfter = (i: number) => i < place && place < i + 1;
   const isEnd = moment === data.moments.length - 1;
+  const labelAt = (i: number) => (
+    <span data-ink={data.story[data.moments[stops[i]].line]?.ink === 'bad' ? 'bad' : undefined}
+      class={labelOf(data, stops[i]).length > LONG_LABEL[size] ? 'long' : undefined}>
+      {labelOf(data, stops[i])}
+    </span>
+  );
   return (
     <div class={`time-bar ${size}`} ref={box}>
       <Bands {...props} scale={{ first, slot, width }} />
@@ -107,12 +115,11 @@ export function TimeBar(props: TimeBarProps): JSX.Element {
         {indexes.map((i) => (
           <li key={i} style={{ left: rem(i), width: `${i === first + count - 1 ? LAST_SLOT[size] : slot}rem` }}
             class={stops[i] > moment ? 'later' : undefined} aria-current={stops[i] === moment ? 'step' : undefined}>
-            <button aria-label={labelOf(data, stops[i])} onClick={() => onMoment(stops[i])}>
-              <span data-ink={data.story[data.moments[stops[i]].line]?.ink === 'bad' ? 'bad' : undefined}
-                class={labelOf(data, stops[i]).length > LONG_LABEL[size] ? 'long' : undefined}>
-                {labelOf(data, stops[i])}
-              </span>
-            </button>
+            {isCalm ? <div class="stop">{labelAt(i)}</div> : (
+              <button class="stop" aria-label={labelOf(data, stops[i])} onClick={() => onMoment(stops[i])}>
+                {labelAt(i)}
+              </button>
+            )}
             {indexes.includes(i + 1) && !isCursorAfter(i) && <i>{gapText(timeOf(i + 1) - timeOf(i))}</i>}
           </li>
         ))}

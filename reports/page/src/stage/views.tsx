@@ -2,13 +2,14 @@
 import type { JSX } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 import type { Moment, RunData } from '../data.ts';
+import type { PictureKind } from '../picture/layers.ts';
 import type { Layout } from '../picture/whole_cluster.tsx';
 import { useKeys } from './hooks.ts';
 
 export interface ViewProps {
   data: RunData;
   /** The view until the user chooses one. By default, a run with several partitions opens on the whole cluster. */
-  picture?: 'partition' | 'cluster' | 'leaders';
+  picture?: PictureKind;
   /** The number of a lesson's screen. Each screen forgets the view that the user chose on the previous one. */
   screen?: number;
   /** A small cluster opens on its records instead of its charts. */
@@ -22,6 +23,10 @@ export interface Views {
   lanes: boolean;
   /** It is missing in the Partition view. */
   layout?: Layout;
+  /** The Partition view shows only the brokers. */
+  isBare: boolean;
+  /** The user has left the view in which the stage opened. */
+  isChosen: boolean;
   /** The kinds of moment that this view does not play. */
   skips: Moment['kind'][];
   pinned?: string;
@@ -41,7 +46,7 @@ export function useViews(props: ViewProps): Views {
   useLayoutEffect(() => setPinned(undefined), [props.screen]);
   const view = chosen ?? picture ?? (scene.allPartitions > 1 ? 'cluster' : 'partition');
   const ofCluster = hasCharts || !scene.isSmall ? 'cells' : view === 'leaders' ? 'leaders' : 'records';
-  const layout = view === 'partition' ? undefined : ofCluster;
+  const layout = view === 'partition' || view === 'brokers' ? undefined : ofCluster;
   const show = (next: ViewProps['picture']) => {
     setChosen(next);
     onLanes(false);
@@ -50,7 +55,7 @@ export function useViews(props: ViewProps): Views {
   const toggle = (name: string, isPressed: boolean, onClick: () => void) =>
     <button class="quiet" aria-pressed={isPressed} onClick={onClick}>{name}</button>;
   return {
-    lanes, layout, pinned,
+    lanes, layout, pinned, isBare: view === 'brokers', isChosen: lanes || chosen !== undefined,
     skips: layout === 'cells' ? ['move', 'aside'] : layout ? [] : ['aside'],
     onPin: (name) => {
       setPinned(name);
@@ -58,8 +63,8 @@ export function useViews(props: ViewProps): Views {
     },
     tabs: (
       <div class="views">
-        {toggle('Cluster', !lanes && view !== 'partition', () => show('cluster'))}
-        {toggle('Partition', !lanes && view === 'partition', () => show('partition'))}
+        {toggle('Cluster', !lanes && layout !== undefined, () => show('cluster'))}
+        {toggle('Partition', !lanes && !layout, () => show('partition'))}
         {toggle('Lanes', lanes, () => onLanes(!lanes))}
       </div>
     ),
