@@ -74,8 +74,8 @@ def defects(program: str) -> str:
             missed.append(f"`{name}`")
     counts = ", ".join(f"{stage} {count}" for stage, count in stages.most_common())
     return (
-        f"**`fencepost test --protocol --defect NAME --no-baseline` fails for {len(names) - len(missed)} of "
-        f"{len(names)} defects.** The first failing stage is:\n{counts}. The gate misses {', '.join(missed) or 'none'}."
+        f"**`fencepost test --protocol --defect NAME --no-baseline` fails for all but {len(missed)} of "
+        f"them.** The first failing stage is:\n{counts}. The gate misses {', '.join(missed) or 'none'}."
     )
 
 

@@ -32,8 +32,11 @@ def session_of(page):
 
 def output_of(program, session):
     """Runs the session's command. The program is called by the prompt's name, because it prints that name."""
-    return subprocess.run([session['name'], *shlex.split(session['arguments'])], executable=program, cwd=ROOT,
-                          capture_output=True, text=True, check=False).stdout
+    with tempfile.TemporaryDirectory() as folder:
+        # A search saves its findings in the working directory.
+        cwd = folder if session['arguments'].startswith('find ') else ROOT
+        return subprocess.run([session['name'], *shlex.split(session['arguments'])], executable=program, cwd=cwd,
+                              capture_output=True, text=True, check=False).stdout
 
 
 def excerpts_of(page):

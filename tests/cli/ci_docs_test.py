@@ -25,13 +25,13 @@ DESCRIBED = ("Topic: orders\tTopicId: VqFKdC5sTr2UaholaO9PSg\tPartitionCount: 1\
              "\tTopic: orders\tPartition: 0\tLeader: 1\tReplicas: 1,2,3\tIsr: 1,2,3\tElr: \tLastKnownElr: \n")
 
 
-def blocks(language):
-    return re.findall(rf"```{language}\n(.*?)```", PAGE, re.S)
+def blocks(language, page=PAGE):
+    return re.findall(rf"```{language}\n(.*?)```", page, re.S)
 
 
-def commands(word):
+def commands(word, page=PAGE):
     """The lines of the one block of commands that has this word."""
-    (block,) = [block for block in blocks("sh") if word in block]
+    (block,) = [block for block in blocks("sh", page) if word in block]
     return block.splitlines()
 
 
@@ -113,6 +113,15 @@ def test_settings():
 
 
 @tap.long
+def test_settings_without_attack():
+    """The job that guards settings is green if the search writes no attack"""
+    place = Place(PROGRAM)
+    place.write("ours.json", GREEN)
+    (_, command) = yaml.load(blocks("yaml")[3], yaml.BaseLoader)["settings"]["script"]
+    same(run(place, command).returncode, 0)
+
+
+@tap.long
 def test_tolerate():
     """The job that audits a cluster is green with two replicas, and red with one unless it accepts that topic"""
     steps = yaml.load(blocks("yaml")[4], yaml.BaseLoader)["audit"]["steps"]
@@ -141,7 +150,7 @@ def test_upgrade():
 def test_elections():
     """The gate of a release is red with a defect that only a saved finding shows"""
     place = Place(PROGRAM)
-    (gate,) = commands("--protocol")
+    (gate,) = commands("--protocol", source("docs", "develop", "gate.md"))
     same(run(place, gate + " --defect bounced-broker-keeps-roles").returncode, 10)
     has(place.read("junit.xml"), "leader-complete")
 

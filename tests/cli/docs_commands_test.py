@@ -21,6 +21,7 @@ PAGES = ["README.md", *sorted(str(page.relative_to(ROOT)) for page in Path(ROOT,
 TESTED_ELSEWHERE = {
     "docs/guide/applications.md": "python/tests/test_sessions.py runs its examples with a real client",
     "docs/guide/ci.md": "ci_docs_test.py runs its jobs and commands as printed",
+    "docs/develop/gate.md": "ci_docs_test.py runs the gate as printed",
     "docs/guide/live-cluster.md": "collect_test.py runs its commands with stand-ins for Kafka's tools",
     "docs/guide/questions.md": "check_readme.py runs its commands, which read no file, and checks their answers",
 }

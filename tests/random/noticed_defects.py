@@ -37,7 +37,7 @@ def main() -> None:
         first = next((path.stem for path in fitting if differs(program, path, "--defect", name)), "")
         noticed += bool(first)
         print(name, first, flush=True)
-    print(f"{noticed} of {len(defects)} defects make one of {len(modes)} recordings differ")
+    print(f"{noticed} planted defects make one of {len(modes)} recordings differ")
 
 
 if __name__ == "__main__":
