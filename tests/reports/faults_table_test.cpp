@@ -31,11 +31,13 @@ TEST_CASE("the example of each kind of fault is one that a scenario may have, an
         "voters": ["c1", "c2", "c3"], "config": {"kraft.version": 1}, )"
                                          : "";
     const auto load = [&](const std::string& fault) {
+      scenarios::LoadOptions options;
+      options.is_for_kafka = row.name == "upgrade";
       return scenarios::load_scenario("example.json",
                                       R"({"cluster": {)" + mode + R"("brokers": 3,
         "topics": {"t": {"partitions": [[1, 2, 3]]}}}, "clients": [{"consumer": "app"}], "until": "100s", "faults": [)" +
                                           fault + "]}",
-                                      {.is_for_kafka = row.name == "upgrade"});
+                                      options);
     };
     const auto result = load(example);
     for (const scenarios::Problem& problem : result.errors) FAIL_CHECK(scenarios::text_of(problem));
