@@ -38,7 +38,7 @@ constexpr const char* kHelpFlagAbout = "print this help; -h prints a short one";
 
 // In the order of Task.
 constexpr auto kTaskHeadings =
-    std::to_array<const char*>({"Run, test and search", "Check a cluster or an application", "Write scenarios",
+    std::to_array<const char*>({"Everyday commands", "Check a cluster or an application", "Write scenarios",
                                 "Investigate", "Learn", "Check the model", "Set up editor and shell"});
 
 std::string exit_code_table() {

@@ -418,7 +418,7 @@ def test_help_groups():
     """The help groups the commands by task, and the program's description names both modes"""
     text = run("--help").out
     groups = {heading: commands_in(lines) for heading, lines in re.findall(r"^(\w[\w ]+):\n((?:  .*\n)+)", text, re.M)}
-    for heading, command in [("Run and test", "run"), ("Check a cluster", "audit"), ("Investigate", "why"), ("Learn", "lab")]:
+    for heading, command in [("Everyday commands", "find"), ("Investigate", "step"), ("Check the model", "rehearse")]:
         same((heading, command in groups[heading]), (heading, True))
     has(text.split(".")[0], "with KRaft or with ZooKeeper")
     has(text, "fencepost audit --")
