@@ -22,6 +22,7 @@ WORDS = {
     "zookeeper.session.timeout.ms": "session timeout (is|of) {}",
     "broker.session.timeout.ms": "session timeout (is|of) {}",
     "replica.lag.time.max.ms": "replica.lag.time.max.ms is {}",
+    "metadata.max.age.ms": "every {}",
     "min.insync.replicas": "min.insync.replicas is {}",
     "replica.selector.class": "reads from b3",
     "client.rack": "reads from b3",

@@ -94,7 +94,7 @@ async function walkTopic(page: Page, { path, name, lesson }: (typeof TOPICS)[num
         const { id, ask, answer, show } = question;
         await expect(curtain(page)).toContainText(text(`${id}.ask`, ask));
         await visit(`${id}.headline`, { ...opening, ...show });
-        expect.soft(await page.locator('.view-picture').innerText(), `${name}, ${id}`).not.toContain('expires in');
+        expect.soft(await page.locator('.view-picture').innerText(), `${name}, ${id}`).not.toMatch(/expires in|next check/);
         const word = typeof answer === 'string' ? answer : '';
         const korean = KOREAN_WORDS[word] ?? texts[`${id}.choices[${word}]`];
         await (await rightAnswer(page, question, language === 'ko' ? korean : undefined)).click();

@@ -12,80 +12,50 @@
 namespace remedies {
 namespace {
 
-std::string_view action_of(Remedy id) {
+struct RemedyAction {
+  Remedy id{};
+  std::string_view action;
+};
+constexpr auto kRemedyActions = [] {
   using enum Remedy;
-  switch (id) {
-    case restore_replicas:
-      return "bring every replica back into its ISR first";
-    case persistent_storage:
-      return "keep the logs on persistent storage";
-    case more_brokers:
-      return "add brokers";
-    case more_racks:
-      return "use a third rack";
-    case more_replicas:
-      return "give each partition more replicas";
-    case spread_replicas:
-      return "put the replicas of a partition into different racks";
-    case min_insync_replicas:
-      return "require more in-sync replicas for a write";
-    case clean_elections:
-      return "elect only replicas that are in sync";
-    case eligible_leader_replicas:
-      return "turn on eligible leader replicas";
-    case more_controllers:
-      return "add controllers";
-    case spread_controllers:
-      return "put the controllers into different racks";
-    case acks_all:
-      return "let each write wait for all in-sync replicas";
-    case more_offsets_replicas:
-      return "give the committed offsets more replicas";
-    case idempotence:
-      return "make the producers idempotent";
-    case static_membership:
-      return "give each consumer a permanent identity in its group";
-    case committed_offsets:
-      return "let the consumers commit their offsets";
-    case earliest_reset:
-      return "let a consumer without a position start at the oldest record";
-    case more_retries:
-      return "let the producers retry for longer";
-    case rebootstrap:
-      return "let the clients return to their bootstrap servers";
-    case larger_records:
-      return "allow larger records";
-    case larger_buffer:
-      return "give the producers a larger buffer";
-    case flushes:
-      return "flush each write to the disk";
-    case throttle:
-      return "throttle the reassignment";
-    case clean_stop:
-      return "stop the brokers cleanly instead of killing them";
-    case slower_roll:
-      return "wait longer between the restarts";
-    case wait_for_isr:
-      return "stop the next broker only when the ISRs are full again";
-    case throttled_copy:
-      return "throttle the copying of replicas";
-    case stop_sick_broker:
-      return "stop the broker that has the bad disk";
-    case stop_cut_broker:
-      return "stop the broker that is cut off";
-    case lower_min_insync_replicas:
-      return "require fewer in-sync replicas for a write";
-    case unclean_elections:
-      return "let a replica from outside the ISR become the leader";
-    case acks_one:
-      return "let the leader alone acknowledge a write";
-    case newer_kafka:
-      return "upgrade the brokers";
-    case newer_clients:
-      return "upgrade the clients";
-  }
-  return "";
-}
+  return std::to_array<RemedyAction>({
+      {restore_replicas, "bring every replica back into its ISR first"},
+      {persistent_storage, "keep the logs on persistent storage"},
+      {more_brokers, "add brokers"},
+      {more_racks, "use a third rack"},
+      {more_replicas, "give each partition more replicas"},
+      {spread_replicas, "put the replicas of a partition into different racks"},
+      {min_insync_replicas, "require more in-sync replicas for a write"},
+      {clean_elections, "elect only replicas that are in sync"},
+      {eligible_leader_replicas, "turn on eligible leader replicas"},
+      {more_controllers, "add controllers"},
+      {spread_controllers, "put the controllers into different racks"},
+      {acks_all, "let each write wait for all in-sync replicas"},
+      {more_offsets_replicas, "give the committed offsets more replicas"},
+      {idempotence, "make the producers idempotent"},
+      {static_membership, "give each consumer a permanent identity in its group"},
+      {committed_offsets, "let the consumers commit their offsets"},
+      {earliest_reset, "let a consumer without a position start at the oldest record"},
+      {more_retries, "let the producers retry for longer"},
+      {rebootstrap, "let the clients return to their bootstrap servers"},
+      {larger_records, "allow larger records"},
+      {larger_buffer, "give the producers a larger buffer"},
+      {flushes, "flush each write to the disk"},
+      {throttle, "throttle the reassignment"},
+      {clean_stop, "stop the brokers cleanly instead of killing them"},
+      {slower_roll, "wait longer between the restarts"},
+      {wait_for_isr, "stop the next broker only when the ISRs are full again"},
+      {throttled_copy, "throttle the copying of replicas"},
+      {stop_sick_broker, "stop the broker that has the bad disk"},
+      {stop_cut_broker, "stop the broker that is cut off"},
+      {lower_min_insync_replicas, "require fewer in-sync replicas for a write"},
+      {unclean_elections, "let a replica from outside the ISR become the leader"},
+      {acks_one, "let the leader alone acknowledge a write"},
+      {newer_kafka, "upgrade the brokers"},
+      {newer_clients, "upgrade the clients"},
+  });
+}();
+static_assert(kRemedyActions.size() == static_cast<std::size_t>(Remedy::acks_one) + 1);
 
 struct TimeoutMeaning {
   std::string_view key, meaning;
@@ -137,7 +107,8 @@ std::vector<std::string> values_of_setting(const Proposal& proposal, const std::
 std::string clause_for(const Proposal& proposal, const std::string& name) {
   if (const auto row = std::ranges::find(changes(), name, &Change::name); row != changes().end()) {
     const bool names_release = row->kind == Kind::upgrade && !proposal.new_release.empty();
-    return std::string(action_of(row->id)) + (names_release ? " to Kafka " + proposal.new_release : "");
+    return std::string(std::ranges::find(kRemedyActions, row->id, &RemedyAction::id)->action) +
+           (names_release ? " to Kafka " + proposal.new_release : "");
   }
   const auto known = std::ranges::find(kTimeoutMeanings, name, &TimeoutMeaning::key);
   const std::string_view subject = known == kTimeoutMeanings.end() ? name : known->meaning;

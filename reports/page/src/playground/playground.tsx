@@ -123,8 +123,7 @@ function Running(props: RunningProps): JSX.Element {
       )}
     </div>
   );
-  const foldsToolbar = isNarrow && hasMore;
-  const menus = <><Chips {...{ catalogue, answer }} onRestart={restart} />{foldsToolbar && toolbar}</>;
+  const menus = <><Chips {...{ catalogue, answer }} onRestart={restart} />{isNarrow && toolbar}</>;
   const more = <button class="quiet more" aria-pressed={hasMore} onClick={() => onMore(!hasMore)}>More</button>;
   const heading = hasMore ? <button {...opener('Library')}><b>Library ▾</b> {revealed && data.title}</button>
     : <>{title} <small class="release">{summaryOf(answer)}</small></>;
@@ -153,7 +152,7 @@ function Running(props: RunningProps): JSX.Element {
           onLifted={setLifted} />}
         editor={faultEditorOf(shown, apply, setDialog)} picked={dialog?.name === 'Break' ? dialog.target : undefined}
         onPick={(target, place) => setDialog({ name: 'Break', target, place })}
-        toolbar={!foldsToolbar && toolbar} prefersRecords isHeld={dialog !== undefined || experiment.isRunning}
+        toolbar={!isNarrow && toolbar} prefersRecords isHeld={dialog !== undefined || experiment.isRunning}
         onCursor={experiment.setCursor} onLift={() => setLifted(true)} onLanes={setLanes} />
       {dialog && <Dialogs {...{ dialog, embedded, shown }} onChange={apply} onDialog={setDialog} />}
       <Toast experiment={experiment} showsProblems={!isEditing || refused?.text !== draft} showsNotice={lanes} />
