@@ -102,9 +102,10 @@ void read_entry(EntryKind kind, const Value& entry, const sim::Plan& plan, Probl
   for (Problem& warning : found.warnings) problems.add(std::move(warning));
   if (found.ok()) return;
   // A play drops the model's refusal, so any other mistake comes first.
-  std::ranges::stable_partition(found.errors, [](const Problem& one) { return one.code != kNeedsKafka; });
-  if (found.errors.front().code != kNeedsKafka) advise_in_words(kind, entry.text, plan, found.errors.front());
-  problems.add(std::move(found.errors.front()));
+  const auto mistake = std::ranges::find_if(found.errors, [](const Problem& one) { return one.code != kNeedsKafka; });
+  if (mistake == found.errors.end()) return problems.add(std::move(found.errors.front()));
+  advise_in_words(kind, entry.text, plan, *mistake);
+  problems.add(std::move(*mistake));
 }
 
 }  // namespace scenarios
