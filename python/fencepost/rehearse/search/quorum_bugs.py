@@ -61,7 +61,8 @@ class AddedVoter(_VoterOutsideItsOwnSet):
 class _DeathOverNonVoter:
     """A member dies of an exception about a node that its own log does not list as a voter."""
 
-    exception: ClassVar[str]  # a pattern, whose group is the id of that node; without the group, it is the stored leader
+    # The pattern's group is the id of that node. Without a group, the node is the stored leader.
+    exception: ClassVar[str]
 
     def __init__(self, stored: Stored) -> None:
         self._stored = stored
