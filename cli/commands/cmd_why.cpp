@@ -218,6 +218,15 @@ std::string other_record_harm(const sim::Plan& plan, const sim::Outcome& outcome
              : wrapped_lines({reports::episode_sentence(plan, outcome, *worst)});
 }
 
+// Says what the answer rests on. These lines count towards the length of a history.
+std::string opening_text(const WhyArguments& arguments, const sim::Plan& plan, const sim::Outcome& outcome) {
+  std::vector<std::string> lines{reports::assumptions_sentence(plan), arguments.preface};
+  const sim::Harms worst = arguments.range == nullptr ? outcome.impact.harms : worst_harms_of(*arguments.range);
+  for (const std::string& note : reports::answer_notes(plan, worst))
+    lines.push_back("note: " + reports::one_line(note));
+  return wrapped_lines(lines);
+}
+
 // Returns the explanation of the worst episode, or of the worst one of the kind that `event` names. Returns "" if there
 // is no episode of that kind, or if a broken invariant needs the chain of events.
 std::string episode_answer(const WhyArguments& arguments, const LoadedPlan& loaded, sim::Outcome& outcome) {
@@ -238,6 +247,8 @@ std::string episode_answer(const WhyArguments& arguments, const LoadedPlan& load
   const std::string other = event.empty() && (worst || has_limit) ? other_record_harm(plan, outcome, worst) : "";
   if (!worst && !has_limit && event.empty() && default_event(plan, outcome).empty())
     text += harmless_text(plan, outcome);
+  if (!worst && text.empty() && other.empty()) return "";
+  text.insert(0, opening_text(arguments, plan, outcome));
   if (!worst) return text + other;
   if (event.empty() && !outcome.impact.ending.dead_clients.empty())
     text += wrapped_lines({reports::clients_sentence(plan, outcome)});
@@ -258,11 +269,7 @@ std::string episode_answer(const WhyArguments& arguments, const LoadedPlan& load
 // The reader gets the explanation while the remedies are tried.
 int print_with_advice(const std::string& text, const WhyArguments& arguments, const LoadedPlan& loaded,
                       const sim::Outcome& outcome) {
-  std::vector<std::string> head{reports::assumptions_sentence(loaded.plan), arguments.preface};
-  const sim::Harms worst = arguments.range == nullptr ? outcome.impact.harms : worst_harms_of(*arguments.range);
-  for (const std::string& note : reports::answer_notes(loaded.plan, worst))
-    head.push_back("note: " + reports::one_line(note));
-  return print(wrapped_lines(head) + text) && print(advice_text(arguments, loaded, outcome)) ? kGood : kUsage;
+  return print(text) && print(advice_text(arguments, loaded, outcome)) ? kGood : kUsage;
 }
 
 // "records_failed" is also the name of a fact, which comes first.
@@ -344,13 +351,13 @@ int explain_run(const WhyArguments& arguments, const LoadedPlan& loaded) {
       finding.kind == sim::Finding::Kind::breach ? sim::wrong_step_of(plan, run, finding.invariant) : std::nullopt;
   const reports::WhyOptions options{is_coloured(arguments.run.colour), columns(), named.question,
                                     finding.kind == sim::Finding::Kind::state, wrong ? &*wrong : nullptr};
-  std::string text;
+  std::string text = is_json ? "" : opening_text(arguments, plan, run.outcome);
   if (is_json) {
     text = reports::json_of_why(plan, run, explanation, named.question, options.wrong_step, episode, write_advice);
   } else if (arguments.event.empty() && finding.kind == sim::Finding::Kind::breach) {
-    text = reports::text_of_violation(plan, run, explanation, options.wrong_step, columns());
+    text = reports::text_of_violation(plan, run, explanation, options.wrong_step, columns(), text);
   } else {
-    if (episode) text = reports::text_of_episode(plan, run.outcome, *episode, columns(), "") + "\n";
+    if (episode) text = reports::text_of_episode(plan, run.outcome, *episode, columns(), text) + "\n";
     text += reports::text_of_why(plan, run, explanation, options);
   }
   if (!is_json && !episode) text += wrapped_lines(reports::caveat_lines(plan, run.outcome));

@@ -48,7 +48,7 @@ std::string necessary_faults(const sim::Plan& plan, const sim::CausalRun& run, c
 }  // namespace
 
 std::string text_of_violation(const sim::Plan& plan, const sim::CausalRun& run, const sim::Explanation& explanation,
-                              const sim::WrongStep* wrong, std::size_t columns) {
+                              const sim::WrongStep* wrong, std::size_t columns, const std::string& opening) {
   const model::Invariant& row = model::invariants()[explanation.finding.invariant];
   const sim::InvariantResult& result = run.outcome.invariants[explanation.finding.invariant];
   const std::string place = result.breach.has_partition ? " in " + plan.config.name_of(result.breach.partition) : "";
@@ -71,7 +71,7 @@ std::string text_of_violation(const sim::Plan& plan, const sim::CausalRun& run, 
     if (std::ranges::count(head + longer, '\n') <= kHistoryLines * 2 / 3) foot = longer;
   }
   append_wrapped(foot, fmt::format("Add the argument {} to see every step.", row.name), 0, columns);
-  return brief_history(head + "\n", history, foot, columns);
+  return brief_history(opening + head + "\n", history, foot, columns);
 }
 
 }  // namespace reports

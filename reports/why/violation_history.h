@@ -9,8 +9,8 @@
 
 namespace reports {
 
-// The explanation is that of a breach. `wrong` may be null.
+// The explanation is that of a breach. `wrong` may be null. The text begins with `opening`.
 std::string text_of_violation(const sim::Plan& plan, const sim::CausalRun& run, const sim::Explanation& explanation,
-                              const sim::WrongStep* wrong, std::size_t columns);
+                              const sim::WrongStep* wrong, std::size_t columns, const std::string& opening);
 
 }  // namespace reports
