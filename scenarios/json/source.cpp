@@ -86,7 +86,8 @@ std::string headline_of(const Problem& problem) {
   if (problem.line > 0) text += ":" + std::to_string(problem.line) + ":" + std::to_string(problem.column);
   text += problem.severity == Problem::Severity::error ? ": error[" : ": warning[";
   text += problem.code + "]: " + printable(problem.message);
-  if (!problem.hint.empty()) text += (problem.message.ends_with('?') ? " " : "; ") + printable(problem.hint);
+  const bool is_sentence = problem.message.ends_with('?') || problem.message.ends_with('.');
+  if (!problem.hint.empty()) text += (is_sentence ? " " : "; ") + printable(problem.hint);
   return text;
 }
 
