@@ -36,6 +36,7 @@ bool is_offered(const Trial& trial, bool as_trade_off) {
 struct Worsening {
   std::size_t harm = 0;
   sim::Measure before, after;
+  bool is_in_one_run = false;  // of several
 };
 
 // A measure counts if it is worse on average, or else in the asked run.
@@ -54,7 +55,7 @@ std::vector<Worsening> worsenings_of(const Advice& advice, const Trial& trial) {
     if (average.ranking == sim::Ranking::worse && average.in_a != average.in_b) {
       found.push_back({harm, average.in_a, average.in_b});
     } else if (!is_jitter && is_better(is_time, is_time ? before : sim::exactly(before.value), after)) {
-      found.push_back({harm, before, after});
+      found.push_back({harm, before, after, trial.runs.size() > 1});
     }
   }
   return found;
@@ -106,12 +107,13 @@ std::string price_text(const Advice& advice, const Trial& trial) {
   std::vector<std::string> rest, details;
   if (trial.runs.front().harms[trial.harm].value * 4 > advice.before.front().harms[trial.harm].value * 3)
     rest.emplace_back("it helps at other moments, but not in this run");
-  for (const auto& [harm, before, after] : worsenings_of(advice, trial)) {
+  for (const auto& [harm, before, after, is_in_one_run] : worsenings_of(advice, trial)) {
     if (harm == sim::harm_index("under_replicated_us") || harm == sim::harm_index("partitions_harmed")) continue;
     // The states of the cluster and the latencies only repeat what the clients suffer.
     (harm >= sim::harm_index("no_leader_us") ? details : rest)
-        .push_back(fmt::format("{}: {} instead of {}", harm_words(harm), reports::harm_text(harm, after),
-                               reports::harm_text(harm, before.value == 0 ? sim::exactly(0) : before)));
+        .push_back(fmt::format("{}: {} instead of {}{}", harm_words(harm), reports::harm_text(harm, after),
+                               reports::harm_text(harm, before.value == 0 ? sim::exactly(0) : before),
+                               is_in_one_run ? " in one run" : ""));
   }
   const std::vector<std::string>& prices = trial.proposal.prices;
   rest.insert(rest.end(), prices.begin() + 1, prices.end());
