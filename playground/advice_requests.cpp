@@ -83,8 +83,35 @@ void write_harm_bars(reports::JsonWriter& json, const sim::Summary& summary) {
   json.end_array();
 }
 
+// The run for which remedies are sought, and the harms that they should cure.
+struct Subject {
+  sim::Plan plan;
+  sim::Outcome outcome;
+  remedies::AdviceRequest request;
+  std::vector<std::size_t> unseen{};  // the harms that the user's own run lacks
+};
+
+// The remedies are those of `why` for the user's own run. If another moment or a race has another harm, that run is
+// taken, and both harms are cured in it.
+Subject subject_of(sim::Plan own, const KeptRange& kept) {
+  Subject worst{plan_at(kept.plan, kept.summary.worst_moment), kept.summary.worst, {}};
+  std::vector<std::size_t>& harms = worst.request.harms;
+  harms = remedies::harms_to_cure(worst.plan, worst.outcome, "");
+  if (has_windows(kept.plan)) worst.request.range = &kept.summary;
+  if (has_windows(own)) return worst;
+  sim::Outcome outcome = sim::run(own, {.keep_figures = true, .decides_liveness = true});
+  const std::vector<std::size_t> own_harms = remedies::harms_to_cure(own, outcome, "");
+  if (worst.request.range == nullptr || own_harms == harms) return {std::move(own), std::move(outcome), {own_harms}};
+  const sim::Harms& seen = outcome.impact.harms;
+  std::ranges::copy_if(harms, std::back_inserter(worst.unseen), [&](std::size_t one) { return seen[one].value == 0; });
+  for (const std::size_t harm : own_harms) {
+    if (!model::is_among(harms, harm) && worst.outcome.impact.harms[harm].value > 0) harms.push_back(harm);
+  }
+  return worst;
+}
+
 void write_remedy(reports::JsonWriter& json, const KeptRange& kept, const remedies::Advice& advice,
-                  const remedies::Trial& trial) {
+                  const remedies::Trial& trial, bool is_seen) {
   const remedies::OfferWords words = words_of_offer(advice, trial);
   const std::string& text = kept.text;
   const scenarios::LoadOptions options = options_with(trial.proposal, kept.plan);
@@ -102,6 +129,7 @@ void write_remedy(reports::JsonWriter& json, const KeptRange& kept, const remedi
               is_after ? words.after : words.before);
     json.end_object();
   }
+  json.member("is_seen", is_seen);
   json.member("price", words.price);
   json.member("is_trade_off", trial.proposal.kind == remedies::Kind::weakens_durability);
   json.key("edits");
@@ -130,34 +158,25 @@ ProblemList answer_advice(const scenarios::Value& request, Session& session, rep
   ProblemList problems = keep_range(request, session);
   if (!problems.empty()) return problems;
   const KeptRange& kept = *session.range;
-  const sim::Summary* range = has_windows(kept.plan) ? &kept.summary : nullptr;
-  sim::Plan plan = plan_at(kept.plan, kept.summary.worst_moment);
-  sim::Outcome outcome = kept.summary.worst;
-  // The remedies are those of `why` for the user's own run, unless another moment or a race has another harm.
-  if (sim::Plan own = load_within_limits(request).value.value(); !has_windows(own)) {
-    sim::Outcome own_outcome = sim::run(own, {.keep_figures = true, .decides_liveness = true});
-    if (range == nullptr ||
-        remedies::harms_to_cure(own, own_outcome, "") == remedies::harms_to_cure(plan, outcome, "")) {
-      plan = std::move(own);
-      outcome = std::move(own_outcome);
-      range = nullptr;
-    }
-  }
-  sim::test_waits(plan, outcome);
-  const std::vector<std::size_t> harms = remedies::harms_to_cure(plan, outcome, "");
+  Subject subject = subject_of(load_within_limits(request).value.value(), kept);
+  const bool has_range = subject.request.range != nullptr;
+  sim::test_waits(subject.plan, subject.outcome);
   const remedies::Loader load = [&](remedies::Proposal& proposal) {
     std::optional<sim::Plan> changed = changed_plan(kept.text, options_with(proposal, kept.plan));
-    return changed && range != nullptr ? std::optional(at_any_moment(*std::move(changed), kept.period)) : changed;
+    return changed && has_range ? std::optional(at_any_moment(*std::move(changed), kept.period)) : changed;
   };
   const scenarios::Value scenario = scenarios::edited_scenario(kept.text, {});
-  const remedies::Advice advice = remedies::find_remedies({plan, outcome, scenario, load}, {harms, range});
-  const char* without_harm = outcome.impact.episodes.empty() ? "This run has no harm to cure."
-                                                             : "An invariant is broken, and no setting mends that.";
-  json.member("note", harms.empty() ? without_harm : remarks_on(advice));
+  const remedies::Advice advice =
+      remedies::find_remedies({subject.plan, subject.outcome, scenario, load}, subject.request);
+  const char* without_harm = subject.outcome.impact.episodes.empty()
+                                 ? "This run has no harm to cure."
+                                 : "An invariant is broken, and no setting mends that.";
+  json.member("note", advice.harms.empty() ? without_harm : remarks_on(advice));
+  json.member("moments", has_range ? 0 : advice.before.size());
   json.key("remedies");
   json.begin_array();
   for (const remedies::Trial& trial : advice.trials) {
-    if (trial.is_recommended) write_remedy(json, kept, advice, trial);
+    if (trial.is_recommended) write_remedy(json, kept, advice, trial, !model::is_among(subject.unseen, trial.harm));
   }
   json.end_array();
   return {};

@@ -106,6 +106,12 @@ test('a crash of the leader with acks=1 loses a record in a race, and acks=all i
   await expect(sheet).toContainText(/acks=1.*races/);
   await expect(sheet).not.toContainText('No record was lost');
   await page.screenshot({ path: picturePath('what-helps-race') });
+  // The run on the screen loses nothing, so only the remedy for its outage has something to compare.
+  const remedy = (text: string) => sheet.locator('.remedy', { hasText: text });
+  await expect(remedy('acks=all')).toContainText('This run lacks that harm');
+  await expect(remedy('acks=all').getByRole('button', { name: 'Compare' })).toHaveCount(0);
+  await remedy('zookeeper.session.timeout.ms').getByRole('button', { name: 'Compare' }).click();
+  await expect(page.locator('.sentence')).toContainText('stopped writes falls');
 });
 
 test('"What helps" is never open while the page asks what will happen', async ({ page }) => {

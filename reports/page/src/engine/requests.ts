@@ -95,6 +95,8 @@ export interface Remedy {
   harm: string;
   before: HarmRange;
   after: HarmRange;
+  /** False if only another moment or a race has the harm. */
+  is_seen: boolean;
   price: string;
   is_trade_off: boolean;
   edits: Edit[];
@@ -103,6 +105,8 @@ export interface Remedy {
 export interface AdviceAnswer {
   /** Says why remedies are missing. It may be empty. */
   note: string;
+  /** The number of moments at which the remedies were tried, or 0 if they are the moments of the range. */
+  moments: number;
   remedies: Remedy[];
 }
 

@@ -109,10 +109,11 @@ function Offer({ remedy, onApply, onCompare }: Pick<WhatHelpsProps, 'onApply' | 
       <h3>{sentence}</h3>
       <Bar label={`${harm}, now`} range={before} scale={scale} />
       <Bar label="with the change" range={after} scale={scale} isBetter />
+      {!remedy.is_seen && <p>This run lacks that harm, which needs another moment or a close race of messages.</p>}
       <p>The price: {price}.</p>
       <div class="option"><code>{change}</code>{options && <CopyButton text={options} />}</div>
       <button class="btn go" onClick={() => onApply(variantOf(remedy))}>Apply</button>
-      <button class="btn" onClick={() => onCompare(change)}>Compare</button>
+      {remedy.is_seen && <button class="btn" onClick={() => onCompare(change)}>Compare</button>}
     </div>
   );
 }
@@ -123,6 +124,9 @@ export function WhatHelps({ findings, own, onApply, onCompare }: WhatHelpsProps)
     <div class="side-body what-helps" tabIndex={0} role="group" aria-label="Range and remedies">
       {range && <Harms range={range} />}
       <p role="status">{problem ?? advice?.note ?? (range ? 'Trying what helps…' : 'Trying other moments…')}</p>
+      {advice && advice.moments > 1 && advice.remedies.length > 0 && (
+        <p class="remedy-moments">Each change was tried at {advice.moments} moments, so its range can differ.</p>
+      )}
       {advice?.remedies.map((remedy) => <Offer key={remedy.change} {...{ remedy, onApply, onCompare }} />)}
       {range && (
         <details>
