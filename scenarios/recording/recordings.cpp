@@ -13,6 +13,7 @@
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/source.h"
 #include "scenarios/json/suggest.h"
+#include "scenarios/json/value_tree.h"
 #include "scenarios/plan/faults.h"
 #include "scenarios/plan/plan_builder.h"
 #include "scenarios/plan/release.h"
