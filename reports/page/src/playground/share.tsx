@@ -10,6 +10,16 @@ export function saveFile(name: string, text: string): void {
   URL.revokeObjectURL(link.href);
 }
 
+/** Returns false if the browser has no clipboard or refuses it. */
+export async function copyText(text: string): Promise<boolean> {
+  try {
+    await navigator.clipboard.writeText(text);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 /** A link to a scenario at the time `t`, after a row. */
 export function Share({ text, t, row }: { text: string; t: number; row: number }): JSX.Element {
   const [link, setLink] = useState('');
@@ -17,14 +27,8 @@ export function Share({ text, t, row }: { text: string; t: number; row: number }
   useEffect(() => {
     void addressOf(text, t).then((address) => setLink(new URL(`${address}&row=${row}`, location.href).href));
   }, [text, t, row]);
-  const copy = async () => {
-    try {
-      await navigator.clipboard.writeText(link);
-      setResult('The link is copied.');
-    } catch {
-      setResult('The browser did not allow copying. Select the link and copy it yourself.');
-    }
-  };
+  const copy = async () => setResult(await copyText(link) ? 'The link is copied.'
+    : 'The browser did not allow copying. Select the link and copy it yourself.');
   return (
     <div class="form">
       <h2>Share</h2>

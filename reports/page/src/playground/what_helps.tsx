@@ -5,6 +5,7 @@ import './what_helps.css';
 import { Engine } from '../engine/client.ts';
 import type { AdviceAnswer, HarmRange, RangeAnswer, Remedy } from '../engine/requests.ts';
 import { problemText } from './explain.ts';
+import { copyText } from './share.tsx';
 import type { Variant } from './two_runs.tsx';
 
 const TIME_LIMIT_SECONDS = 180;
@@ -89,14 +90,7 @@ function Harms({ range: { harms, range, caveats } }: { range: RangeAnswer }): JS
 
 function CopyButton({ text }: { text: string }): JSX.Element {
   const [label, setLabel] = useState('Copy');
-  const copy = async () => {
-    try {
-      await navigator.clipboard.writeText(text);
-      setLabel('Copied');
-    } catch {
-      setLabel('Select it to copy');
-    }
-  };
+  const copy = async () => setLabel(await copyText(text) ? 'Copied' : 'Select it to copy');
   return <button class="quiet" aria-live="polite" onClick={() => void copy()}>{label}</button>;
 }
 
