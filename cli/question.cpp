@@ -112,13 +112,18 @@ RunArguments at_moment(RunArguments arguments, const sim::Moment& moment, const 
   arguments.seeds.reset();
   arguments.seed = moment.seed;
   if (!times.empty()) arguments.edits.moment = reports::joined(times, ",");
+  if (moment.shift.us > 0) arguments.edits.write_shift = scenarios::spelled_time({moment.shift.us});
   if (!later_end.empty()) arguments.edits.until = later_end;
   return arguments;
 }
 
 std::vector<std::string> options_for(const sim::Moment& moment, const std::string& later_end) {
   std::vector<std::string> options{"--seed", std::to_string(moment.seed)};
-  if (moment.race != sim::Race::none) options.insert(options.end(), {"--moment", at_moment({}, moment).edits.moment});
+  if (moment.race != sim::Race::none) {
+    const scenarios::ScenarioEdits edits = at_moment({}, moment).edits;
+    options.insert(options.end(), {"--moment", edits.moment});
+    if (!edits.write_shift.empty()) options.insert(options.end(), {"--shift-writes", edits.write_shift});
+  }
   if (!later_end.empty()) options.insert(options.end(), {"--until", later_end});
   return options;
 }

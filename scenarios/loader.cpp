@@ -67,6 +67,7 @@ sim::Plan::Notes apply_options(const LoadOptions& options, Value& root, Problems
   notes.sentences.push_back(add_windows(options, root, problems));
   std::erase(notes.sentences, "");
   fix_moment(options.edits.moment, root, problems);
+  shift_starts(options.edits.write_shift, root, problems);
   if (changes_mode) notes.dropped_expectations = keep_portable_expectations(original, options, problems.source(), root);
   return notes;
 }
@@ -85,6 +86,7 @@ Result<sim::Plan> load_scenario(std::string_view file_name, std::string_view tex
     plan.origins.has_typed_faults = std::ranges::any_of(part_or_null(*root, "faults").items, is_from_words);
     plan.origins.has_written_end = root->find("until") != nullptr && root->find("until")->at.line > 0;
     if (!problems.has_errors()) {
+      plan.write_shift = read_write_shift(options.edits.write_shift, problems);
       mark_vacuous_expectations(plan);
       read_ignored_settings(*root, plan);
     }

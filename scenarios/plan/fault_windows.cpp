@@ -24,9 +24,14 @@ bool is_window(const Value* at) { return at != nullptr && at->text.find(kWindowS
 bool lacks_time(const Value& fault) { return fault.find("at") == nullptr && fault.find("when") == nullptr; }
 bool is_drawn(const Value& fault) { return lacks_time(fault) || is_window(fault.find("at")); }
 
-void put_typed(Value& object, std::string_view key, const std::string& text) {
-  Value& value = member_in(object, key) = tree_of_json(json_string(text));
+Value typed_text(const std::string& text) {
+  Value value = tree_of_json(json_string(text));
   value.at.line = value.at.column = 0;
+  return value;
+}
+
+void put_typed(Value& object, std::string_view key, const std::string& text) {
+  member_in(object, key) = typed_text(text);
 }
 
 void give_window(Value& root, sim::Time last) {
@@ -148,6 +153,29 @@ void fix_moment(const std::string& times, Value& root, Problems& problems) {
   for (const auto& [window, faults] : by_window) {
     for (Value* fault : faults) put_typed(*fault, "at", *time);
     ++time;
+  }
+}
+
+model::Duration read_write_shift(const std::string& time, Problems& problems) {
+  if (time.empty()) return {};
+  return read_duration(typed_text(time), "--shift-writes", {{}, kUntilMax}, problems).value_or(model::Duration{});
+}
+
+void shift_starts(const std::string& time, Value& root, Problems& problems) {
+  if (time.empty()) return;
+  const sim::Time shifted_zero = sim::Time{0} + read_write_shift(time, problems);
+  const auto can_shift = [](const Value& client) {
+    return client.find("producer") != nullptr && client.find("also_at") == nullptr;
+  };
+  if (std::ranges::none_of(part_or_null(root, "clients").items, can_shift))
+    return problems.error("conflict", typed_text(time), R"(--shift-writes needs a producer without "also_at")");
+  for (Value& client : member_in(root, "clients").items) {
+    if (!can_shift(client)) continue;
+    Problems ignored(problems.source());  // the real load reports a mistake
+    const Value* written = client.find("start");
+    const std::optional<model::Duration> start =
+        written == nullptr ? model::Duration{} : read_duration(*written, "", {{}, kUntilMax}, ignored);
+    if (start) put_typed(client, "start", spelled_time(shifted_zero + *start));
   }
 }
 

@@ -20,4 +20,9 @@ std::string add_windows(const LoadOptions& options, Value& root, Problems& probl
 // stays as add_windows() has set it.
 void fix_moment(const std::string& times, Value& root, Problems& problems);
 
+// Reads the value of --shift-writes. An empty text is no shift.
+model::Duration read_write_shift(const std::string& time, Problems& problems);
+// Applies --shift-writes to the producers' starts, as sim::shift_writes() does to a plan.
+void shift_starts(const std::string& time, Value& root, Problems& problems);
+
 }  // namespace scenarios

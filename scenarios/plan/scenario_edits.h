@@ -16,7 +16,7 @@ namespace scenarios {
 struct ScenarioEdits {
   std::string brokers{}, partitions{}, replicas{}, racks{}, rate{}, until{}, consumers{};
   std::vector<std::string> faults{};  // "crash leader(t-0) at 10s for 20s"
-  std::string controllers{}, latency{}, library{}, moment{}, client_version{};
+  std::string controllers{}, latency{}, library{}, moment{}, client_version{}, write_shift{};
   bool is_combined = false;        // the first brokers are the controllers
   bool needs_application = false;  // --client with --on-kafka; its program replaces the default clients
   // The window of a fault without a time has this length, if several variants share it. 0: the settings decide.
@@ -43,6 +43,7 @@ inline constexpr auto kEditOptions = std::to_array<EditOption>({
     {"--client-version", "VERSION", "the Kafka version of all Java clients", &ScenarioEdits::client_version},
     {"--until", "TIME", "when the run ends, such as 5m", &ScenarioEdits::until},
     {"--moment", "TIME,...", "replace each window of the faults by this exact time", &ScenarioEdits::moment},
+    {"--shift-writes", "TIME", "start the producers this much later, to repeat a race", &ScenarioEdits::write_shift},
 });
 
 // The values that these add have no place in the file, so their problems have line 0. An option that contradicts the

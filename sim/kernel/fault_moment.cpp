@@ -102,6 +102,20 @@ void set_seed(Plan& plan, std::uint64_t seed) {
   }
 }
 
+void shift_writes(Plan& plan, model::Duration shift) {
+  const model::Duration more = shift - std::exchange(plan.write_shift, shift);
+  for (Start& start : plan.starts) {
+    if (!plan.config.is_producer(start.node)) continue;
+    model::ProducerConfig& producer = plan.config.producers[plan.config.producer_index(start.node)];
+    if (!producer.extra_records.empty()) continue;
+    // The loader gives a producer without a count as many records as fit before the end.
+    const auto fitting = [&] { return ((plan.until - start.at).us / producer.interval.us + 1) * producer.burst; };
+    const bool writes_until_end = producer.count == fitting();
+    start.at = start.at + more;
+    if (writes_until_end) producer.count = static_cast<std::int32_t>(std::clamp<std::int64_t>(fitting(), 1, INT32_MAX));
+  }
+}
+
 model::Duration longest_period(const Plan& plan) {
   constexpr model::Duration kRare = model::seconds(300), kRareRefresh = model::seconds(60);
   // This is the default interval of the ISR check. Shorter timeouts keep it, so that they meet the same moments.

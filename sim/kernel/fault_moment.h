@@ -25,6 +25,10 @@ void set_time(Plan& plan, Window window, Time at);
 // other windows are drawn independently. Any consecutive seeds cover a window evenly.
 void set_seed(Plan& plan, std::uint64_t seed);
 
+// Lets the producers start this much later than their scenario says, instead of Plan::write_shift. The rates stay. A
+// producer with single records at given times is not shifted.
+void shift_writes(Plan& plan, model::Duration shift);
+
 // Returns a length, in whole seconds, that covers each heartbeat and periodic check of the cluster and its clients.
 // Tasks that run only every few minutes, such as the preferred election, do not count.
 model::Duration longest_period(const Plan& plan);

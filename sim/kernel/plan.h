@@ -277,6 +277,7 @@ struct Plan {
   std::vector<model::NodeId> down{};  // brokers that do not run until a fault starts them, ascending
   std::vector<model::NodeId> ephemeral{};  // servers that start with an empty disk every time, ascending
   model::Shared<Session> session{};        // if the cluster has a real application
+  model::Duration write_shift{};           // `starts` already include it (shift_writes in fault_moment.h)
   bool needs_application = false;          // a play of Kafka's code also runs the program of --client
 
   std::string_view place_of(model::NodeId node) const {

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/kernel/fault_moment.h"
+#include "sim/run/experiment/aimed_races.h"
 #include "sim/run/threads.h"
 
 namespace sim {
@@ -36,9 +37,22 @@ class RunQueue {
       for (const AimedRace& race : races[i]) add({variants[i], 0, race});
     }
     finish_batch();
+    if (with_races) run_further_races(variants);
   }
 
  private:
+  void run_further_races(std::span<const Variant> variants) {
+    std::vector<std::vector<AimedRace>> races(variants.size());
+    for_each_on_threads(is_stopped_ ? 0 : variants.size(), experiment_.jobs, [&](std::size_t i) {
+      races[i] = further_races(*variants[i].plan, *variants[i].summary, kVariantBudget);
+    });
+    for (const std::vector<AimedRace>& own : races) planned_ += own.size();
+    for (std::size_t i = 0; i < variants.size(); ++i) {
+      for (const AimedRace& race : races[i]) add({variants[i], 0, race});
+    }
+    finish_batch();
+  }
+
   void add(PlannedRun planned) {
     constexpr std::uint64_t kEventsOfThread = 500'000, kLeastCost = 5'000;
     const auto threads = static_cast<std::size_t>(experiment_.jobs);
@@ -62,7 +76,7 @@ class RunQueue {
     const RunOptions usual{
         .keep_figures = true, .observer = experiment_.keeps_tallies ? &counter : nullptr, .decides_liveness = true};
     Outcome& outcome = planned.outcome = experiment_.run ? experiment_.run(plan) : sim::run(plan, usual);
-    if (planned.race) doubt_missed_race(plan, *planned.race, outcome);
+    if (planned.race) doubt_missed_races(plan, *planned.race, outcome);
     planned.result = result_of(plan, outcome, planned.race ? planned.race->moment.race : Race::none);
     if (experiment_.caveats_of && outcome.has_figures) planned.caveats = experiment_.caveats_of(plan, outcome);
     if (experiment_.keeps_tallies) planned.result.tally.emplace(tally_of(plan, outcome)).messages = counter.messages();

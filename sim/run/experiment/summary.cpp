@@ -56,7 +56,8 @@ void add_check(const Check& check, const Moment& moment, bool wins_ties, std::ve
 }  // namespace
 
 RunResult result_of(const Plan& plan, const Outcome& outcome, Race race) {
-  RunResult result{{outcome.seed, moment_of(plan).times, race}, outcome.verdict, outcome.impact.harms};
+  RunResult result{
+      {outcome.seed, moment_of(plan).times, race, plan.write_shift}, outcome.verdict, outcome.impact.harms};
   for (const Episode& episode : outcome.impact.episodes) {
     if (!episode.ended) result.unended.set(static_cast<std::size_t>(episode.kind));
   }

@@ -1,0 +1,30 @@
+// Finds the moments of a range's races. A trial run shows the writes, and a run does not depend on its later faults, so
+// each race is an ordinary run with exact times.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "sim/run/experiment/wanted_races.h"
+
+namespace sim {
+
+struct AimedRace {
+  Moment moment;
+  std::vector<WantedRace> missed{};  // no attempt has met these; the moment is then the first attempt
+};
+
+// Returns both races for each window whose faults hit a producer or a replica while records are written. The faults
+// move onto a write of this seed.
+std::vector<AimedRace> races_of(const Plan& plan, std::uint64_t seed);
+
+// Tries to meet each race that is still wanted after the summary's runs, with the seeds from the plan's on. An attempt
+// moves the faults onto a write, or shifts the writes onto a change that comes later, such as the handover of a clean
+// stop. Returns the attempts that have shown a harm, and one for the limits that stay undecided. Costs nothing if the
+// settings permit no harm, and otherwise about `budget` events at most.
+std::vector<AimedRace> further_races(const Plan& plan, const Summary& summary, std::uint64_t budget);
+
+// Makes the limits of the missed races undecided, unless the run has broken them.
+void doubt_missed_races(const Plan& plan, const AimedRace& race, Outcome& outcome);
+
+}  // namespace sim
