@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "sim/run/checks.h"
-#include "sim/run/experiment/write_watch.h"
 
 namespace sim {
 namespace {
@@ -46,7 +45,9 @@ std::optional<Moment> onto_write(Plan plan, Window window, const std::vector<Wat
   // A reset drops the answer on its way, whereas every other fault must keep the leader from sending it.
   const bool resets = has_fault_in(plan, window, [](FaultKind kind) { return kind == FaultKind::reset; });
   const Time step = is_copy ? best->appended : best->answered.value_or(best->appended);
-  set_time(plan, window, is_copy || resets ? step + kJustAfter : step);
+  // With acks=0, a write is lost on its way to the leader.
+  const bool is_after = (is_copy || resets) && plan.config.producer(best->producer).acks != model::Acks::none;
+  set_time(plan, window, is_after ? step + kJustAfter : step);
   Moment moment = moment_of(plan);
   moment.race = race;
   return moment;
@@ -62,35 +63,6 @@ model::Duration longest_shift(const Plan& plan) {
     room = std::min(room, plan.until - start.at);
   }
   return std::min(longest, room);
-}
-
-std::vector<Moment> attempts_at(const Plan& plan, Window window, const WatchedRun& trial, const WantedRace& wanted) {
-  const Race race = race_for(wanted.harm);
-  std::vector<Moment> attempts;
-  std::vector<WatchedWrite> writes;
-  std::ranges::copy_if(trial.writes, std::back_inserter(writes), [&](const WatchedWrite& write) {
-    return wanted.from <= write.appended && write.appended <= wanted.to &&
-           concerns(plan, wanted, write.producer, write.partition);
-  });
-  // An operator's act changes nothing at once.
-  if (has_fault_in(plan, window, [](FaultKind kind) { return !traits_of(kind).is_act; })) {
-    if (const std::optional<Moment> moment = onto_write(plan, window, writes, race)) attempts.push_back(*moment);
-  }
-  std::vector<model::Duration> shifts;
-  for (const NearMiss& miss : trial.near_misses) {
-    if (miss.at < wanted.from || miss.at > wanted.to || !concerns(plan, wanted, miss.client, miss.partition)) continue;
-    shifts.push_back(miss.early - kJustBefore);
-    // A copy is left behind only if the successor has it before it stops fetching.
-    if (race == Race::unanswered) shifts.push_back(miss.early - miss.copy_time - kJustBefore);
-  }
-  const model::Duration longest = longest_shift(plan);
-  std::erase_if(shifts, [&](model::Duration shift) { return shift.us <= 0 || shift > longest; });
-  std::ranges::sort(shifts);
-  shifts.erase(std::unique(shifts.begin(), shifts.end()), shifts.end());
-  shifts.resize(std::min(shifts.size(), kShiftsPerSeed));
-  for (const model::Duration shift : shifts)
-    attempts.push_back({plan.seed, moment_of(plan).times, race, plan.write_shift + shift});
-  return attempts;
 }
 
 class RaceSearch {
@@ -198,6 +170,35 @@ std::vector<AimedRace> races_of(const Plan& plan, std::uint64_t seed) {
   return races;
 }
 
+std::vector<Moment> attempts_at(const Plan& plan, Window window, const WatchedRun& trial, const WantedRace& wanted) {
+  const Race race = race_for(wanted.harm);
+  std::vector<Moment> attempts;
+  std::vector<WatchedWrite> writes;
+  std::ranges::copy_if(trial.writes, std::back_inserter(writes), [&](const WatchedWrite& write) {
+    return wanted.from <= write.appended && write.appended <= wanted.to &&
+           concerns(plan, wanted, write.producer, write.partition);
+  });
+  // An operator's act changes nothing at once.
+  if (has_fault_in(plan, window, [](FaultKind kind) { return !traits_of(kind).is_act; })) {
+    if (const std::optional<Moment> moment = onto_write(plan, window, writes, race)) attempts.push_back(*moment);
+  }
+  std::vector<model::Duration> shifts;
+  for (const NearMiss& miss : trial.near_misses) {
+    if (miss.at < wanted.from || miss.at > wanted.to || !concerns(plan, wanted, miss.client, miss.partition)) continue;
+    shifts.push_back(miss.early - kJustBefore);
+    // A copy is left behind only if the successor has it before it stops fetching.
+    if (race == Race::unanswered) shifts.push_back(miss.early - miss.copy_time - kJustBefore);
+  }
+  const model::Duration longest = longest_shift(plan);
+  std::erase_if(shifts, [&](model::Duration shift) { return shift.us <= 0 || shift > longest; });
+  std::ranges::sort(shifts);
+  shifts.erase(std::unique(shifts.begin(), shifts.end()), shifts.end());
+  shifts.resize(std::min(shifts.size(), kShiftsPerSeed));
+  for (const model::Duration shift : shifts)
+    attempts.push_back({plan.seed, moment_of(plan).times, race, plan.write_shift + shift});
+  return attempts;
+}
+
 std::vector<AimedRace> further_races(const Plan& plan, const Summary& summary, std::uint64_t budget) {
   // A run has no figures if a planted defect has kept it from ending.
   if (!has_windows(plan) || !summary.worst.has_figures) return {};
@@ -206,14 +207,16 @@ std::vector<AimedRace> further_races(const Plan& plan, const Summary& summary, s
   return RaceSearch(plan, std::move(wanted)).search(summary.moments, budget);
 }
 
-void doubt_missed_races(const Plan& plan, const AimedRace& race, Outcome& outcome) {
-  if (race.missed.empty() || !outcome.has_figures) return;
-  for (const WantedRace& missed : race.missed) {
+void doubt_missed_races(const Plan& plan, const std::vector<WantedRace>& races, Outcome& outcome) {
+  if (races.empty() || outcome.expectations.empty()) return;
+  for (const WantedRace& missed : races) {
     for (const std::size_t row : missed.limits) {
-      if (outcome.expectations[row].met) outcome.expectations[row] = missed_race(missed.harm);
+      if (outcome.expectations[row].met) outcome.expectations[row] = missed_race(plan, missed.harm);
     }
   }
-  outcome.checks = checks_of(plan, outcome);
+  for (Check& check : outcome.checks) {
+    if (check.subject == Check::Subject::expectation) check = check_expectation(plan, outcome, check.row);
+  }
   outcome.verdict = verdict_of(outcome.checks);
 }
 

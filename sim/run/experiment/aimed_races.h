@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "sim/run/experiment/wanted_races.h"
+#include "sim/run/experiment/write_watch.h"
 
 namespace sim {
 
@@ -18,13 +18,17 @@ struct AimedRace {
 // move onto a write of this seed.
 std::vector<AimedRace> races_of(const Plan& plan, std::uint64_t seed);
 
-// Tries to meet each race that is still wanted after the summary's runs, with the seeds from the plan's on. An attempt
-// moves the faults onto a write, or shifts the writes onto a change that comes later, such as the handover of a clean
-// stop. Returns the attempts that have shown a harm, and one for the limits that stay undecided. Costs nothing if the
+// Returns the moments that may meet the race, the most promising first. `trial` is a run of this plan. An attempt moves
+// the window's faults onto a write, or shifts the writes onto a change that comes later, such as the handover of a
+// clean stop or a fencing.
+std::vector<Moment> attempts_at(const Plan& plan, Window window, const WatchedRun& trial, const WantedRace& wanted);
+
+// Makes attempts at each race that is still wanted after the summary's runs, with the seeds from the plan's on. Returns
+// the attempts that have shown a harm, and one for the limits that stay undecided. The search costs nothing if the
 // settings permit no harm, and otherwise about `budget` events at most.
 std::vector<AimedRace> further_races(const Plan& plan, const Summary& summary, std::uint64_t budget);
 
 // Makes the limits of the missed races undecided, unless the run has broken them.
-void doubt_missed_races(const Plan& plan, const AimedRace& race, Outcome& outcome);
+void doubt_missed_races(const Plan& plan, const std::vector<WantedRace>& races, Outcome& outcome);
 
 }  // namespace sim

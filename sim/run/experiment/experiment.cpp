@@ -76,7 +76,7 @@ class RunQueue {
     const RunOptions usual{
         .keep_figures = true, .observer = experiment_.keeps_tallies ? &counter : nullptr, .decides_liveness = true};
     Outcome& outcome = planned.outcome = experiment_.run ? experiment_.run(plan) : sim::run(plan, usual);
-    if (planned.race) doubt_missed_races(plan, *planned.race, outcome);
+    if (planned.race) doubt_missed_races(plan, planned.race->missed, outcome);
     planned.result = result_of(plan, outcome, planned.race ? planned.race->moment.race : Race::none);
     if (experiment_.caveats_of && outcome.has_figures) planned.caveats = experiment_.caveats_of(plan, outcome);
     if (experiment_.keeps_tallies) planned.result.tally.emplace(tally_of(plan, outcome)).messages = counter.messages();

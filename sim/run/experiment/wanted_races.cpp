@@ -30,6 +30,14 @@ bool is_permitted(const model::ClusterConfig& config, EpisodeKind harm) {
   return model::has_any(config.producers, [&](const model::ProducerConfig& one) { return is_exposed(one, harm); });
 }
 
+// Whether a write that a retry would duplicate can still wait for its answer when its leader changes. With acks=1, the
+// model's leader answers in the step of the append, so only a lost answer duplicates a record, at any rate.
+bool can_outlast_leader(const model::ClusterConfig& config) {
+  return model::has_any(config.producers, [](const model::ProducerConfig& one) {
+    return one.acks == model::Acks::all && is_exposed(one, EpisodeKind::records_duplicated);
+  });
+}
+
 bool is_broken(const Summary& summary, std::size_t row) {
   return model::has_any(summary.checks, [&](const Check& check) {
     return check.subject == Check::Subject::expectation && check.row == row && check.state == CheckState::broken;
@@ -78,13 +86,9 @@ std::vector<WantedRace> wanted_races(const Plan& plan, const Summary& summary) {
     if (row.form == Expectation::Form::never) race = {harm, stream_filters_of(row.pattern), row.from, row.to};
     if (row.form == Expectation::Form::never ? !is_broken(summary, i) : is_unseen(harm)) add(race).limits.push_back(i);
   }
-  for (const EpisodeKind harm : {EpisodeKind::records_lost, EpisodeKind::records_duplicated}) {
-    // With acks=1, only a reset duplicates a record in the model, and the race that every range has meets a reset.
-    const auto is_at_risk = [&](const model::ProducerConfig& one) {
-      return is_exposed(one, harm) && (harm == EpisodeKind::records_lost || one.acks == model::Acks::all);
-    };
-    if (is_unseen(harm) && model::has_any(plan.config.producers, is_at_risk)) add({harm});
-  }
+  using enum EpisodeKind;
+  if (is_unseen(records_lost) && is_permitted(plan.config, records_lost)) add({records_lost});
+  if (is_unseen(records_duplicated) && can_outlast_leader(plan.config)) add({records_duplicated});
   return wanted;
 }
 
@@ -123,7 +127,7 @@ bool has_met(const Plan& plan, const WantedRace& race, const Outcome& outcome) {
   });
 }
 
-ExpectationResult missed_race(EpisodeKind harm) {
+ExpectationResult missed_race(const Plan& plan, EpisodeKind harm) {
   const auto undecided = [](std::string risk, const std::string& cure) {
     return ExpectationResult{.at = {}, .found = std::move(risk) + ", but no run met that race", .cure = cure};
   };
@@ -133,9 +137,11 @@ ExpectationResult missed_race(EpisodeKind harm) {
     return undecided("with retries=0, these faults can fail a write in flight", "allow retries, or raise --rate");
   if (harm == EpisodeKind::records_read_again)
     return undecided("a consumer that dies before its commit reads its last poll again", "raise --rate");
-  return undecided(std::string("without idempotence, these faults can ") +
-                       (harm == EpisodeKind::records_duplicated ? "duplicate" : "reorder") + " a write in flight",
-                   "use enable.idempotence=true with acks=all, or raise --rate");
+  const std::string cure = "use enable.idempotence=true with acks=all";
+  if (harm == EpisodeKind::records_reordered)
+    return undecided("without idempotence, these faults can reorder writes in flight", cure + ", or raise --rate");
+  return undecided("without idempotence, these faults can duplicate a write in flight",
+                   can_outlast_leader(plan.config) ? cure + ", or raise --rate" : cure);
 }
 
 }  // namespace sim

@@ -44,6 +44,6 @@ bool can_cause(const Plan& plan, const WantedRace& race, const Change& change);
 bool has_met(const Plan& plan, const WantedRace& race, const Outcome& outcome);
 
 // Returns what a limit that has held becomes if a change could have caused the race's harm, and no run has shown it.
-ExpectationResult missed_race(EpisodeKind harm);
+ExpectationResult missed_race(const Plan& plan, EpisodeKind harm);
 
 }  // namespace sim
