@@ -107,6 +107,7 @@ tools_sources = with_rules + files(
   'rehearse/verdict/kafka_findings.cpp',
   'rehearse/verdict/kafka_settings.cpp',
   'rehearse/verdict/kafka_suite.cpp',
+  'rehearse/verdict/played_races.cpp',
   'rehearse/verdict/recorded_harms.cpp',
 )
 

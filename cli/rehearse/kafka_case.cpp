@@ -14,6 +14,8 @@
 #include "reports/text/words.h"
 #include "scenarios/plan/settings.h"
 #include "sim/kernel/fault_moment.h"
+#include "sim/run/experiment/aimed_races.h"
+#include "sim/run/record_guards.h"
 #include "tools/rehearse/compare/timing.h"
 #include "tools/rehearse/script/played_scenario.h"
 #include "tools/rehearse/script/refusals.h"
@@ -26,10 +28,18 @@ namespace {
 
 constexpr std::uint64_t kPlayedMoments = 3;
 
-sim::Plan plan_of_play(const KafkaCase& one, std::uint64_t nth) {
-  sim::Plan plan = one.plan;
-  set_seed(plan, plan.seed + nth);
-  return plan;
+// `play` is the last planned one, and the summary does not have it yet.
+void pursue_races(KafkaCase& one, JudgedPlay& play, const scenarios::PlayEvidence& evidence) {
+  sim::Summary so_far = one.summary;
+  add_play(so_far, play.moment, play.outcome, evidence);
+  const std::vector<sim::WantedRace> unmet = unmet_races(one.plan, so_far, one.watched);
+  if (unmet.empty() || severity_of(so_far.worst.verdict) > severity_of(sim::Verdict::vacuous)) return;
+  if (one.races.empty()) one.races = attempts_on_kafka(one.plan, unmet, one.watched);
+  if (one.plays < one.watched.size() + one.races.size()) {
+    ++one.plays;
+  } else {
+    doubt_missed_races(one.plan, unmet, play.outcome);
+  }
 }
 
 // `unchanged` is the plan before --set. Only the warnings that are true of Kafka too are kept or printed.
@@ -56,8 +66,10 @@ void sort_settings(KafkaCase& one, const scenarios::Value& played) {
 }
 
 std::string kafka_command(const KafkaCase& one, const RehearseArguments& arguments, std::string_view name) {
-  std::string command = repeat_command(arguments.run, name, one.path, one.summary.worst_moment.seed) +
-                        on_kafka_words(arguments.kafka_home, arguments.classpath_text);
+  const sim::Moment& worst = one.summary.worst_moment;
+  const RunArguments run = worst.race == sim::Race::none ? arguments.run : at_moment(arguments.run, worst);
+  std::string command =
+      repeat_command(run, name, one.path, worst.seed) + on_kafka_words(arguments.kafka_home, arguments.classpath_text);
   for (const std::string& log : arguments.logs) command += " --log " + shell_word(log);
   if (arguments.out != kPlaysFolder) command += " --out " + shell_word(arguments.out);
   return command;
@@ -109,20 +121,43 @@ void warn_of_unobservable(const KafkaCase& one) {
   }
 }
 
+sim::Moment moment_of_play(const KafkaCase& one, std::uint64_t nth) {
+  if (!one.races.empty() && nth >= one.watched.size()) return one.races.at(nth - one.watched.size());
+  return moment_of(sim::at_moment(one.plan, nth, {}));
+}
+
 std::string kafka_script(const KafkaCase& one, std::uint64_t nth_play) {
-  const sim::Plan drawn = plan_of_play(one, nth_play);
+  const sim::Moment moment = moment_of_play(one, nth_play);
+  const sim::Plan drawn = plan_at(one.plan, moment);
   sim::Plan plan = sim::stopped_at_end(drawn);
   for (std::size_t i = 0; i < plan.faults.size(); ++i) {
     plan.faults[i].window.reset();
     plan.faults[i].lasts = drawn.faults[i].lasts;  // the play goes on after "until", so a later end still counts
   }
-  return scenarios::script_of(play_name(one.path), plan, scenarios::played_scenario(plan, one.origin, one.settings))
-      .text;
+  const bool is_exact = moment.race != sim::Race::none || !has_windows(drawn);
+  const scenarios::Value played = scenarios::played_scenario(plan, one.origin, one.settings);
+  return scenarios::script_of(play_name(one.path), plan, played, is_exact).text;
 }
 
-bool judge_kafka_play(KafkaCase& one, const scenarios::PlayEvidence& evidence, const std::string& folder) {
-  const sim::Plan plan = plan_of_play(one, one.summary.runs.size());
-  const sim::Verdict verdict = add_play(one.summary, sim::stopped_at_end(plan), moment_of(plan), evidence);
+bool may_add_race(const KafkaCase& one) {
+  const auto is_limit = [](const sim::Expectation& row) { return limited_harm(row).has_value(); };
+  return one.plays > 1 && has_windows(one.plan) && model::has_any(one.plan.expectations, is_limit);
+}
+
+JudgedPlay judge_kafka_play(KafkaCase& one, const scenarios::PlayEvidence& evidence) {
+  const sim::Moment moment = moment_of_play(one, one.summary.runs.size());
+  const sim::Plan plan = plan_at(one.plan, moment);
+  JudgedPlay play{moment, outcome_of_play(sim::stopped_at_end(plan), evidence)};
+  if (!may_add_race(one)) return play;
+  if (moment.race == sim::Race::none) one.watched.push_back(watch_play(plan, evidence));
+  if (one.summary.runs.size() + 1 == one.plays) pursue_races(one, play, evidence);
+  return play;
+}
+
+bool add_kafka_play(KafkaCase& one, JudgedPlay play, const scenarios::PlayEvidence& evidence,
+                    const std::string& folder) {
+  const sim::Verdict verdict = play.outcome.verdict;
+  add_play(one.summary, play.moment, std::move(play.outcome), evidence);
   if (evidence.recording) one.kafka.version = evidence.recording->kafka_version;
   if (one.kafka.is_in_suite) one.kafka.bug = scenarios::standing_of_bug(one.tested.name, one.summary);
   const bool has_failed = verdict != sim::Verdict::passed && one.kafka.bug.empty();

@@ -9,7 +9,7 @@
 
 #include "cli/rehearse/rehearsed_file.h"
 #include "reports/test/test_report.h"
-#include "tools/rehearse/verdict/kafka_checks.h"
+#include "tools/rehearse/verdict/played_races.h"
 
 namespace cli {
 
@@ -18,8 +18,10 @@ struct KafkaCase {
   sim::Plan plan{};  // with the first seed
   scenarios::Value origin{};
   std::vector<std::string> settings{};  // of --set
-  std::uint64_t plays = 0;              // with consecutive seeds; 0: the scenario is bad, or cannot be played
-  sim::Summary summary{};               // of the plays so far
+  std::uint64_t plays = 0;  // with consecutive seeds, and then the races; 0: the scenario is bad, or cannot be played
+  std::vector<scenarios::WatchedPlay> watched{};  // the plays of a range so far, without the races
+  std::vector<sim::Moment> races{};               // each is played only if the earlier ones have left a limit untested
+  sim::Summary summary{};                         // of the plays so far
   reports::KafkaTest kafka{};
   reports::TestedScenario tested{};
 };
@@ -32,9 +34,20 @@ void refuse_case(KafkaCase& one, const std::vector<std::string>& reasons);
 // Names the expectations that no play can decide, on standard error.
 void warn_of_unobservable(const KafkaCase& one);
 
+sim::Moment moment_of_play(const KafkaCase& one, std::uint64_t nth);
 std::string kafka_script(const KafkaCase& one, std::uint64_t nth_play);
-// Adds the next play. Returns whether the report refers to the play's folder.
-bool judge_kafka_play(KafkaCase& one, const scenarios::PlayEvidence& evidence, const std::string& folder);
+// Whether the last of the planned plays may add a race to `plays`.
+bool may_add_race(const KafkaCase& one);
+
+struct JudgedPlay {
+  sim::Moment moment;
+  sim::Outcome outcome;
+};
+// Judges the next play. After the last planned play, a limit whose race was not met gets another play, or is undecided.
+JudgedPlay judge_kafka_play(KafkaCase& one, const scenarios::PlayEvidence& evidence);
+// Returns whether the report refers to the play's folder.
+bool add_kafka_play(KafkaCase& one, JudgedPlay play, const scenarios::PlayEvidence& evidence,
+                    const std::string& folder);
 // Completes `tested` after the last play. `command` is "run" or "test".
 void conclude_case(KafkaCase& one, const RehearseArguments& arguments, std::string_view command);
 

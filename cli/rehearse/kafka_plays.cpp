@@ -39,7 +39,9 @@ class KafkaPlays {
     for (KafkaCase& one : cases_) {
       for (std::uint64_t nth = 0; nth < one.plays; ++nth) {
         int exit = start(one, nth);
-        while (exit == kGood && queue_.is_full()) exit = collect();
+        // The plays of one case stay together, and the last one may add a race.
+        const auto must_wait = [&] { return nth + 1 == one.plays && may_add_race(one) && !queue_.is_empty(); };
+        while (exit == kGood && (queue_.is_full() || must_wait())) exit = collect();
         if (exit != kGood) return exit;
       }
     }
@@ -51,7 +53,7 @@ class KafkaPlays {
  private:
   int start(KafkaCase& one, std::uint64_t nth) {
     reports::Play play;
-    play.virtual_seed = one.plan.seed + nth;
+    play.virtual_seed = moment_of_play(one, nth).seed;
     play.folder = make_play_folder(arguments_.out, play_name(one.path)).value_or("");
     if (play.folder.empty() || !write_file(play.folder + "/script.json", kafka_script(one, nth))) return kUsage;
     queue_.start(std::move(play));

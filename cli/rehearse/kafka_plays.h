@@ -20,7 +20,7 @@ KafkaCases load_kafka_cases(const RehearseArguments& arguments, const std::vecto
 
 // Both are called in the order of the cases and their seeds.
 struct PlayHandlers {
-  // Must call judge_kafka_play(). Returns whether the play's folder stays.
+  // Must call judge_kafka_play() and add_kafka_play(). Returns whether the play's folder stays.
   std::function<bool(KafkaCase&, const scenarios::PlayEvidence&, const std::string& folder)> on_play;
   // Follows the last play of a case, and comes for a case without plays too. False: the output cannot be written.
   std::function<bool(KafkaCase&)> on_case;

@@ -43,18 +43,19 @@ class PlayedRuns {
   // Each play gets a report of its own, and also counts for the summary of its scenario.
   void add_play(KafkaCase& one, const scenarios::PlayEvidence& evidence, const std::string& folder) {
     if (one.summary.runs.empty()) notes_ = one.summary.caveats;
+    const JudgedPlay play = judge_kafka_play(one, evidence);
     KafkaCase alone = one;
-    set_seed(alone.plan, one.plan.seed + one.summary.runs.size());
+    alone.plan = plan_at(one.plan, play.moment);
     alone.summary = {};
     alone.summary.caveats = notes_;
     alone.kafka.folders.clear();
-    judge_kafka_play(alone, evidence, folder);
+    add_kafka_play(alone, play, evidence, folder);
     alone.plan.version = alone.kafka.version;  // the report names the release that ran
     conclude_case(alone, arguments_, "run");
     reports::PlayedRun& run = runs_.emplace_back(reports::PlayedRun{std::move(alone.tested), folder});
     if (evidence.recording) add_recording(*evidence.recording, run_.verbose, run);
     if (evidence.findings) add_story(evidence.findings->story, run);
-    judge_kafka_play(one, evidence, folder);
+    add_kafka_play(one, play, evidence, folder);
     exit_ = worse_of(exit_, exit_of(run.tested));
     if (run_.format == Format::jsonl) show(json_of_played_run(run, true));
   }
@@ -79,10 +80,13 @@ class PlayedRuns {
     if (run_.files.size() > 1) text += reports::one_line(one.tested.file) + "\n";
     if (one.plays == 1) return text + text_of_played_run(one.plan, runs_.front(), options_);
     for (const reports::PlayedRun& run : runs_) text += text_of_played_seed(run, options_);
-    const std::uint64_t worst = one.summary.worst_moment.seed;
+    const sim::Moment& worst = one.summary.worst_moment;
+    const auto nth = std::ranges::find(one.summary.runs, worst, &sim::RunResult::moment) - one.summary.runs.begin();
+    const std::string title = worst.race == sim::Race::none ? fmt::format("The worst seed, {}", worst.seed)
+                                                            : fmt::format("The worst race ({})", name_of(worst.race));
     return text + reports::with_broken_lines(reports::text_of_tally(one.summary), columns()) +
-           reports::text_of_spread(one.summary, columns()) + fmt::format("\nThe worst seed, {}:\n\n", worst) +
-           text_of_played_run(one.plan, runs_.at(worst - one.plan.seed), options_);
+           reports::text_of_spread(one.summary, columns()) + "\n" + title + ":\n\n" +
+           text_of_played_run(one.plan, runs_.at(static_cast<std::size_t>(nth)), options_);
   }
 
   const RehearseArguments& arguments_;

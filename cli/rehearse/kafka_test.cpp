@@ -75,7 +75,7 @@ KafkaTestResult test_on_kafka(const RehearseArguments& arguments, const std::vec
   };
   // Whoever adds a logger wants to read the logs, even after a pass.
   const auto judge = [&](KafkaCase& one, const scenarios::PlayEvidence& evidence, const std::string& folder) {
-    if (judge_kafka_play(one, evidence, folder)) return true;
+    if (add_kafka_play(one, judge_kafka_play(one, evidence), evidence, folder)) return true;
     if (!arguments.logs.empty()) one.kafka.folders.push_back(folder);
     return !arguments.logs.empty();
   };

@@ -90,7 +90,7 @@ class Player:
             self._cluster.machine.delay_threads()
         for step in self._script.steps:
             if step.at_ms is not None and step.at_ms / 1000 <= self._last_step:
-                self.plan(step, step.at_ms / 1000)
+                self.plan(step, step.at_ms / 1000 if step.at_us is None else step.at_us / 1e6)
         return self.play_on(self._script.end, ends_early)
 
     def play_on(self, until: float, ends_early: Callable[[], bool]) -> float:

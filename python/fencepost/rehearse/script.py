@@ -121,6 +121,7 @@ class Step:
     do: str
     text: str
     at_ms: int | None = None
+    at_us: int | None = None  # only if the time lies between two milliseconds, as that of a race does
     when: FactPattern | None = None
     when_state: Condition | None = None
     waits_from_ms: int | None = None

@@ -108,7 +108,8 @@ std::string text_of_played_run(const sim::Plan& plan, const PlayedRun& run, Text
 
 std::string text_of_played_seed(const PlayedRun& run, const TextOptions& options) {
   const std::string_view word = word_of(run.tested);
-  return fmt::format("seed {}  {}  {}\n", run.tested.summary.worst_moment.seed,
+  const sim::Moment& moment = run.tested.summary.worst_moment;
+  return fmt::format("{} {}  {}  {}\n", moment.race == sim::Race::none ? "seed" : "race", moment.seed,
                      paint(word, ink_of_word(word), options.colour), one_line(run.folder));
 }
 

@@ -61,8 +61,13 @@ void write_target_of_application(const std::string& text, Value& row) {
 
 class ScriptWriter {
  public:
-  ScriptWriter(const sim::Plan& plan, const Value& scenario)
-      : plan_(plan), config_(plan.config), scenario_(scenario), cluster_(*scenario.find("cluster")), world_(plan) {
+  ScriptWriter(const sim::Plan& plan, const Value& scenario, bool keeps_microseconds)
+      : plan_(plan),
+        config_(plan.config),
+        scenario_(scenario),
+        cluster_(*scenario.find("cluster")),
+        keeps_microseconds_(keeps_microseconds),
+        world_(plan) {
     world_.run_until(sim::Time{0});
   }
 
@@ -327,6 +332,7 @@ class ScriptWriter {
       write_trigger(fault, step);
     } else {
       member_in(step, "at_ms") = millis_value(fault.at);
+      if (keeps_microseconds_ && fault.at.us % 1'000 != 0) member_in(step, "at_us") = integer_value(fault.at.us);
     }
     if (fault.lasts) member_in(step, "for_ms") = millis_value(*fault.lasts);
     write_targets(fault.who, "who", step);
@@ -344,14 +350,15 @@ class ScriptWriter {
   const model::ClusterConfig& config_;
   const Value& scenario_;
   const Value& cluster_;
+  bool keeps_microseconds_;
   sim::World world_;  // at 0
   std::set<std::string> left_out_;
 };
 
 }  // namespace
 
-Script script_of(const std::string& name, const sim::Plan& plan, const Value& scenario) {
-  return ScriptWriter(plan, scenario).write(name);
+Script script_of(const std::string& name, const sim::Plan& plan, const Value& scenario, bool keeps_microseconds) {
+  return ScriptWriter(plan, scenario, keeps_microseconds).write(name);
 }
 
 }  // namespace scenarios

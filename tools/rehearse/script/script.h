@@ -15,7 +15,9 @@ struct Script {
   std::vector<std::string> left_out;  // the keys of the scenario that no real process gets, sorted
 };
 
-// `scenario` is what played_scenario() returns for the plan. refusals_of() has found nothing in it.
-Script script_of(const std::string& name, const sim::Plan& plan, const Value& scenario);
+// `scenario` is what played_scenario() returns for the plan. refusals_of() has found nothing in it. The faults'
+// times are rounded to milliseconds, unless `keeps_microseconds`.
+Script script_of(const std::string& name, const sim::Plan& plan, const Value& scenario,
+                 bool keeps_microseconds = false);
 
 }  // namespace scenarios

@@ -156,10 +156,9 @@ std::optional<Unobservable> why_unobservable(const sim::Plan& plan, const sim::E
   return Unobservable{std::move(lack), kUseModel};
 }
 
-sim::Verdict add_play(sim::Summary& summary, const sim::Plan& plan, const sim::Moment& moment,
-                      const PlayEvidence& evidence) {
+sim::Outcome outcome_of_play(const sim::Plan& plan, const PlayEvidence& evidence) {
   sim::Outcome outcome;
-  outcome.seed = moment.seed;
+  outcome.seed = plan.seed;
   if (evidence.recording && evidence.findings) {
     outcome.faults = evidence.findings->faults;
     outcome.impact.harms = recorded_harms(plan, *evidence.recording, *evidence.findings);
@@ -172,16 +171,22 @@ sim::Verdict add_play(sim::Summary& summary, const sim::Plan& plan, const sim::M
   if (evidence.findings) {
     add_doubts(*evidence.findings, outcome);
     add_played_invariants(plan, *evidence.findings, outcome);
+  }
+  outcome.verdict = verdict_of(outcome.checks);
+  return outcome;
+}
+
+void add_play(sim::Summary& summary, const sim::Moment& moment, sim::Outcome outcome, const PlayEvidence& evidence) {
+  if (evidence.findings) {
     for (const std::string& report : evidence.findings->reports)
       summary.caveats.insert(fmt::format("reported (seed {}): {}", moment.seed, report));
   }
-  const sim::Verdict verdict = outcome.verdict = verdict_of(outcome.checks);
+  const sim::Verdict verdict = outcome.verdict;
   sim::RunResult result{moment, verdict, outcome.impact.harms};
   const std::int64_t lost = result.harms[sim::harm_index("records_lost")].value;
   (verdict == sim::Verdict::safety_violated ? result.lost_to_bugs : result.lost_by_design) = lost;
   result.losses_are_expected = outcome.losses_are_expected;
   add_run(summary, std::move(result), std::move(outcome));
-  return verdict;
 }
 
 std::vector<std::string> unseen_races(const sim::Plan& plan, const sim::Summary& summary) {
@@ -193,8 +198,8 @@ std::vector<std::string> unseen_races(const sim::Plan& plan, const sim::Summary&
         plan.config.producers, [&](const model::ProducerConfig& one) { return sim::is_exposed(one, harm); });
     if (producer == plan.config.producers.end() || worst[static_cast<std::size_t>(harm)].value > 0) return;
     sentences.push_back(
-        fmt::format("{} {} in a short race, which no play has met; without --on-kafka, a fault with a "
-                    "window aims at that race",
+        fmt::format("{} {} in a short race, which no play has met; a limit on these records and a fault with a "
+                    "window aim at that race",
                     producer->name, risk));
   };
   add(sim::EpisodeKind::records_lost, "does not use acks=all, so a failover can lose a record");

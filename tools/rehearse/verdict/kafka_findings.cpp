@@ -59,6 +59,19 @@ sim::RecordedFault found_fault(std::size_t row, const Value& strike, const model
   return fault;
 }
 
+std::vector<PlayedAppend> found_appends(const Value& by_partition, const model::ClusterConfig& config) {
+  std::vector<PlayedAppend> appends;
+  for (std::size_t i = 0; i < config.partitions.size() && !by_partition.members.empty(); ++i) {
+    for (const Value& row : part_or_null(by_partition, config.name_of(model::partition_id(i))).items) {
+      appends.push_back({{part_or_null(row, "at_us").integer},
+                         found_node(part_or_null(row, "broker"), config),
+                         model::partition_id(i),
+                         static_cast<model::Offset>(part_or_null(row, "end").integer)});
+    }
+  }
+  return appends;
+}
+
 }  // namespace
 
 std::optional<model::InvariantId> invariant_named(const std::string& name) {
@@ -95,6 +108,7 @@ std::optional<KafkaFindings> read_kafka_findings(const std::string& text, const 
     if (strikes[step].is_object()) findings.faults.push_back(found_fault(row, strikes[step], plan.config));
     ++step;
   }
+  findings.appends = found_appends(part_or_null(*root, "appends"), plan.config);
   findings.writes_wait = part_or_null(*root, "writes_wait").boolean;
   findings.reads_wait = part_or_null(*root, "reads_wait").boolean;
   return findings;

@@ -26,6 +26,14 @@ struct PlayEvent {
   std::string who, what;
 };
 
+// A broker's log of a partition has grown.
+struct PlayedAppend {
+  sim::Time at;  // to the microsecond, unless the load made the player look less often
+  model::NodeId broker{};
+  model::PartitionId partition{};
+  model::Offset end = 0;
+};
+
 struct KafkaFindings {
   // One for each invariant that a play of this mode can show. A broken one names the log file and its clock time.
   std::vector<sim::Check> invariants;
@@ -35,6 +43,7 @@ struct KafkaFindings {
   bool writes_wait = false;                // at the end, a record had no answer
   bool reads_wait = false;                 // at the end, a consumer had not read the last record of a partition
   std::vector<PlayEvent> story{};
+  std::vector<PlayedAppend> appends{};  // by partition and time; only if a producer is not idempotent
 };
 
 // Knows the invariants of the model, and those that only a play checks.

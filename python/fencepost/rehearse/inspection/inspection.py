@@ -12,6 +12,7 @@ from fencepost.rehearse.errors import RehearsalError
 from fencepost.rehearse.facts import Fact, Row, Timed
 from fencepost.rehearse.faults.table import KINDS
 from fencepost.rehearse.inspection import ending, survey
+from fencepost.rehearse.inspection.append_times import AppendTimes
 from fencepost.rehearse.inspection.application_topics import ApplicationTopics
 from fencepost.rehearse.inspection.disk_watch import DiskWatch, entries_of
 from fencepost.rehearse.inspection.findings_file import findings_of
@@ -37,6 +38,7 @@ class Inspection:
         self._cluster, self._script, self._logs = cluster, cluster.script, logs
         self._judge, self._disks = judge, DiskWatch(cluster.script)
         self._after_look = after_look
+        self._appends = AppendTimes(cluster.script)
         self._unread_lines: list[tuple[str, list[str]]] = []
         self._errors = LogWatch(cluster.script, logs)
         self._survey = survey.Survey(cluster, self._judge.stored)
@@ -106,7 +108,9 @@ class Inspection:
     def findings(self) -> Row:
         """A failed boot has no time 0, so its times count back from its end."""
         zero = self._player.zero if self._player else self._cluster.machine.clock.time()
-        return findings_of(self._judge, self._player, zero, self._cluster.hosts)
+        return findings_of(self._judge, self._player, zero, self._cluster.hosts) | {
+            "appends": self._appends.by_partition
+        }
 
     def _is_over(self) -> bool:
         assert self._player is not None
@@ -153,6 +157,7 @@ class Inspection:
         errors: list[Fact] = []
         if self._player:  # a failed boot explains itself, and decides nothing
             errors, self._unread_lines = list(self._errors.changes(self._unread_lines)), []
+            self._appends.note(of_disks, self._player.agenda.now())
         of_servers = [*self._faults(), *of_disks, *(each.fact for each in facts), *errors]
         look = [*of_servers, *self._answers(), *self._processes(), *self._survey.take_answers()]
         self._save_and_judge(look if self._topics is None else list(self._topics.visible(look)))
