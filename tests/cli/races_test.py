@@ -91,9 +91,10 @@ def test_no_risk():
 
 
 def test_harmless_race():
-    """A write that a paused leader answers after its successor has taken over is a met race without a duplicate"""
+    """A write that a returning leader answers after its successor has taken over is a met race without a duplicate"""
     producer = "--rate 2/s --set enable.idempotence=false --mode zookeeper --partitions 1"
-    ask(PLACE, f"test --seeds 1:2 {producer} --fault 'pause b1 for 25s' {NO_COPY}")
+    for fault in ("pause", "isolate"):
+        ask(PLACE, f"test --seeds 1:2 {producer} --fault '{fault} b1 for 25s' --until 70s {NO_COPY}")
 
 
 def test_other_harms():

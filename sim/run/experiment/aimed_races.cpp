@@ -79,7 +79,8 @@ class RaceSearch {
     const std::uint64_t first = first_race_seed(plan_.seed);
     for (std::uint64_t nth = 0; nth < kSeedsForLimit && (nth < kFewestSeeds || events_ < budget); ++nth) {
       std::erase_if(open_, [&](const Search& one) {
-        return one.is_met || (nth >= moments && !one.attempt) || (nth >= kSeedsWithoutLimit && one.race.limits.empty());
+        return one.is_met || (nth >= moments && one.first_attempts.empty()) ||
+               (nth >= kSeedsWithoutLimit && one.race.limits.empty());
       });
       if (open_.empty()) break;
       set_seed(plan_, first + nth);
@@ -88,7 +89,7 @@ class RaceSearch {
     AimedRace doubt;
     for (const Search& one : open_) {
       if (one.is_met || !one.is_possible || one.race.limits.empty() || was_harmless(one)) continue;
-      if (doubt.missed.empty()) doubt.moment = one.attempt.value_or(Moment{});
+      if (doubt.missed.empty()) doubt.moment = one.first_attempts.front();
       doubt.missed.push_back(one.race);
     }
     if (!doubt.missed.empty()) found_.push_back(std::move(doubt));
@@ -98,18 +99,20 @@ class RaceSearch {
  private:
   struct Search {
     WantedRace race;
-    std::optional<Moment> attempt{};  // the first; empty if no change has asked for one
+    std::vector<Moment> first_attempts{};  // of one seed; empty if no change has asked for any
     bool is_possible = false, is_met = false;
   };
 
-  // A paused leader may still answer a write after its successor has taken over. If that has happened in every attempt,
-  // the race was met and has duplicated nothing.
+  // A leader that was paused or cut off may still answer a write after its successor has taken over. If an attempt has
+  // led to that state, the race was met, although it has duplicated nothing.
   bool was_harmless(const Search& one) const {
-    if (one.race.harm != EpisodeKind::records_duplicated || !one.attempt) return false;
-    const Plan aimed = plan_at(plan_, *one.attempt);
-    const WatchedRun run = watch_writes(aimed, windows_of(aimed).begin()->first, aimed.until);
-    return model::has_any(run.changes, [&](const Change& change) {
-      return change.has_unanswered_copy && can_cause(aimed, one.race, change);
+    if (one.race.harm != EpisodeKind::records_duplicated) return false;
+    return model::has_any(one.first_attempts, [&](const Moment& moment) {
+      const Plan aimed = plan_at(plan_, moment);
+      const WatchedRun run = watch_writes(aimed, windows_of(aimed).begin()->first, aimed.until);
+      return model::has_any(run.changes, [&](const Change& change) {
+        return change.has_unanswered_copy && can_cause(aimed, one.race, change);
+      });
     });
   }
 
@@ -127,7 +130,7 @@ class RaceSearch {
       if (!has_change) continue;
       const std::vector<Moment> attempts = attempts_at(plan_, window, trial, one.race);
       const Moment unaimed{plan_.seed, moment_of(plan_).times, race_for(one.race.harm), plan_.write_shift};
-      if (!one.attempt) one.attempt = attempts.empty() ? unaimed : attempts.front();
+      if (one.first_attempts.empty()) one.first_attempts = attempts.empty() ? std::vector{unaimed} : attempts;
       for (const Moment& moment : attempts) {
         if (!one.is_met) attempt(moment);
       }
@@ -181,6 +184,10 @@ std::vector<Moment> attempts_at(const Plan& plan, Window window, const WatchedRu
   // An operator's act changes nothing at once.
   if (has_fault_in(plan, window, [](FaultKind kind) { return !traits_of(kind).is_act; })) {
     if (const std::optional<Moment> moment = onto_write(plan, window, writes, race)) attempts.push_back(*moment);
+    // A cut right after the append lets the followers copy the write, and keeps the leader from learning that.
+    const std::optional<Moment> early = onto_write(plan, window, writes, Race::uncopied);
+    if (early && wanted.harm == EpisodeKind::records_duplicated)
+      attempts.push_back({early->seed, early->times, race, early->shift});
   }
   std::vector<model::Duration> shifts;
   for (const NearMiss& miss : trial.near_misses) {
