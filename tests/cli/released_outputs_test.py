@@ -22,7 +22,7 @@ PLACE = Place(sys.argv[1])
 shutil.copytree(os.path.join(ROOT, "tests", "released", "b67fbb9"), PLACE.name, dirs_exist_ok=True)
 # The calls of a release also use the inputs of the releases before it.
 WITH_SHEETS = ["a12ec77", "2bd8c9a", "5d0ec69"]
-LATER = [*WITH_SHEETS, "e6d09acf", "9df23089"]
+LATER = [*WITH_SHEETS, "e6d09acf", "9df23089", "9ab619e5"]
 for release in LATER:
     shutil.copytree(os.path.join(ROOT, "tests", "released", release), PLACE.path(release))
 FOLDERS = [".", *LATER]
@@ -336,6 +336,21 @@ def test_fault_windows():
     same(times["stall"], times["crash"])
     for kind, first, last in (("crash", 10_000_000, 15_000_000), ("cut", 32_000_000, 36_000_000)):
         assert first <= min(times[kind]) < max(times[kind]) <= last, (kind, times[kind])
+
+
+def test_words():
+    """Faults and expectations that a scenario has as words mean what they meant"""
+    runs = outputs_then_and_now("run-words.json", "9ab619e5")
+    keys = ("kind", "line", "undo", "who", "from", "to")
+    old, new = ([[fault.get(key) for key in keys] for fault in run["faults"]] for run in runs)
+    same(new, old)
+    # The crash has a window.
+    old, new = ([fault["t_us"] for fault in run["faults"] if fault["kind"] != "crash"] for run in runs)
+    same(new, old)
+    old, new = ([(row["line"], row["met"], row["decided"]) for row in run["expectations"]] for run in runs)
+    same(new, old)
+    result = PLACE.run("run", "9ab619e5/words.json", "--fault", "crash b2 at 25s", "--seed", "1", "--format", "json")
+    same([row["line"] for row in json.loads(result.out)["expectations"] if not row["met"]], [23])
 
 
 def test_drills():

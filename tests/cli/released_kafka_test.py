@@ -1,0 +1,102 @@
+#!/usr/bin/env python3
+"""What 9ab619e5 made with --on-kafka keeps working, without Java. `released_kafka_test.py PROGRAM`; speaks TAP.
+
+Fake players return the stored play of Kafka, and the new plays of a search.
+"""
+
+import json
+import shutil
+import sys
+from pathlib import Path
+
+import kafka_search_test as searcher
+import on_kafka_test as tester
+import tap
+from place import ROOT
+from released_outputs_test import members
+from tap import has, same
+
+RELEASE = Path(ROOT, "tests", "released", "9ab619e5")
+for place in (tester.PLACE, searcher.PLACE):
+    shutil.copytree(RELEASE, place.path("9ab619e5"))
+SEARCH = ["9ab619e5/searched.json", "--classpath", "my change", "--until", "5s", "--all", "--runs", "4"]
+
+
+def stored(name):
+    return json.loads((RELEASE / name).read_text(encoding="utf-8"))
+
+
+def like(old, new):
+    """`new` without the members that `old` lacks."""
+    if isinstance(old, dict) and isinstance(new, dict):
+        return {key: like(old[key], new[key]) for key in old.keys() & new.keys()}
+    if isinstance(old, list) and isinstance(new, list):
+        return [*map(like, old, new), *new[len(old) :]]
+    return new
+
+
+def played(command, *arguments):
+    play = {"findings": stored("play/findings.json"), "recording": stored("play/recording.json")}
+    return tester.played(*arguments, "--format", "json", command=command, **play)
+
+
+def steps_in(script):
+    return [{key: value for key, value in step.items() if key != "text"} for step in script["steps"]]
+
+
+def test_play():
+    """The stored play of an upgrade keeps its verdict, and `run` and `test` print every member that they printed"""
+    for command in ("run", "test"):
+        result = played(command, "9ab619e5/upgrade.json")
+        old, new = stored(f"json/{command}-on-kafka.json"), json.loads(result.out)
+        same((command, result.returncode, sorted(members(old) - members(new))), (command, 0, []))
+    then, now = ([(row["line"], row["met"]) for row in each["scenarios"][0]["expectations"]] for each in (old, new))
+    same(now, then)
+
+
+def test_words():
+    """The words of faults that only Kafka's code has give the player the same steps"""
+    for name, options in [("upgrade", []), ("application", ["--client", "java Main"])]:
+        played("test", f"9ab619e5/{name}.json", *options)
+        old = stored(f"play/{name}-steps.json")
+        same(like(old, steps_in(json.loads(tester.PLACE.read("script.json")))), old)
+
+
+def test_campaign_is_merged():
+    """The shards of a search of Kafka are merged to the same result, and the saved scenario is still played"""
+    result = searcher.PLACE.run("merge", "9ab619e5/campaign", "--out", "merged", "--format", "json")
+    old = stored("json/merge-on-kafka.json")
+    same((result.returncode, like(old, json.loads(result.out))), (10, old))
+    [cause] = old["causes"]
+    same(searcher.PLACE.read(cause["scenario"]).splitlines(), cause["lines"])
+    played("test", searcher.PLACE.path(cause["scenario"]))
+    same(
+        [(step["do"], step["at_ms"]) for step in json.loads(tester.PLACE.read("script.json"))["steps"]],
+        [("stop", 1000)],
+    )
+
+
+def resumed(record, shard):
+    """A search's id covers its classes and its first script, so the record gets the id of today's search."""
+    search = [*SEARCH, "--shard", shard, "--format", "json"]
+    searcher.find(["none"], *search, "--out", "kafka-found")
+    [file] = Path(searcher.PLACE.path("kafka-found")).glob("*.campaign")
+    file.write_text(json.dumps({**record, "campaign": json.loads(file.read_text())["campaign"]}))
+    return searcher.find(["none"], *search, "--out", "kafka-found", continues=True)
+
+
+def test_campaign_is_resumed():
+    """An interrupted search of Kafka plays only its remaining play, and keeps its counts and its finding"""
+    old = stored("interrupted.campaign")
+    result = resumed(old, "2/2")
+    has(result.err, "continuing after 1 play")
+    same((result.returncode, sum(script["search"]["draws_for_ms"] > 0 for script in result.scripts)), (10, 1))
+    new = json.loads(result.out)
+    same((new["runs"], new["kafka"]["episodes"], new["events"]), (2, old["kafka"]["episodes"] + 3, old["events"] + 10))
+    for key in ("cause", "sentence", "run", "faults", "lines"):
+        same((key, [cause[key] for cause in new["causes"]]), (key, [old["causes"][0][key]]))
+    same(sorted(members(stored("json/find-on-kafka.json")) - members(new)), [])
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
