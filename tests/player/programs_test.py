@@ -11,9 +11,11 @@ from parts_test import error_of
 
 import tap
 from fencepost.rehearse import facts
+from fencepost.rehearse.application import source_file
 from fencepost.rehearse.application.command import Command, parse_command
 from fencepost.rehearse.application.last_error import last_error
 from fencepost.rehearse.application.programs import program_of
+from fencepost.rehearse.errors import RehearsalError
 from fencepost.rehearse.inspection.application_topics import ApplicationTopics
 from fencepost.rehearse.invariants.looks import TopicCompacted
 from tap import has, same
@@ -68,6 +70,47 @@ def test_class_path():
             ("java -jar absent.jar", "does not exist"),
         ]:
             has(str(error_of(program, text)), words)
+
+
+def compilation_of(file_name, text):
+    """Returns the main class, and the words of each file that javac gets. A mistake fails the compilation."""
+    files = {}
+
+    def compiled(_runtime, sources, _class_path):
+        files.update({source.name: source.read_text() for source in sources})
+        if "mistake" in text:
+            raise RehearsalError(f"javac failed: {sources[0]}:1: error")
+        return Path("classes")
+
+    with tempfile.TemporaryDirectory() as name, mock.patch.object(source_file, "compiled", compiled):
+        Path(name, file_name).write_text(text)
+        with mock.patch("fencepost.rehearse.application.programs._check_main"):
+            program = program_of(parse_command("--client", f"java {file_name}"), Path(name), "4.4", mock.Mock())
+    same({copy.count("\n") for copy in files.values()}, {text.count("\n")})
+    return program.main, {name: " ".join(copy.split()) for name, copy in files.items()}
+
+
+def test_first_class():
+    """A source file runs its first class, whatever the file's name, its comments and its annotations say"""
+    for text, main in [
+        ("class First { class Inner {} } class Job {}", "First"),
+        ("// class No {\n/* package no; class No {} */ package a . b;\nimport a.record.X;\nenum First {}", "a.b.First"),
+        ('@A(value = {No.class}, text = "class No {\\"", c = \'}\') final class First<T> {}', "First"),
+        ('@A("""\n  " class No {\n  """) record First(int a) {}; interface Job {}', "First"),
+        ("interface Größe$1 {} public class Job {}", "Größe$1"),
+    ]:
+        same(compilation_of("Job.java", text), (main, {"Job.java": " ".join(text.split())}))
+
+
+def test_public_classes():
+    """javac gets each public class in a file of that name, and its errors name the user's file"""
+    text = "import a.B;\nclass First { public int a; }\npublic class Second {}\n@A({1}) public enum Third {}\n"
+    files = {
+        "Second.java": "import a.B; class First { public int a; } public class Second {}",
+        "Third.java": "import a.B; @A({1}) public enum Third {}",
+    }
+    same(compilation_of("my-app.java", text), ("First", files))
+    has(str(error_of(compilation_of, "my-app.java", "public class A { mistake }")), "/my-app.java:1: error")
 
 
 def test_last_error():

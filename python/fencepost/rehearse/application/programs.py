@@ -13,10 +13,11 @@ from pathlib import Path
 from urllib.parse import unquote
 
 from fencepost.rehearse.application.command import Command
+from fencepost.rehearse.application.source_file import compile_source
 from fencepost.rehearse.errors import RehearsalError
 from fencepost.rehearse.machines.virtual.cache import cached_parts, key_of
 from fencepost.rehearse.machines.virtual.machine import JavaCall
-from fencepost.rehearse.machines.virtual.runtime import Runtime, class_path_of, compiled, overlays_of
+from fencepost.rehearse.machines.virtual.runtime import Runtime, class_path_of, overlays_of
 from fencepost.rehearse.releases.distribution import client_libraries, refuse_separator
 
 _KAFKA = "{kafka}"  # an entry of the class path: the clients and Kafka Streams, in the cluster's release
@@ -130,11 +131,15 @@ def _of_jar(command: Command, folder: Path) -> Program:
     return Program(command, folder, entries, manifest["main-class"])
 
 
-def _main_of_source(path: Path, command: Command) -> str:
+def _of_source(command: Command, folder: Path, entries: list[Path], runtime: Runtime) -> Program:
+    path = folder / os.path.expanduser(command.source)
     if not path.is_file():
         raise command.refusal(f"{path} does not exist")
-    package = re.search(r"^\s*package\s+([\w.]+)\s*;", path.read_text("utf-8", "replace"), re.MULTILINE)
-    return f"{package[1]}.{path.stem}" if package else path.stem
+    try:
+        classes, main = compile_source(path, runtime, entries)
+    except RehearsalError as error:
+        raise command.refusal(str(error)) from error
+    return Program(command, folder, [classes, *entries], main)
 
 
 def _check_main(program: Program) -> None:
@@ -167,13 +172,10 @@ def program_of(command: Command, folder: Path, version: str, runtime: Runtime) -
         is_implied = bool(command.source) and command.class_path == "."
         for path in [] if is_implied else _paths_in(command.class_path, folder, command, version):
             _add_entry(path, command, entries)
-        source = folder / os.path.expanduser(command.source)
-        main = _main_of_source(source, command) if command.source else command.main
-        try:
-            own = [compiled(runtime, [source], entries)] if command.source else []
-        except RehearsalError as error:
-            raise command.refusal(str(error)) from error
-        program = Program(command, folder, [*own, *entries], main)
+        if command.source:
+            program = _of_source(command, folder, entries, runtime)
+        else:
+            program = Program(command, folder, entries, command.main)
     _check_main(program)
     return program
 
