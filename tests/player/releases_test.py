@@ -6,6 +6,7 @@ import os
 import shutil
 import sys
 import tempfile
+import time
 import zipfile
 from pathlib import Path
 from unittest import mock
@@ -97,13 +98,43 @@ def test_damaged_download():
             same(len(distribution.from_maven("4.4").jars), len(JARS))
 
 
+def contents_of(jars):
+    return {jar.name: jar.read_bytes() for jar in jars}
+
+
 def test_damaged_cache():
-    """A cached release with a cut or missing jar names the folder to delete"""
-    for damage in (lambda jar: jar.write_bytes(b"PK"), Path.unlink):
-        with mirror_and_cache() as (_, cache):
-            distribution.from_maven("4.4")
-            damage(cache / "kafka-4.4.0/kafka-clients-4.4.0.jar")
-            has(str(error_of(distribution.from_maven, "4.4")), "kafka-clients-", f"delete {cache}/kafka-4.4.0,")
+    """A cached release with a cut, changed or missing jar is fetched again, and a whole one is not"""
+    for damage in (
+        lambda jar: jar.write_bytes(b"PK"),
+        lambda jar: jar.write_bytes(jar.read_bytes().replace(b"content", b"changed")),
+        Path.unlink,
+        lambda jar: [each.unlink() for each in jar.parent.iterdir()],
+        lambda jar: jar.parent.with_name("kafka-4.4.0.files").write_text("{"),
+    ):
+        with mirror_and_cache() as (mirror, cache):
+            whole = contents_of(distribution.from_maven("4.4").jars)
+            os.utime(cache / "kafka-4.4.0/kafka-raft-4.4.0.jar", (1, 1))  # as in a copy of the cache
+            time.sleep(0.01)  # the times of files advance in ticks
+            same(distribution.is_cached("4.4"), True)
+            damage(cache / "kafka-4.4.0/kafka-raft-4.4.0.jar")
+            same(distribution.is_cached("4.4"), False)
+            same(contents_of(distribution.from_maven("4.4").jars), whole)
+            write_script(mirror / "mvn", "#!/bin/sh\nexit 1\n")
+            same(contents_of(distribution.from_maven("4.4").jars), whole)
+
+
+def test_cache_of_earlier_release():
+    """A release without a list of its files is fetched again only if it is damaged, and then gets a list"""
+    with mirror_and_cache() as (mirror, cache):
+        whole = contents_of(distribution.from_maven("4.4").jars)
+        (cache / "kafka-4.4.0.files").unlink()
+        (cache / "kafka-4.4.0/kafka-raft-4.4.0.jar").write_bytes(b"PK")
+        same(contents_of(distribution.from_maven("4.4").jars), whole)
+        (cache / "kafka-4.4.0.files").unlink()
+        write_script(mirror / "mvn", "#!/bin/sh\nexit 1\n")
+        same(contents_of(distribution.from_maven("4.4").jars), whole)
+        (cache / "kafka-4.4.0/kafka-raft-4.4.0.jar").unlink()
+        has(str(error_of(distribution.from_maven, "4.4")), "Maven cannot fetch Kafka 4.4.0")
 
 
 def jdk_that_fails(folder, words):

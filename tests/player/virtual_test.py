@@ -2,8 +2,11 @@
 """The choice of a JDK, the cache and the options of the virtual clock, without Java. Speaks TAP."""
 
 import os
+import shutil
 import sys
 import tempfile
+import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from unittest import mock
 
@@ -14,9 +17,10 @@ from parts_test import error_of  # noqa: E402
 
 import tap  # noqa: E402
 from fencepost.rehearse.errors import RehearsalError  # noqa: E402
-from fencepost.rehearse.machines.virtual.cache import cached, key_of  # noqa: E402
+from fencepost.rehearse.machines.virtual.cache import cached, cached_parts, key_of  # noqa: E402
 from fencepost.rehearse.machines.virtual.jdk import find_jdk  # noqa: E402
 from fencepost.rehearse.machines.virtual.kept_disks import keep_disks  # noqa: E402
+from fencepost.rehearse.machines.virtual.runtime import Runtime, archive_classes, program_for  # noqa: E402
 from fencepost.rehearse.releases.log_levels import levels_with, parse_log_level  # noqa: E402
 from tap import has, same  # noqa: E402
 
@@ -62,6 +66,70 @@ def test_cache():
         same(list(cached("0", "a test", fail).iterdir()), [])
         cached("new", "a test", lambda _: None)
         same([folder.name for folder in folders if not folder.exists()], ["1"])
+
+
+def fill_image(folder):
+    (folder / "image/lib").mkdir(parents=True)
+    (folder / "image/lib/modules").write_text("classes")
+    (folder / "image/conf").symlink_to("/absent/conf")
+
+
+def test_damaged_entry():
+    """An entry with a cut, changed or missing file is built again, and a copy of a whole one is not"""
+    for damage, builds in [
+        (lambda folder: os.truncate(folder / "image/lib/modules", 3), 1),
+        (lambda folder: (folder / "image/lib/modules").write_text("\0" * 7), 1),
+        (lambda folder: (folder / "image/conf").unlink(), 1),
+        (lambda folder: shutil.rmtree(folder / "image/lib"), 1),
+        (lambda folder: (shutil.rmtree(folder), folder.touch()), 1),
+        (lambda folder: folder.with_name("jdk.files").write_text(""), 1),
+        (lambda folder: os.utime(folder / "image/lib/modules", (1, 1)), 0),
+    ]:
+        with tempfile.TemporaryDirectory() as name, mock.patch.dict(os.environ, XDG_CACHE_HOME=name):
+            folder, fill = cached("jdk", "", fill_image), mock.Mock(side_effect=fill_image)
+            time.sleep(0.01)  # the times of files advance in ticks
+            damage(folder)
+            same((cached("jdk", "", fill), cached("jdk", "", fill), fill.call_count), (folder, folder, builds))
+            same(((folder / "image/lib/modules").read_text(), (folder / "image/conf").is_symlink()), ("classes", True))
+
+
+def test_damaged_part():
+    """Of several plays that find the same part damaged, one rebuilds it, and leaves the other parts alone"""
+    built = []
+
+    def fill(folders):
+        built.append([*folders])
+        time.sleep(0.05)
+        for folder in folders.values():
+            (folder / "overlay.jar").write_text("classes")
+
+    def play(_):
+        return [(folder / "overlay.jar").read_text() for folder in cached_parts(["a", "b"], "", fill)]
+
+    with tempfile.TemporaryDirectory() as name, mock.patch.dict(os.environ, XDG_CACHE_HOME=name):
+        (cached_parts(["a", "b"], "", fill)[1] / "overlay.jar").unlink()
+        with ThreadPoolExecutor(4) as pool:
+            same(list(pool.map(play, range(4))), [["classes"] * 2] * 4)
+    same(built, [["a", "b"], ["b"]])
+
+
+def test_damaged_archive():
+    """A cut archive of classes is gone before the next JVM starts, and later plays make a new one"""
+
+    def dump(*_):
+        (program.folder / "partial.jsa").write_text("archive")
+
+    with tempfile.TemporaryDirectory() as name, mock.patch.dict(os.environ, XDG_CACHE_HOME=name):
+        runtime, loaded = Runtime(mock.Mock(), Path(name)), Path(name, "launcher.zip")
+        loaded.write_text("".join(f"Class{number}\n" for number in range(1000)))
+        for _ in range(2):
+            program = program_for(runtime, "kafka", str(loaded))
+            same((program.folder / "classes.jsa").exists(), False)
+            with mock.patch("fencepost.rehearse.machines.virtual.runtime.run", dump):
+                archive_classes(program, loaded)
+                archive_classes(program, loaded)
+            same((program_for(runtime, "kafka", str(loaded)).folder / "classes.jsa").read_text(), "archive")
+            os.truncate(program.folder / "classes.jsa", 3)
 
 
 def test_log_levels():

@@ -6,6 +6,7 @@ import contextlib
 import fcntl
 import os
 import re
+import shutil
 import subprocess
 import sys
 import zipfile
@@ -17,7 +18,15 @@ from pathlib import Path
 
 from fencepost.rehearse.errors import RehearsalError, UnavailableError, WrongArgumentError
 from fencepost.rehearse.machines.tools import run
-from fencepost.rehearse.releases.cache import cache_folder, fill_at_once, unwritable
+from fencepost.rehearse.releases.cache import (
+    announce_repair,
+    cache_folder,
+    damage_of,
+    fill_at_once,
+    list_files,
+    listing_of,
+    unwritable,
+)
 
 # The release that a version without a patch number stands for. Other versions stand for their first release.
 _PATCHES = {
@@ -63,7 +72,7 @@ def _folder_of(version: str) -> Path:
 
 
 def is_cached(version: str) -> bool:
-    return _folder_of(version).is_dir()
+    return not _damage_in_cache(_folder_of(version), _damage_of_jars)
 
 
 def _jars_in(folders: Iterable[Path]) -> list[Path]:
@@ -132,23 +141,20 @@ def from_home(home: Path) -> Kafka:
     return Kafka(releases[0], jars)
 
 
-def _damage_of(folder: Path, reads_all: bool, has_servers: bool = True) -> str | None:
-    """Describes a jar that is unreadable or missing. Unless it `reads_all`, it checks only each jar's directory."""
+def _damage_of_jars(folder: Path, has_servers: bool = True) -> str:
+    """Reads all jars, and describes one that is unreadable or missing."""
     jars = sorted(folder.glob("*.jar"))
     for jar in jars:
         try:
-            if reads_all:
-                with zipfile.ZipFile(jar) as opened:
-                    is_whole = opened.testzip() is None
-            else:
-                is_whole = zipfile.is_zipfile(jar)
-        except (zipfile.BadZipFile, zlib.error, EOFError):
+            with zipfile.ZipFile(jar) as opened:
+                is_whole = opened.testzip() is None
+        except (zipfile.BadZipFile, zlib.error, EOFError, OSError):
             is_whole = False
         if not is_whole:
             return f"{jar.name} is damaged"
     needed = [*(_OF_SERVERS if has_servers else ["kafka-streams-"]), *_ALWAYS_NEEDED]
     missing = (name for name in needed if not any(jar.name.startswith(name) for jar in jars))
-    return next((f"{name}*.jar is missing" for name in missing), None)
+    return next((f"{name}*.jar is missing" for name in missing), "")
 
 
 def _fetch_kafka(release: str, folder: Path, has_servers: bool = True) -> None:
@@ -156,6 +162,8 @@ def _fetch_kafka(release: str, folder: Path, has_servers: bool = True) -> None:
     scala = "2.13" if numbers_of(release) >= (2, 4) else "2.12"
     artifact = f"kafka_{scala}" if has_servers else "kafka-streams"
     options = ["-B", "--strict-checksums", f"-Dkafka={release}", f"-Dpart={artifact}", f"-DoutputDirectory={folder}"]
+    if shutil.which("mvn") is None:
+        raise UnavailableError(f"this machine lacks mvn, which fetches Kafka {release}; install the package maven")
     try:
         output = run("mvn", "-f", pom, *options, "dependency:copy-dependencies")
     except RehearsalError as error:
@@ -165,33 +173,41 @@ def _fetch_kafka(release: str, folder: Path, has_servers: bool = True) -> None:
         ) from error
     # Maven only warns of a bad POM, and never checks a file again that its local repository already has.
     bad_pom = re.search(r"The POM for \S+ is (invalid|missing)", output)
-    if damage := bad_pom[0] if bad_pom else _damage_of(folder, reads_all=True, has_servers=has_servers):
+    if damage := bad_pom[0] if bad_pom else _damage_of_jars(folder, has_servers):
         raise UnavailableError(
             f"Maven has fetched a damaged copy of Kafka {release}; delete that artifact's folder from Maven's "
             f"local repository, which is usually ~/.m2/repository, and try again\n{damage}"
         )
 
 
-def _fetch_once(folder: Path, what: str, fetch: Callable[[Path], None]) -> None:
-    if folder.is_dir():
+def _damage_in_cache(folder: Path, inspect: Callable[[Path], str]) -> str:
+    """`inspect` describes the damage of a folder that has no list of its files, as earlier releases left it."""
+    return inspect(folder) if folder.is_dir() and not listing_of(folder).exists() else damage_of(folder)
+
+
+def _fetch_once(folder: Path, what: str, fetch: Callable[[Path], None], inspect: Callable[[Path], str]) -> None:
+    """Fetches the folder again if it is damaged."""
+    if not damage_of(folder):
         return
     try:
         folder.parent.mkdir(parents=True, exist_ok=True)
         with (folder.parent / "fetch.lock").open("w") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX)
-            if not folder.is_dir():  # another rehearsal may have fetched it in the meantime
+            if damage := _damage_in_cache(folder, inspect):  # another rehearsal may have fetched it in the meantime
+                announce_repair(folder, damage)
                 print(f"fetching {what} into {folder}", file=sys.stderr, flush=True)
                 fill_at_once(folder, folder.with_name(f"{folder.name}.partial"), fetch)
+            if not listing_of(folder).exists():
+                list_files(folder)
     except OSError as error:
-        raise unwritable(folder.parent, error) from error
+        if _damage_in_cache(folder, inspect):  # a cache that is complete may be read-only
+            raise unwritable(folder.parent, error) from error
 
 
 def from_maven(version: str) -> Kafka:
     """Fetches the release, unless the cache has it."""
     release, folder = release_of(version), _folder_of(version)
-    _fetch_once(folder, f"Kafka {release} through Maven", partial(_fetch_kafka, release))
-    if damage := _damage_of(folder, reads_all=False):
-        raise UnavailableError(f"{damage} in the cache; delete {folder}, and try again")
+    _fetch_once(folder, f"Kafka {release} through Maven", partial(_fetch_kafka, release), _damage_of_jars)
     return Kafka(release, sorted(folder.glob("*.jar")))
 
 
@@ -199,9 +215,8 @@ def client_libraries(version: str) -> list[Path]:
     """The jars of the Java clients and of Kafka Streams. Maven fetches them, unless the cache has them."""
     release = release_of(version)
     folder = cache_folder() / f"kafka-streams-{release}"
-    _fetch_once(folder, f"Kafka Streams {release} through Maven", partial(_fetch_kafka, release, has_servers=False))
-    if damage := _damage_of(folder, reads_all=False, has_servers=False):
-        raise UnavailableError(f"{damage} in the cache; delete {folder}, and try again")
+    fetch, inspect = partial(_fetch_kafka, release, has_servers=False), partial(_damage_of_jars, has_servers=False)
+    _fetch_once(folder, f"Kafka Streams {release} through Maven", fetch, inspect)
     return sorted(folder.glob("*.jar"))
 
 
@@ -215,8 +230,9 @@ def confluent_kafka_folder() -> Path:
         if done.returncode != 0:
             raise UnavailableError(f"pip cannot fetch confluent-kafka {version}: {done.stderr.strip()}")
 
+    def inspect(target: Path) -> str:
+        return "" if (target / "confluent_kafka").is_dir() else "confluent_kafka is missing"
+
     folder = cache_folder() / f"confluent-kafka-{version}-{sys.implementation.cache_tag}"
-    _fetch_once(folder, f"confluent-kafka {version} through pip", fetch)
-    if not (folder / "confluent_kafka").is_dir():
-        raise UnavailableError(f"confluent_kafka is missing in the cache; delete {folder}, and try again")
+    _fetch_once(folder, f"confluent-kafka {version} through pip", fetch, inspect)
     return folder

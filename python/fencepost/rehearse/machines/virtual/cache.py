@@ -1,4 +1,4 @@
-"""Folders that are built once and then shared, even by plays that run at the same time."""
+"""Folders that are built once and then shared, even by plays that run at the same time. A damaged one is rebuilt."""
 
 from __future__ import annotations
 
@@ -12,7 +12,15 @@ import time
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
-from fencepost.rehearse.releases.cache import cache_folder, fill_at_once, unwritable
+from fencepost.rehearse.releases.cache import (
+    announce_repair,
+    cache_folder,
+    damage_of,
+    fill_at_once,
+    list_files,
+    remove_entry,
+    unwritable,
+)
 
 # A JDK or an archive for class data sharing takes about 100 MB, and every change of --classpath makes a new one.
 _KEPT_FOLDERS = 16
@@ -51,6 +59,7 @@ def _remove_unused(parent: Path, kept: int) -> None:
     for last_use, folder in folders[:-kept]:
         if time.time() - last_use > _IN_USE and folder.name != _PARTS:
             shutil.rmtree(folder.rename(parent / "partial"))
+            remove_entry(folder)
 
 
 def _build(parent: Path, names: list[str], fill: Fill) -> None:
@@ -66,37 +75,49 @@ def _build(parent: Path, names: list[str], fill: Fill) -> None:
     _remove_unused(parent, _KEPT_PARTS if parent.name == _PARTS else _KEPT_FOLDERS)
     fill_at_once(ready, partial, fill_all)
     for name in names:
-        (ready / name).rename(parent / name)
+        remove_entry(parent / name)
+        list_files((ready / name).rename(parent / name))
     ready.rmdir()
 
 
 def _cached_in(parent: Path, names: Sequence[str], what: str, fill: Fill) -> list[Path]:
-    def missing() -> list[str]:
-        return [name for name in dict.fromkeys(names) if not (parent / name).is_dir()]
+    def unusable() -> dict[str, str]:
+        return {name: damage for name in dict.fromkeys(names) if (damage := damage_of(parent / name))}
 
     for name in names:
         with contextlib.suppress(OSError):  # a cache that is complete may be read-only
             os.utime(parent / name)
     try:
-        if missing():
+        if unusable():
             parent.mkdir(parents=True, exist_ok=True)
             with locked(parent):
-                if missing() and what:
+                damages = unusable()  # another play may have built them in the meantime
+                for name, damage in damages.items():
+                    announce_repair(parent / name, damage)
+                if damages and what:
                     print(f"preparing {what} for the virtual clock, once, in {parent}", file=sys.stderr, flush=True)
-                if missing():
-                    _build(parent, missing(), fill)
+                if damages:
+                    _build(parent, [*damages], fill)
     except OSError as error:
         raise unwritable(parent, error) from error
     return [parent / name for name in names]
 
 
 def cached(name: str, what: str, fill: Callable[[Path], None]) -> Path:
-    """Returns the folder of that name. If it is new, `fill` first gets an empty folder, which is then renamed.
+    """Returns the folder of that name. If it is new or damaged, `fill` gets an empty folder, which replaces it.
 
     `what` names the work for the user. It is empty if the work takes no time."""
     return _cached_in(cache_folder() / "virtual", [name], what, lambda folders: fill(folders[name]))[0]
 
 
+def replace_files(folder: Path, new_files: Mapping[str, Path]) -> None:
+    """Moves files into a folder of `cached` that was built empty. The folder is damaged if one of them changes."""
+    with locked(folder.parent):
+        for name, file in new_files.items():
+            file.rename(folder / name)
+        list_files(folder, new_files)
+
+
 def cached_parts(names: Sequence[str], what: str, fill: Fill) -> list[Path]:
-    """Does the same for many small folders. `fill` gets all that are new, by name."""
+    """Does the same for many small folders. `fill` gets all that are new or damaged, by name."""
     return _cached_in(cache_folder() / "virtual" / _PARTS, names, what, fill)

@@ -16,7 +16,7 @@ from pathlib import Path
 
 from fencepost.rehearse.errors import RehearsalError, UnavailableError
 from fencepost.rehearse.machines.tools import run
-from fencepost.rehearse.machines.virtual.cache import cached, cached_parts, key_of, locked
+from fencepost.rehearse.machines.virtual.cache import cached, cached_parts, key_of, locked, replace_files
 from fencepost.rehearse.machines.virtual.jdk import Jdk
 from fencepost.rehearse.releases.java import QUICK_START
 
@@ -43,6 +43,8 @@ _JVM = [
 ]
 # A renewal costs as much as a play. It pays for the classes of another mode, but not for those of another fault.
 _NEW_CLASSES_FOR_RENEWAL = 1000
+# The other keys depend on the JDK's key. Entries of an older format lack their lists of files, and may still be in use.
+_CACHE_FORMAT = "2"
 
 
 @dataclass(frozen=True)
@@ -112,7 +114,7 @@ def runtime_for(jdk: Jdk) -> Runtime:
                 f"the virtual clock cannot be built for the JDK in {jdk.home}; set JAVA_HOME to an OpenJDK 17\n{error}"
             ) from error
 
-    key = key_of([jdk.home / "lib/modules", _sources() / "runtime", _sources() / "launcher"])
+    key = key_of([jdk.home / "lib/modules", _sources() / "runtime", _sources() / "launcher"], _CACHE_FORMAT)
     return Runtime(jdk, cached(f"jdk-{jdk.version}-{key}", f"JDK {jdk.version}", fill))
 
 
@@ -182,5 +184,4 @@ def archive_classes(program: Program, loaded: Path) -> None:
         partial = program.folder / "partial.txt"
         partial.write_text("".join(f"{line}\n" for line in classes), encoding="utf-8")
         run(*program.java("partial.jsa"), "-Xshare:dump", f"-XX:SharedClassListFile={partial}")
-        (program.folder / "partial.jsa").rename(program.folder / "classes.jsa")
-        partial.rename(listing)
+        replace_files(program.folder, {"classes.jsa": program.folder / "partial.jsa", listing.name: partial})
