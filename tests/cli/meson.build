@@ -43,7 +43,7 @@ endforeach
 
 # The player of `rehearse`, without Java.
 player_areas = ['excuses', 'invariants', 'metadata', 'overlaps', 'parts', 'releases', 'saved_logs', 'search']
-foreach area : player_areas + ['programs', 'signatures', 'virtual']
+foreach area : player_areas + ['programs', 'signatures', 'start_errors', 'virtual']
   test(
     'player_' + area,
     python,

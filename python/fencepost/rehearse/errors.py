@@ -7,6 +7,14 @@ class RehearsalError(Exception):
     exit_code = 12
 
 
+class ToolError(RehearsalError):
+    """A program has exited with an error."""
+
+    def __init__(self, tool: str, output: str) -> None:
+        super().__init__(f"{tool} failed: {output.strip()}")
+        self.output = output
+
+
 class WrongArgumentError(RehearsalError):
     exit_code = 64
 

@@ -15,6 +15,7 @@ from fencepost.rehearse.cluster.servers import Servers
 from fencepost.rehearse.cluster.settings import BROKER_PORT, CONTROLLER_PORT, ZOOKEEPER_PORT
 from fencepost.rehearse.errors import RehearsalError
 from fencepost.rehearse.facts import LeaderChange
+from fencepost.rehearse.kafka_files.logged_errors import cause_of_exit, logged_error, quote
 from fencepost.rehearse.machines.contract import Machine
 from fencepost.rehearse.releases.distribution import Kafka
 from fencepost.rehearse.script import APPLICATION, ZOOKEEPER, Latency, Script, Topic
@@ -38,6 +39,10 @@ def _hosts_of_nodes(script: Script) -> dict[str, str]:
 def hosts_of(script: Script) -> list[str]:
     """The hosts that the machine must provide."""
     return [*dict.fromkeys(_hosts_of_nodes(script).values()), *([CHECK] if script.needs_application else [])]
+
+
+def _text_of(log: Path) -> str:
+    return log.read_text(errors="replace") if log.exists() else ""
 
 
 class Cluster:
@@ -137,9 +142,12 @@ class Cluster:
     def _create(self, topic: Topic) -> None:
         def is_created() -> bool:
             controller = self.state.controller
-            code = wire.create_topic(self.admin_port(controller), topic) if controller else wire.NOT_CONTROLLER
+            if controller is None:
+                return False
+            code, message = wire.answer_to_creation(self.admin_port(controller), topic)
             if code not in (0, wire.NOT_CONTROLLER):
-                raise RehearsalError(f"Kafka refused to create the topic {topic.name}, with {error_name(code)}")
+                reason = f"{error_name(code)}: {quote(' '.join(message.split()))}" if message else error_name(code)
+                raise RehearsalError(f"Kafka refused to create the topic {topic.name}, with {reason}")
             return code == 0
 
         self._await(f"the topic {topic.name} was not created", is_created)
@@ -159,15 +167,15 @@ class Cluster:
         while not is_done():
             self._clock.await_change(_LOOK_INTERVAL, is_urgent=False)
             self.observer.poll()
-            if self.observer.exits:
-                raise RehearsalError(self._explain_exit(self.observer.exits[0].name))
-            if self.clients.have_failed():
-                raise RehearsalError(f"the process of the clients failed; see their logs in {self._logs}")
+            if ended := [*(each.name for each in self.observer.exits), *self.clients.failed_hosts()]:
+                log = self._logs / f"{ended[0]}.log"
+                raise RehearsalError(f"{ended[0]} ended during the boot: {cause_of_exit(_text_of(log))}; see {log}")
             if self._clock.time() > deadline:
-                raise RehearsalError(f"{failure} within {_PATIENCE} s; see the logs in {self._logs}")
+                raise RehearsalError(f"{failure} within {_PATIENCE} s{self._first_logged_error()}")
 
-    def _explain_exit(self, name: str) -> str:
-        log = self._logs / f"{name}.log"
-        lines = log.read_text(errors="replace").splitlines()
-        causes = [line for line in lines if "Exception" in line or "Error" in line] or lines[-1:]
-        return "\n".join([f"{name} ended during the boot; see {log}", *causes[:1]])
+    def _first_logged_error(self) -> str:
+        for name in self.script.processes:
+            log = self._logs / f"{name}.log"
+            if error := logged_error(_text_of(log)):
+                return f", and {name} logged {error}; see {log}"
+        return f"; see the logs in {self._logs}"

@@ -46,7 +46,7 @@ class Servers:
         self._processes: dict[str, _Process] = {}
         self._killed: dict[str, Process] = {}
         self._has_run: set[str] = set()
-        self.storage = Storage(script, kafka, machine) if script.is_kraft else None
+        self.storage = Storage(script, kafka, machine, logs) if script.is_kraft else None
         for name in script.processes:
             Path(name).mkdir()
         self.disks = machine.mount(script.processes)

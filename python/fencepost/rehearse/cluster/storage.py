@@ -12,6 +12,8 @@ import uuid
 from pathlib import Path
 
 from fencepost.rehearse.cluster.settings import CONTROLLER_PORT, METADATA_VERSION, data_folder, server_settings
+from fencepost.rehearse.errors import RehearsalError, ToolError
+from fencepost.rehearse.kafka_files.logged_errors import cause_of_exit
 from fencepost.rehearse.machines.contract import Machine
 from fencepost.rehearse.releases.distribution import Kafka, numbers_of
 from fencepost.rehearse.releases.java import properties_text
@@ -26,13 +28,18 @@ def _text_of(directory_id: uuid.UUID) -> str:
 
 
 class Storage:
-    def __init__(self, script: Script, kafka: Kafka, machine: Machine) -> None:
+    def __init__(self, script: Script, kafka: Kafka, machine: Machine, logs: Path) -> None:
         self._script, self._kafka, self._addresses = script, kafka, machine.network.addresses
         self._random = machine.random
         self.directory_ids = {server.name: self._new_directory_id() for server in script.servers}
         examples = {self._template(each, first): each for each in script.servers for first in (True, False)}
         calls = [self._format_arguments(template, server) for template, server in examples.items()]
-        machine.run_tool(kafka, "kafka.tools.StorageTool", calls)
+        try:
+            machine.run_tool(kafka, "kafka.tools.StorageTool", calls)
+        except ToolError as error:
+            log = logs / "StorageTool.log"
+            log.write_text(error.output, encoding="utf-8")
+            raise RehearsalError(f"Kafka's StorageTool failed: {cause_of_exit(error.output)}; see {log}") from error
 
     def _new_directory_id(self) -> uuid.UUID:
         return uuid.UUID(int=self._random.getrandbits(128), version=4)

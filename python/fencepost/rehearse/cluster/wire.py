@@ -87,13 +87,18 @@ def _call(server: Connect, key: int, version: int, body: bytes, is_flexible: boo
 
 
 def create_topic(server: Connect, topic: Topic) -> int:
+    return answer_to_creation(server, topic)[0]
+
+
+def answer_to_creation(server: Connect, topic: Topic) -> tuple[int, str]:
+    """Creates the topic. Returns the error code, and the server's message, which may be empty."""
     assignments = _array(_int(n) + _array(map(_int, replicas)) for n, replicas in enumerate(topic.assignment))
     configs = _array(_text(key) + _text(value) for key, value in topic.config.items())
     row = _text(topic.name) + _int(-1) + _int(-1, 2) + assignments + configs
     response = _call(server, _CREATE_TOPICS, 3, _array([row]) + _int(_TIMEOUT_MS) + _int(False, 1))
     response.take(4)
     response.sized(2)
-    return response.integer(2)
+    return response.integer(2), response.sized(2).decode(errors="replace")
 
 
 def elect(server: Connect, topic: str, partition: int, is_unclean: bool) -> int:

@@ -8,14 +8,11 @@ from pathlib import Path
 
 from fencepost.rehearse.facts import Fact
 from fencepost.rehearse.invariants.looks import Clue, ErrorLogged, HeartbeatRefused, PositionReset
-from fencepost.rehearse.kafka_files.text_log import GrowingFile, time_of_line
+from fencepost.rehearse.kafka_files.logged_errors import entries_of, exception_in, quote
+from fencepost.rehearse.kafka_files.text_log import GrowingFile
 from fencepost.rehearse.script import Script
 from fencepost.rehearse.workloads.clients import hosts_of_clients
 
-_ENTRY = re.compile(r"\[[^]]*\] (\w+) (.*?)(?: \([\w.$]+\))?")
-_EXCEPTION = re.compile(r'(?:Exception in thread "[^"]*" |Caused by: )?((?:\w+\.)+[\w$]*(?:Exception|Error)\b.*)')
-# Kafka's Scala code logs a fatal error at the level ERROR, so only the words tell it apart.
-_FATAL = re.compile(r"\b[Ff]atal (?:fault|error|exception)\b")
 _REFUSAL = re.compile(r"sent a heartbeat request but received error (\w+)")
 _RESET = re.compile(r"clientId=([^,\]]+).*\] (?:Resetting offset|Truncation detected) for partition (\S+)")
 # Each clue has a marker, which is quick to find, and a pattern.
@@ -36,24 +33,6 @@ _CLUES = {
     "sequence reset": ("Resetting sequence", r"Resetting sequence number .* for partition (?P<partition>\S+)"),
     "sequence refused": ("Out of order sequence", r"Out of order sequence .* in partition (?P<partition>[^:]+):"),
 }
-_QUOTE_LENGTH = 240
-
-
-def _quote(text: str) -> str:
-    return text if len(text) <= _QUOTE_LENGTH else text[:_QUOTE_LENGTH].rsplit(" ", 1)[0] + " ..."
-
-
-def _entries(lines: list[str]) -> Iterator[list[str]]:
-    """The first line of an entry has its time. A stack trace follows."""
-    starts = [number for number, line in enumerate(lines) if line.startswith("[") and time_of_line(line) is not None]
-    for start, end in zip(starts, [*starts[1:], len(lines)]):
-        yield lines[start:end]
-
-
-def _exception_in(lines: list[str]) -> str:
-    found = [_quote(match[1]) for match in map(_EXCEPTION.fullmatch, lines) if match]
-    is_repeated = len(found) < 2 or found[-1].partition(":")[0] in found[0]
-    return "".join(found[:1]) if is_repeated else f"{found[0]}, caused by {found[-1]}"
 
 
 def _clues(node: str, text: str) -> Iterator[Fact]:
@@ -67,13 +46,10 @@ def logged_facts(node: str, lines: list[str]) -> Iterator[Fact]:
     yield from _clues(node, text)
     if not any(marker in text for marker in (" ERROR ", " FATAL ", "heartbeat request")):
         return
-    for first, *rest in _entries(lines):
-        entry = _ENTRY.fullmatch(first)
-        level, message = entry.groups() if entry else ("", "")
-        if level in ("ERROR", "FATAL"):
-            is_fatal = level == "FATAL" or _FATAL.search(message) is not None
-            yield ErrorLogged(node, time_of_line(first) or 0, _quote(message.strip()), _exception_in(rest), is_fatal)
-        if refusal := _REFUSAL.search(message):
+    for entry in entries_of(lines):
+        if entry.is_error:
+            yield ErrorLogged(node, entry.time, quote(entry.message.strip()), exception_in(entry.rest), entry.is_fatal)
+        if refusal := _REFUSAL.search(entry.message):
             yield HeartbeatRefused(node, refusal[1])
 
 

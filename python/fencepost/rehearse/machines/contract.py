@@ -104,7 +104,7 @@ class Machine(ABC):
 
     @abstractmethod
     def run_tool(self, kafka: Kafka, main: str, calls: Sequence[Sequence[str]]) -> None:
-        """Runs a tool of Kafka once for each list of arguments. A failure is a RehearsalError with the output."""
+        """Runs a tool of Kafka once for each list of arguments. A failure is a ToolError."""
 
     @abstractmethod
     def connect(self, server: Address, timeout: float) -> Connection:

@@ -10,7 +10,7 @@ import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from fencepost.rehearse.errors import RehearsalError, UnavailableError
+from fencepost.rehearse.errors import RehearsalError, ToolError, UnavailableError
 
 OLDEST_JAVA = 17  # Kafka 4 needs it
 
@@ -56,7 +56,7 @@ def run(*command: str | Path, stdin: str = "") -> str:
         check=False,
     )
     if done.returncode != 0:
-        raise RehearsalError(f"{Path(command[0]).name} failed: {done.stdout.strip()}")
+        raise ToolError(Path(command[0]).name, done.stdout)
     return done.stdout
 
 

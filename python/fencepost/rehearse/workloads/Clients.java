@@ -53,10 +53,7 @@ public final class Clients {
 
     void reportFatal(RuntimeException e) {
       e.printStackTrace();
-      Throwable cause = e;
-      while (cause.getCause() != null) {
-        cause = cause.getCause();
-      }
+      Throwable cause = rootCauseOf(e);
       report("fatal " + cause.getClass().getSimpleName() + " " + String.valueOf(cause.getMessage()).replaceAll("\\s+", " "));
     }
   }
@@ -123,8 +120,12 @@ public final class Clients {
       }
     } catch (InterruptedException | RuntimeException e) {
       e.printStackTrace();
-      client.report("died " + e.toString().replace('\n', ' '));
+      client.report("died " + rootCauseOf(e).toString().replace('\n', ' '));
     }
+  }
+
+  private static Throwable rootCauseOf(Throwable e) {
+    return e.getCause() == null ? e : rootCauseOf(e.getCause());
   }
 
   private static void sleepUntil(long time) throws InterruptedException {

@@ -106,7 +106,10 @@ class Clients:
         return all(output.exists() for output in self._outputs)
 
     def have_failed(self) -> bool:
-        return any(process.poll() not in (None, 0) for process in self._processes.values())
+        return bool(self.failed_hosts())
+
+    def failed_hosts(self) -> list[str]:
+        return [host for host, process in self._processes.items() if process.poll() not in (None, 0)]
 
     def begin(self, zero: float) -> None:
         """`zero` is the wall-clock time of the scenario's 0, in seconds."""

@@ -8,7 +8,7 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from fencepost.rehearse.errors import RehearsalError
+from fencepost.rehearse.errors import RehearsalError, ToolError
 from fencepost.rehearse.machines.contract import Address, Machine
 from fencepost.rehearse.machines.real.delay_line import Delays
 from fencepost.rehearse.machines.real.network import Direction, addresses_of
@@ -212,7 +212,7 @@ class VirtualMachine(Machine):
             log.unlink(missing_ok=True)
             exit_code = self.start_java(_TOOLS_HOST, kafka, main, arguments, log).wait()
             if exit_code != 0:
-                raise RehearsalError(f"{main} failed: {log.read_text(errors='replace').strip()}")
+                raise ToolError(main, log.read_text(errors="replace"))
 
     def connect(self, server: Address, timeout: float) -> VirtualConnection:
         return VirtualConnection(self._driver, self.clock, server, timeout)
