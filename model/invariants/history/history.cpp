@@ -229,7 +229,10 @@ struct Fold {
     history.has_partitions = true;
     note_state(history, view, teller, f);
   }
-  void operator()(const BecameLeader& f) { note_leader(history, view, teller, f, lost); }
+  void operator()(const BecameLeader& f) {
+    note_leader(history, view, teller, f, lost);
+    replica(f.partition).isr_members = static_cast<std::int32_t>(f.isr.size());
+  }
   void operator()(const BecameFollower& f) {
     // A queued request can recreate a replica that is no longer assigned.
     if (!past(f.partition).hosts.contains(teller)) past(f.partition).hosts.push_back(teller);
@@ -273,7 +276,10 @@ struct Fold {
   void operator()(const IsrExpandProposed& f) {
     note_isr_proposed(past(f.partition), view, f.partition, teller, f.isr, f.to);
   }
-  void operator()(const IsrCommitted& f) { note_isr_learned(history, teller, f); }
+  void operator()(const IsrCommitted& f) {
+    note_isr_learned(history, teller, f);
+    replica(f.partition).isr_members = static_cast<std::int32_t>(f.isr.size());
+  }
   void operator()(const IsrChangeRefused& f) { note_isr_refused(history, view, teller, f); }
   void operator()(const TopicConfigChanged& f) {
     for_partitions_of(f.topic, [&](PartitionHistory& past) {

@@ -65,6 +65,7 @@ struct ReplicaHistory {
   ControllerEpoch noticed_under = 0;     // of the controller that saw its broker go after that loss; 0: none did
   Offset reported_end = 0;               // where its log ended before it was lost or deleted; 0: it has fetched since
   std::int32_t min_insync_replicas = 1;  // as its broker knows the topic
+  std::int32_t isr_members = 0;          // of the ISR that it last reported as leader
   // At its machine's last loss: where its log ended, and the number of the broker's last connection.
   Offset end_at_loss = 0;
   std::uint32_t connection_at_loss = 0;

@@ -211,10 +211,12 @@ std::int32_t wanted_in_sync(const View& view, PartitionId p, NodeId id) {
 bool high_watermark_has_min_isr(const View& view, const Told& told, Breach& breach) {
   const auto& moved = std::get<HighWatermarkMoved>(told.fact);
   if (!moved.as_leader) return true;
-  const Partition* leader = leader_at(view, moved.partition, told.teller);
-  if (leader == nullptr) return true;
+  if (leader_at(view, moved.partition, told.teller) == nullptr) return true;
   const std::int32_t wanted = wanted_in_sync(view, moved.partition, told.teller);
-  const auto members = static_cast<std::int32_t>(leader->isr.size());
+  // The leader's own ISR may already be a later one, because a combined node can serve a fetch and then apply its
+  // metadata in one step.
+  const std::int32_t members =
+      history_of(view, moved.partition).replicas[static_cast<std::size_t>(told.teller)].isr_members;
   if (members >= wanted) return true;
   return broken_at(told.teller, moved.partition, breach, [&, members, wanted] {
     return name_of(view, told.teller) + " makes offsets below " + offset_text(moved.to) + " visible with " +
