@@ -1,5 +1,6 @@
 # What people and CI call, from outside.
 called = ['audit', 'ci_docs', 'ci_jobs', 'commands', 'completion', 'editors', 'inputs', 'json_docs', 'junit', 'lab', 'mistakes']
+called += ['released_kafka']
 called += ['new_cluster', 'real_size', 'released', 'released_outputs', 'run_output', 'saved_files', 'searching', 'seeing', 'step']
 called += ['audit_assumptions', 'audit_findings', 'cluster_kinds', 'collect', 'harms', 'playground', 'tap', 'wrapper']
 called += ['exhaustive', 'outcome', 'random_clusters', 'rehearse', 'rehearse_client', 'rehearse_script', 'scenario_format']
@@ -42,7 +43,7 @@ endforeach
 
 # The player of `rehearse`, without Java.
 player_areas = ['excuses', 'invariants', 'metadata', 'overlaps', 'parts', 'releases', 'saved_logs', 'search']
-foreach area : player_areas + ['programs', 'signatures', 'virtual']
+foreach area : player_areas + ['programs', 'signatures', 'start_errors', 'virtual']
   test(
     'player_' + area,
     python,
