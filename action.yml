@@ -87,7 +87,7 @@ runs:
             *) set -- "$@" --format markdown ;;
           esac
           code=0
-          fencepost audit "$@" --tolerate "$TOLERATE" >"$RUNNER_TEMP/audit.txt" || code=$?
+          fencepost audit "$@" ${TOLERATE:+--tolerate "$TOLERATE"} >"$RUNNER_TEMP/audit.txt" || code=$?
           cat "$RUNNER_TEMP/audit.txt"
           sed "s/^/$indent/" "$RUNNER_TEMP/audit.txt" >>"$GITHUB_STEP_SUMMARY"
           return $code

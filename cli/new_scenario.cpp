@@ -45,4 +45,10 @@ std::string put_schema_beside(std::string_view command, const std::string& path,
   return "";
 }
 
+bool is_schema_file(const std::string& path) {
+  if (fs::path(path).filename() != scenarios::kSchemaFile) return false;
+  const auto text = scenarios::read_file(path, scenarios::kTextBytesMax).value;
+  return text && scenarios::age_of_schema(*text) != scenarios::SchemaAge::foreign;
+}
+
 }  // namespace cli

@@ -14,4 +14,7 @@ std::string with_schema_from(const std::string& path, const std::string& scenari
 // A line for the user, or empty. What cannot be written is told on standard error: the scenario is as good without.
 std::string put_schema_beside(std::string_view command, const std::string& path, const std::string& scenario);
 
+// Whether the file has the name and the contents of such a schema, of any release.
+bool is_schema_file(const std::string& path);
+
 }  // namespace cli

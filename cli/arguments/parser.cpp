@@ -9,11 +9,14 @@
 #include "cli/arguments/short_help.h"
 #include "cli/arguments/unknown_argument.h"
 #include "cli/known_words.h"
+#include "cli/new_scenario.h"
 #include "cli/output.h"
 #include "cli/paths.h"
 #include "cli/version.h"
+#include "model/base/small_vec.h"
 #include "model/base/value.h"
 #include "reports/text/wrap.h"
+#include "scenarios/json/text_parts.h"
 #include "sim/run/exit_codes.h"
 
 namespace cli {
@@ -103,6 +106,35 @@ void resolve_names(const Option& option) {
   for (std::string& name : *std::get<std::vector<std::string>*>(option.into)) name = resolve(name);
 }
 
+// `new` writes the schema beside a scenario, so FOLDER/*.json names it too. Alone, it stays and is refused.
+void drop_schema_file(const Option& option) {
+  auto* const* list = std::get_if<std::vector<std::string>*>(&option.into);
+  if (list == nullptr || !takes_many(option)) return;
+  if (!std::ranges::all_of(**list, is_schema_file)) std::erase_if(**list, is_schema_file);
+}
+
+// An empty value usually comes from an unset variable. The commands would take it for an option that was not given, and
+// after "--name=" CLI11 would take the next word as the value.
+Wrong find_empty_value(const std::vector<std::string>& words, const Options& options) {
+  const auto is_blank = [](std::string_view text) { return scenarios::trimmed(text, " \t\r\n").empty(); };
+  const auto find_option = [&](const std::string& name) {
+    return std::ranges::find_if(options.all, [&](const Option& option) {
+      return name.starts_with('-') && model::is_among(CLI::detail::split(option.names, ','), name);
+    });
+  };
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    const std::size_t equals = words[i].find('=');
+    const bool is_joined = words[i].starts_with("--") && equals != std::string::npos;
+    if (!is_blank(std::string_view(words[i]).substr(is_joined ? equals + 1 : 0))) continue;
+    const std::string name = is_joined ? words[i].substr(0, equals) : i > 0 ? words[i - 1] : "";
+    const auto option = find_option(name);
+    if (option != options.all.end() && (is_joined || !std::holds_alternative<bool*>(option->into)))
+      return name + " has an empty value; give it one, or leave the option out";
+    if (!is_joined) return "an argument is empty; check the variables in the command";
+  }
+  return std::nullopt;
+}
+
 WordsLeft words_left(const CLI::App& app, const std::string& command) {
   WordsLeft left{command, app.remaining(), {}};
   for (const CLI::Option* option : app.get_options()) {
@@ -159,8 +191,12 @@ std::optional<int> parse(const CommandHelp& help, const Call& call, const Option
     own.words.erase(dashes, own.words.end());
     if (options.command->empty()) return refuse_usage(help.name, "a command must follow --");
   }
+  if (const Wrong wrong = find_empty_value(own.words, options)) return refuse_usage(help.name, *wrong);
   if (const std::optional<int> exit = parse_words(app, own, help.name)) return exit;
-  for (const Option& option : options.all) resolve_names(option);
+  for (const Option& option : options.all) {
+    drop_schema_file(option);
+    resolve_names(option);
+  }
   return std::nullopt;
 }
 

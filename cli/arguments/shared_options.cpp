@@ -120,8 +120,6 @@ bool has_scenario_options(const RunArguments& run) {
 }
 
 Wrong choose_scenario(RunArguments& run) {
-  // An empty argument, such as an unset variable, is a missing file and not the default cluster.
-  if (!run.describes_scenario()) std::ranges::replace(run.files, std::string(), "''");
   if (run.has_cluster_files() && !run.files.empty()) return "give either a scenario or --from and --topics";
   if (!run.broker_racks.empty() && (!run.has_cluster_files() || names_scenario_file(run)))
     return "--broker-racks goes with --from; a scenario takes --racks";

@@ -63,7 +63,7 @@ Wrong note_upgrades(RehearseArguments& kafka) {
 
 Wrong read_classpath(RehearseArguments& rehearse) {
   const std::string& text = rehearse.classpath_text;
-  for (std::size_t from = 0; from < text.size();) {
+  for (std::size_t from = 0; !text.empty() && from <= text.size();) {
     const std::string entry = text.substr(from, text.find(':', from) - from);
     from += entry.size() + 1;
     std::error_code error;

@@ -116,6 +116,7 @@ def test_quoted_audit():
     for accept, wanted in [("", 10), ("t*", 0), ("'t*'", 0), ("'t*", 64)]:
         code, out, _ = GitHub(place.name, "file://" + RELEASE.root).uses({**inputs, "accept": accept})
         same((accept, code, "## Kafka audit" in out), (accept, wanted, wanted != 64))
+    same(GitHub(place.name, "file://" + RELEASE.root).uses({**inputs, "tolerate": ""})[0], 0)
 
 
 def test_github():
