@@ -39,6 +39,7 @@ std::string advice_on_option(const std::string& name, const std::string& value,
       {"--property", "--set"},
       {"--min-isr", "--set min.insync.replicas="},
       {"--idempotence", "--set enable.idempotence="},
+      {"--no-color", "--color never"},
       {"--kraft", "--mode kraft"},
       {"--zookeeper", "--mode zookeeper"},
   });

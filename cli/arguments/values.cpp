@@ -80,8 +80,9 @@ Wrong choose(std::string_view option, const std::string& text, const std::vector
 Wrong read_version(std::string_view option, const std::string& version) {
   if (version.empty() || scenarios::is_known_version(version)) return std::nullopt;
   const std::vector<std::string> known = scenarios::known_versions();
+  const std::string meant = scenarios::meant_version(version);
   return std::string(option) + " takes a release of Kafka from " + known.front() + " to " + known.back() + ", not \"" +
-         version + "\"" + suggestion(version, known);
+         version + "\"" + (meant.empty() ? "" : "; did you mean \"" + meant + "\"?");
 }
 
 Wrong read_without(std::string_view option, const std::vector<std::string>& without) {

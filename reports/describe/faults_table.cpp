@@ -39,7 +39,7 @@ Table faults_table() {
               "a state becomes true. \"when\" also sees the boot, before 0 s, unless \"since\" names a later time. A "
               "fault without any effect makes the run vacuous. In a window such as \"10s..25s\", the seed draws the "
               "time. --fault takes the same words without the punctuation, and needs no time: 'crash b1 at 10s for "
-              "20s', 'cut b1 from b2,b3', 'delay b1 by 100ms'. For \"when\" and alter_config, give --fault the JSON.",
+              "20s', 'cut b1 from b2,b3', 'delay b1 by 100ms'. For \"when\", give --fault the JSON.",
               {}};
   for (const sim::FaultTraits& row : sim::all_faults()) {
     const std::string undone = row.undoing.empty() ? "Takes no \"for\"." : fmt::format("\"for\" {}.", row.undoing);

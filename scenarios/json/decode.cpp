@@ -107,16 +107,17 @@ std::optional<model::Duration> read_rate(const Value& value, Problems& problems)
   std::optional<Decimal> number;
   if (is_scalar) number = take_decimal(rest);
   const bool is_rate = number && (value.is_string() ? rest == "/s" : rest.empty());
-  // In thousandths of a record per second.
-  const std::optional<std::int64_t> rate = is_rate ? scaled(*number, 1'000) : std::nullopt;
-  if (!rate || *rate == 0 || *rate > kPerSecondMax * 1'000) {
+  // In millionths of a record per second. Further decimals change the interval too little to matter.
+  for (; number && number->decimals > 6; --number->decimals) number->value /= 10;
+  const std::optional<std::int64_t> rate = is_rate ? scaled(*number, 1'000'000) : std::nullopt;
+  if (!rate || *rate < 1'000 || *rate > kPerSecondMax * 1'000'000) {
     const std::string advice = value.is_string() ? advice_on_number(value.text, false) : "";
     problems.error("bad-rate", value,
                    "\"rate\" is a number of records per second from 0.001 to 100000, not " + describe(value),
                    advice.empty() ? "write \"20/s\"" : advice);
     return std::nullopt;
   }
-  return model::Duration{1'000'000'000 / *rate};
+  return model::Duration{1'000'000'000'000 / *rate};
 }
 
 }  // namespace scenarios

@@ -32,6 +32,19 @@ std::vector<std::string_view> with_part(std::string_view word, std::span<const s
   return found;
 }
 
+// "--no-combined" is near to "--combined", and "unpause" to "pause", but each means the opposite.
+bool is_opposite(std::string_view word, std::string_view candidate) {
+  const auto has_part = [](std::string_view text, std::string_view part) {
+    for (std::size_t begin = 0, end = 0; end != std::string_view::npos; begin = end + 1) {
+      end = text.find_first_of("-_ ", begin);
+      if (text.substr(begin, end - begin) == part && text != part) return true;
+    }
+    return false;
+  };
+  const auto drops = [&](std::string_view part) { return has_part(word, part) && !has_part(candidate, part); };
+  return drops("no") || drops("not") || (word.starts_with("un") && word.substr(2) == candidate);
+}
+
 bool is_same_but_for_case(std::string_view a, std::string_view b) {
   return std::equal(a.begin(), a.end(), b.begin(), b.end(),
                     [](char x, char y) { return model::lower_case(x) == model::lower_case(y); });
@@ -69,7 +82,7 @@ std::string_view nearest(std::string_view word, std::span<const std::string_view
     const std::size_t longer = std::max(word.size(), candidate.size());
     if (longer - std::min(word.size(), candidate.size()) > limit) continue;
     const std::size_t distance = edit_distance(word, candidate);
-    if (distance > limit) continue;
+    if (distance > limit || is_opposite(word, candidate)) continue;
     if (distance == limit && !best.empty() && first_difference(word, candidate) >= first_difference(word, best)) {
       continue;
     }

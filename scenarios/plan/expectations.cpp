@@ -263,8 +263,9 @@ void read_expectations(const Value& list, const Names& names, sim::Plan& plan, P
   }
   std::vector<Expectation> expectations;
   for (const Value& item : list.items) {
-    read_entry(EntryKind::expectation, item, plan, problems, [&](const Value& object, Problems& own) {
-      read_expectation(object, {names, plan, own}, expectations);
+    read_entry(EntryKind::expectation, item, plan, problems, [&](const Value& object, EntryUse use, Problems& own) {
+      std::vector<Expectation> unused;
+      read_expectation(object, {names, plan, own}, use == EntryUse::kept ? expectations : unused);
     });
   }
   plan.expectations = std::move(expectations);

@@ -71,7 +71,7 @@ std::optional<sim::FaultWindow> read_fault_time(const Value& at, DurationRange r
   const auto last = read_duration(to, "the end of the window", range, problems);
   if (!last) return std::nullopt;
   if (*last < *first) {
-    problems.error("out-of-range", at, "the window ends before it starts", R"(write "10s..25s")");
+    problems.error("out-of-range", at, "the window ends before it starts", "write the earlier time first");
     return std::nullopt;
   }
   return sim::FaultWindow{{first->us}, {last->us}};

@@ -11,6 +11,7 @@
 #include "scenarios/plan/fault_actions.h"
 #include "scenarios/plan/fault_windows.h"
 #include "scenarios/plan/pins.h"
+#include "scenarios/plan/plan_reader.h"
 #include "scenarios/plan/rolling_restart.h"
 #include "scenarios/plan/spoken_entries.h"
 #include "scenarios/plan/state_words.h"
@@ -196,6 +197,11 @@ Value without_shorthands(Value fault) {
   return fault;
 }
 
+void read_any_fault(const Value& object, const FaultContext& context, std::vector<Fault>& faults) {
+  if (object.find(kRollingRestart) != nullptr) return read_rolling_restart(object, context, faults);
+  read_fault(without_shorthands(object), context, faults);
+}
+
 }  // namespace
 
 std::string_view advice_on_fault(std::string_view key) {
@@ -245,10 +251,12 @@ void read_faults(const Value& list, const Names& names, sim::Plan& plan, Problem
   }
   std::vector<Fault> faults;
   for (const Value& item : list.items) {
-    read_entry(EntryKind::fault, item, plan, problems, [&](const Value& object, Problems& own) {
-      const FaultContext context{names, plan, own};
-      if (object.find(kRollingRestart) != nullptr) return read_rolling_restart(object, context, faults);
-      read_fault(without_shorthands(object), context, faults);
+    read_entry(EntryKind::fault, item, plan, problems, [&](const Value& object, EntryUse use, Problems& own) {
+      if (use == EntryUse::kept) return read_any_fault(object, {names, plan, own}, faults);
+      sim::Plan endless = plan;  // a fault in words moves the end
+      endless.until = {kUntilMax.us};
+      std::vector<Fault> unused;
+      read_any_fault(object, {names, endless, own}, unused);
     });
     if (faults.size() > kFaultsMax)
       return problems.error(

@@ -42,13 +42,11 @@ std::optional<Number> number_of(const std::string& text) {
 }
 
 std::string advice_on_version(const std::string& text, std::optional<bool> is_kraft) {
-  std::vector<std::string_view> known;
-  for (const Profile& profile : model::profiles()) known.push_back(profile.version);
-  const std::string meant = did_you_mean(text, known);
+  const std::string meant = meant_version(text);
   const std::string list = "Kafka " + range_of(is_kraft) +
                            ", with or without the patch number, and Confluent Platform " +
                            (is_kraft.value_or(false) ? "from 7.3 on" : "from 5.0 on");
-  return meant.empty() ? list : meant + " known: " + list;
+  return meant.empty() ? list : "did you mean \"" + meant + "\"? known: " + list;
 }
 
 // `is_kraft`: for advice; nullopt: of a client.
@@ -138,6 +136,14 @@ bool is_known_version(const std::string& text) { return number_of(text).has_valu
 std::string kafka_version_of(const std::string& text) {
   const std::optional<Number> number = number_of(text);
   return number ? number->name : text;
+}
+
+std::string meant_version(std::string_view text) {
+  text.remove_prefix(std::min(text.find_first_of("0123456789"), text.size()));
+  std::string number(text.substr(0, text.find_last_of("0123456789") + 1));
+  std::ranges::replace_if(
+      number, [](char c) { return c == ',' || c == '_' || c == '-' || c == ' '; }, '.');
+  return is_known_version(number) ? number : "";
 }
 
 std::vector<std::string> known_versions() {

@@ -29,7 +29,9 @@ std::optional<model::Profile> read_client_release(const Value& version, const st
 // "3.9", "3.7.1", "7.6" of Confluent Platform
 bool is_known_version(const std::string& text);
 std::string kafka_version_of(const std::string& text);  // "3.6.2" for "7.6"; what is no such number stays as it is
-std::vector<std::string> known_versions();              // without patch numbers, oldest first
+// Returns the release that a text such as "v3.9" or "3,9" spells wrongly, or "". Other numbers mean another release.
+std::string meant_version(std::string_view text);
+std::vector<std::string> known_versions();  // without patch numbers, oldest first
 
 // "2.6", "2.6-IV0", "0.10.2-IV0": as in inter.broker.protocol.version. nullopt: no release is called that.
 std::optional<model::Release> feature_level_of(std::string_view text);

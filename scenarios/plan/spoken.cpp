@@ -38,7 +38,8 @@ Result<T> read_members(const Result<std::string>& members, std::string_view word
   const StateWord* state = state_word_of(spelled_out(words.substr(0, words.find_first_of("( <>="))));
   for (Problem& problem : result.errors)
     spoken::put_in_words(problem, words,
-                         state != nullptr ? spoken::example_of(*state) : spoken::example_of_expectation(words));
+                         state != nullptr ? spoken::hint_with_example(words, spoken::example_of(*state), "")
+                                          : spoken::hint_on_expectation(words));
   return result;
 }
 
@@ -110,10 +111,16 @@ Result<std::string> spoken_fault(std::string_view words, sim::Time at, const sim
   const bool is_json = words.starts_with('{');
   Result<std::string> members = is_json ? Result<std::string>{std::string(spoken::bare(words.substr(1))), {}, {}}
                                         : spoken::members_of_fault(words);
-  if (!members.value) return members;
-  const std::string fault = "{\"at\": " + json_string(spelled_time(at)) + ", " + *members.value + (is_json ? "" : "}");
   const Names names(plan);
   sim::Plan forked = plan;
+  if (!members.value) {
+    // The reader of faults finds the same mistake, and tries the words that its hint offers.
+    return read_json<std::string>("[" + json_string(words) + "]", [&](const Value& list, Problems& problems) {
+      read_faults(list, names, forked, problems);
+      return std::optional<std::string>();
+    });
+  }
+  const std::string fault = "{\"at\": " + json_string(spelled_time(at)) + ", " + *members.value + (is_json ? "" : "}");
   return read_json<std::string>("[" + fault + "]", [&](Value list, Problems& problems) -> std::optional<std::string> {
     if (list.items.size() != 1) {
       problems.error("bad-value", list, "one fault at a time");

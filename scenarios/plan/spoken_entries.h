@@ -21,9 +21,12 @@ inline bool is_from_words(const Value& entry) { return entry.is_object() && !ent
 // with a mistake stay, and read_entry() reports them.
 void expand_words(Value& scenario);
 
+// Reads an object. A trial must leave no trace except for its problems.
+enum class EntryUse : std::uint8_t { kept, trial };
+using EntryReader = std::function<void(const Value&, EntryUse, Problems&)>;
+
 // Calls `read` with the entry's object. If the entry was written as words, only its first error is kept, and that error
-// gets advice in words.
-void read_entry(EntryKind kind, const Value& entry, const sim::Plan& plan, Problems& problems,
-                const std::function<void(const Value&, Problems&)>& read);
+// gets advice in words. The advice offers only words that pass a trial.
+void read_entry(EntryKind kind, const Value& entry, const sim::Plan& plan, Problems& problems, const EntryReader& read);
 
 }  // namespace scenarios

@@ -68,11 +68,6 @@ std::string_view first_word(std::string_view words) { return words.substr(0, wor
 
 bool is_fact(std::string_view name) { return std::ranges::count(model::fact_rows(), name, &model::FactRow::name) > 0; }
 
-std::string limit_of(const sim::HarmMeasure& harm) {
-  const bool is_latency = harm.label.find("latency") != std::string_view::npos;
-  return std::string(harm.name()) + (!harm.is_time() ? " == 0" : is_latency ? " <= 100ms" : " <= 15s");
-}
-
 // Returns the harm whose name begins these words, or else the harms that people describe with them.
 std::vector<sim::HarmMeasure> harms_meant_by(std::string_view words) {
   constexpr auto kStems = std::to_array<std::pair<std::string_view, std::string_view>>({
@@ -101,6 +96,53 @@ std::vector<sim::HarmMeasure> harms_meant_by(std::string_view words) {
   return harms;
 }
 
+// "writes_stopped at most 5s" means "writes_stopped <= 5s".
+std::optional<Comparison> comparison_or_phrase_in(std::string_view words) {
+  constexpr auto kPhrases = std::to_array<std::pair<std::string_view, std::string_view>>({{" at most ", "<="},
+                                                                                          {" at least ", ">="},
+                                                                                          {" less than ", "<"},
+                                                                                          {" more than ", ">"},
+                                                                                          {" under ", "<"},
+                                                                                          {" below ", "<"},
+                                                                                          {" above ", ">"},
+                                                                                          {" over ", ">"}});
+  for (const auto& [phrase, sign] : kPhrases) {
+    if (const std::size_t at = words.find(phrase); at != std::string_view::npos && !comparison_in(words))
+      return Comparison{bare(words.substr(0, at)), sign, bare(words.substr(at + phrase.size()))};
+  }
+  return comparison_in(words);
+}
+
+bool take_negation(std::string_view& words) {
+  return take_prefix(words, "no ") || take_prefix(words, "not ") || take_prefix(words, "without ") ||
+         take_prefix(words, "zero ");
+}
+
+// Offers a whole limit only if the words have a bound, or forbid the harm. A guessed bound would change the test.
+std::string hint_with_harms(std::string_view words, bool is_never, const std::vector<sim::HarmMeasure>& harms) {
+  const std::optional<Comparison> asked = comparison_or_phrase_in(words);
+  std::string_view subject = asked ? asked->state : words;
+  const bool is_negated = take_negation(subject);
+  const auto is_qualifier = [](std::string_view word) {
+    return word.find_first_of("0123456789(") != std::string_view::npos ||
+           model::is_among(split("no not never without always except unless", " "), word);
+  };
+  std::string bound;
+  if (asked && !is_negated && !is_never && asked->sign != "is")
+    bound = std::string(asked->sign) + " " + std::string(asked->value);
+  if (!asked && is_negated != is_never) bound = "== 0";
+  // These words name the absence of a harm, as in "availability > 99%".
+  const std::string name = as_name(subject);
+  const bool names_virtue = model::has_any(split("avail durab exactly in_order recover no_", " "),
+                                           [&](std::string_view stem) { return name.find(stem) != std::string::npos; });
+  if (bound.empty() || names_virtue || model::has_any(split(subject, " "), is_qualifier))
+    return "the nearest harm is " + std::string(harms.front().name()) + ", and a limit has the form HARM <= VALUE";
+  std::vector<std::string> limits(harms.size());
+  std::ranges::transform(harms, limits.begin(),
+                         [&](const auto& harm) { return std::string(harm.name()) + " " + bound; });
+  return write_one_of(limits);
+}
+
 Result<std::string> unknown_subject(std::string_view words, bool is_never) {
   const std::optional<Comparison> asked = comparison_in(words);
   const bool has_fields = asked && asked->sign == "=" && asked->state.find(' ') != std::string_view::npos &&
@@ -109,6 +151,10 @@ Result<std::string> unknown_subject(std::string_view words, bool is_never) {
   const std::string_view subject = is_limit ? asked->state.substr(0, asked->state.find('('))
                                    : asked  ? first_word(words)
                                             : words;
+  if (asked && asked->state.find('(') != std::string_view::npos && find_harm(as_name(first_word(words))))
+    return wrong(in_quotes(first_word(words)) + " covers the whole run, and takes nothing in parentheses", "");
+  if (std::string_view fact = words; !is_never && take_negation(fact) && is_fact(first_word(fact)))
+    return wrong(R"(only "never" negates a fact)", write_one_of({"never " + std::string(fact)}), "unknown-fact");
   std::vector<std::string_view> known;
   known.reserve(sim::kHarmMeasures.size());
   for (const sim::HarmMeasure& harm : sim::kHarmMeasures) known.push_back(harm.name());
@@ -117,34 +163,48 @@ Result<std::string> unknown_subject(std::string_view words, bool is_never) {
   } else {
     for (const model::FactRow& row : model::fact_rows()) known.push_back(row.name);
   }
-  // A harm alone expects that harm, so it is no correction of "no records lost".
+  // A harm alone expects that harm, and a number is no slip of the pen, so neither corrects a longer phrase.
   const std::string name = as_name(subject);
   const std::string_view near = nearest(name, known);
-  const bool is_typo = !near.empty() && (is_limit || is_never || !find_harm(near));
+  const bool has_number = name.find_first_of("0123456789") != std::string::npos && name.find("p9") == std::string::npos;
+  const bool is_typo = !near.empty() && !has_number && (is_limit || is_never || !find_harm(near));
   std::vector<sim::HarmMeasure> harms = harms_meant_by(name);
   if (find_harm(near)) harms = {sim::kHarmMeasures[find_harm(near).value()]};
-  std::vector<std::string> limits(harms.size());
-  std::ranges::transform(harms, limits.begin(), limit_of);
-  std::string hint = is_typo || harms.empty() ? did_you_mean(name, known)
-                     : is_never               ? "did you mean " + in_quotes(harms.front().name()) + "?"
-                                              : write_one_of(limits);
+  std::string hint = !is_typo && !harms.empty() ? hint_with_harms(words, is_never, harms)
+                     : has_number               ? ""
+                                                : did_you_mean(name, known);
   if (hint.empty() && is_never) hint = "`fencepost describe facts` lists them";
-  if (hint.empty())
-    hint =
-        "write a limit such as 'records_lost == 0' or 'writes_stopped <= 15s'; `fencepost describe harms` lists them";
+  if (hint.empty()) hint = "a limit has the form HARM <= VALUE; `fencepost describe harms` lists the harms";
   return wrong(in_quotes(subject) + (is_limit   ? " is not a harm or a state"
                                      : is_never ? " is not a fact or a harm"
                                                 : " is not a fact, a state or a limit of a harm"),
                hint, is_limit ? "bad-value" : "unknown-fact");
 }
 
+// A harm is never negative, so "!= 0" means "> 0".
+std::string hint_on_inequality(std::string_view words, bool is_never) {
+  const std::string_view harm = bare(words.substr(0, words.find("!=")));
+  if (!find_harm(as_name(harm)) || bare(words.substr(words.find("!=") + 2)) != "0") return "";
+  return write_one_of({std::string(harm) + (is_never ? " == 0" : " > 0")});
+}
+
+// Only an order has an opposite that words can express.
+std::string hint_on_opposite(const Comparison& asked) {
+  const std::string_view sign = asked.sign == ">"    ? "<="
+                                : asked.sign == ">=" ? "<"
+                                : asked.sign == "<"  ? ">="
+                                : asked.sign == "<=" ? ">"
+                                                     : "";
+  if (sign.empty()) return "";
+  return write_one_of({std::string(asked.state) + " " + std::string(sign) + " " + std::string(asked.value)});
+}
+
 Result<std::string> members_of_expectation(std::string_view words) {
+  const std::string_view whole = words;
   const bool is_never = take_prefix(words, "never "), is_always = !is_never && take_prefix(words, "always ");
-  const auto refuse = [&](std::string message) {
-    return wrong(std::move(message), write_one_of({example_of_expectation(words)}));
-  };
+  const auto refuse = [&](std::string message) { return wrong(std::move(message), hint_on_expectation(whole)); };
   if (words.find("!=") != std::string_view::npos)
-    return refuse("words compare with ==, <, <=, > or >=, but not with !=");
+    return wrong("words compare with ==, <, <=, > or >=, but not with !=", hint_on_inequality(words, is_never));
   if (!is_fact(words) && find_harm(as_name(words)) && !is_always)
     return {members_of_harm({words, is_never ? "<=" : ">", "0"}), {}, {}};
   std::string_view subject = words;
@@ -153,8 +213,9 @@ Result<std::string> members_of_expectation(std::string_view words) {
   const bool is_harm = asked && find_harm(as_name(asked->state));
   const bool is_state = state_word_of(spelled_out(asked ? asked->state : subject)) != nullptr;
   const std::string_view first = first_word(subject);
-  if (is_never && (is_harm || (is_state && asked))) return refuse(R"("never" takes no comparison)");
-  if (is_harm && !times.empty()) return refuse("a limit holds for the whole run, and takes no time");
+  if (is_never && (is_harm || (is_state && asked)))
+    return wrong(R"("never" takes no comparison)", is_harm && times.empty() ? hint_on_opposite(*asked) : "");
+  if (is_harm && !times.empty()) return wrong("a limit holds for the whole run, and takes no time", "");
   if (is_harm) return {members_of_harm(*asked), {}, {}};
   if (!is_never && times.empty() && (is_always || !(is_state && asked))) times = R"(, "after": "0s")";
   Result<std::string> members;
@@ -175,16 +236,16 @@ Result<std::string> members_of_expectation(std::string_view words) {
 
 }  // namespace
 
-std::string example_of_expectation(std::string_view words) {
-  const std::string prefix = take_prefix(words, "never ") ? "never " : "";
-  take_prefix(words, "always ");
-  const std::string first = spelled_out(first_word(words));
+std::string hint_on_expectation(std::string_view words) {
+  std::string_view rest = words;
+  if (!take_prefix(rest, "never ")) take_prefix(rest, "always ");
+  const std::string first = spelled_out(first_word(rest));
   // Some facts share their name with a harm or a state.
-  const bool is_other = (find_harm(first) && comparison_in(words)) || words.find('(') != std::string_view::npos;
-  if (is_fact(first) && !is_other) return prefix + first + " node=b1";
-  if (const StateWord* state = state_word_of(first)) return example_of(*state) + " at 30s";
-  const std::vector<sim::HarmMeasure> harms = harms_meant_by(words);
-  return harms.empty() ? "records_lost == 0" : limit_of(harms.front());
+  const bool is_other = (find_harm(first) && comparison_in(rest)) || rest.find('(') != std::string_view::npos;
+  if (is_fact(first) && !is_other) return "";
+  if (const StateWord* state = state_word_of(first))
+    return hint_with_example(words, example_of(*state) + " at 30s", "a state has the form STATE == VALUE at TIME");
+  return "`fencepost describe harms` shows the limits";
 }
 
 }  // namespace scenarios::spoken

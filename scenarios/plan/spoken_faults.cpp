@@ -22,6 +22,9 @@ constexpr auto kTwoSided = std::to_array<std::string_view>({"cut", "delay", "hea
 constexpr auto kMembers = std::to_array<std::string_view>(
     {"at", "by", "every", "factor", "for", "jitter", "one_way", "rate", "ratio", "throttle", "type", "until"});
 
+// The timeline prints "lose packets between b1 and b2".
+constexpr auto kFillers = std::to_array<std::string_view>({"between", "connections", "of", "packets"});
+
 std::string side_of(const std::vector<std::string_view>& names) {
   std::string json;
   for (const std::string_view name : names) json += (json.empty() ? "" : ", ") + json_string(name);
@@ -67,12 +70,14 @@ std::optional<model::Duration> spoken_duration(std::string_view text) {
   return duration == nullptr ? std::nullopt : std::optional(*duration);
 }
 
-// "after 10s until 40s" and "from 10s until 40s" mean "at 10s for 30s". The parts then refer to `length`. An "until"
+// "after 10s until 40s" and "from 10s to 40s" mean "at 10s for 30s". The parts then refer to `length`. An "until"
 // without an exact, earlier start stays.
 void use_keys_of_times(std::vector<std::string_view>& parts, std::string& length) {
   std::optional<model::Duration> start;
   for (std::size_t i = 1; i + 1 < parts.size(); ++i) {
     const std::optional<model::Duration> time = spoken_duration(parts[i + 1]);
+    if (parts[i] == "from" && time && i + 3 < parts.size() && parts[i + 2] == "to" && spoken_duration(parts[i + 3]))
+      parts[i + 2] = "until";
     if (parts[i] == "after" || (parts[i] == "from" && time)) parts[i] = "at";
     if (parts[i] == "at") start = time;
     if (parts[i] != "until" || !start || !time || *time <= *start || !length.empty()) continue;
@@ -128,7 +133,9 @@ std::string hint_for_verb(Parts parts) {
       {"stop", "shutdown terminate sigterm"},
       {"restart", "reboot bounce"},
       {"isolate", "partition disconnect unplug"},
-      {"cut", "split block network"},
+      {"cut", "split block"},
+      {"resume", "unpause unfreeze"},
+      {"heal", "uncut unblock"},
       {"lose", "drop loss"},
       {"delay", "latency slow lag"},
       {"fail_disk", "disk_full disk_failure disk_error"},
@@ -139,8 +146,7 @@ std::string hint_for_verb(Parts parts) {
     if (!model::is_among(split(synonyms, " "), word)) continue;
     const bool has_sides = model::is_among(parts, "from") || model::is_among(parts, "and");
     parts.front() = verb == "isolate" && has_sides ? "cut" : verb;
-    const bool needs_more = verb == "lose" || verb == "delay" || word == "network" || parts.size() == 1;
-    return write_one_of({needs_more ? example_of_fault(verb) : joined(parts)});
+    return parts.size() == 1 ? hint_on_fault(parts.front()) : write_one_of({joined(parts)});
   }
   if (const std::string_view advice = advice_on_fault(word); !advice.empty() && word != "until")
     return std::string(advice);
@@ -165,8 +171,11 @@ std::optional<model::Duration> take_time(Parts& parts, std::string_view key) {
 }
 
 std::string hint_for_repetition(Parts parts) {
-  const model::Duration interval = take_time(parts, "every").value_or(model::seconds(30));
-  const model::Duration first = take_time(parts, "at").value_or(model::seconds(10));
+  const bool has_start = model::is_among(parts, "at");
+  const model::Duration interval = take_time(parts, "every").value_or(model::Duration{});
+  const std::optional<model::Duration> start = take_time(parts, "at");
+  if (interval.us <= 0 || has_start != start.has_value()) return "give each time its own fault";
+  const model::Duration first = start.value_or(model::seconds(10));
   const sim::FaultTraits* row = sim::find_fault_kind(parts.front());
   std::string fault = joined(parts);
   // A fault that has not ended cannot strike again.
@@ -181,6 +190,10 @@ std::string hint_for_bare_time(Parts parts, std::size_t place) {
     parts[place - 1] = "for";
     return write_one_of({joined(parts)});
   }
+  if (parts[place - 1] == "in") {
+    parts[place - 1] = "at";
+    return write_one_of({joined(parts)});
+  }
   const bool adds_time = parts.front() == "delay" || parts.front() == "slow_disk";
   const sim::FaultTraits* row = sim::find_fault_kind(parts.front());
   Parts keys{"at"};
@@ -192,18 +205,32 @@ std::string hint_for_bare_time(Parts parts, std::size_t place) {
     changed.insert(changed.begin() + static_cast<std::ptrdiff_t>(place), key);
     if (!model::is_among(parts, key)) choices.push_back(joined(changed));
   }
-  return write_one_of(choices.empty() ? std::vector{example_of_fault(parts.front())} : choices);
+  return write_one_of(choices);
+}
+
+// "leader of t-1" means "leader(t-1)".
+std::string hint_for_role(Parts parts, std::size_t place) {
+  const std::string role = std::string(parts[place]) + "(" + std::string(parts[place + 2]) + ")";
+  const auto at = parts.begin() + static_cast<std::ptrdiff_t>(place);
+  *parts.erase(at, at + 2) = role;
+  return write_one_of({joined(parts)});
 }
 
 // Returns the problem of the first word that cannot be where it is.
 std::optional<Result<std::string>> misplaced_word(const Parts& parts) {
   const std::string_view verb = parts.front();
-  const std::string example = write_one_of({example_of_fault(verb)});
+  const std::string example = hint_on_fault(joined(parts));
   for (std::size_t i = 1; i < parts.size(); ++i) {
     const std::string word = in_quotes(parts[i]);
     if (parts[i] == "when" || parts[i] == "if")
-      return wrong("a fault in words cannot wait for an event",
-                   "give it a time, as in '" + example_of_fault(verb) + " at 10s'");
+      return wrong("a fault in words cannot wait for an event", R"(write this fault in JSON, which has "when")");
+    if (i + 2 < parts.size() && parts[i + 1] == "of" &&
+        model::is_among(split("leader follower followers isr", " "), parts[i]))
+      return wrong(word + " takes its partition in parentheses", hint_for_role(parts, i));
+    if (parts[i].find('=') != std::string_view::npos && verb != "alter_config")
+      return wrong(in_quotes(verb) + " cannot change a setting", "");
+    if (i + 1 == parts.size() && (parts[i] == "to" || parts[i] == "from"))
+      return wrong(word + " needs a value", example);
     if (spoken_duration(parts[i]))
       return wrong("the time " + word + " needs a word before it", hint_for_bare_time(parts, i));
     if (!model::is_among(kMembers, parts[i]) || parts[i] == "one_way") continue;
@@ -221,6 +248,14 @@ std::optional<Result<std::string>> misplaced_word(const Parts& parts) {
   return std::nullopt;
 }
 
+// In "cut b1 and b2 from b3", "and" joins the names of one side. In "cut b1 and b2", it separates the sides.
+bool names_sides(const Parts& parts) {
+  for (std::size_t i = 2; i < parts.size(); ++i) {
+    if ((parts[i] == "from" || parts[i] == "to") && !model::is_among(kFillers, parts[i - 1])) return true;
+  }
+  return false;
+}
+
 // Returns the member that a value implies, as in "lose 5% b1", or an empty text.
 std::string_view implied_key(std::string_view verb, std::string_view word, bool has_target) {
   if (word.ends_with('%') || word.ends_with("‰")) return verb == "lose" ? "ratio" : verb == "clock_rate" ? "rate" : "";
@@ -229,29 +264,29 @@ std::string_view implied_key(std::string_view verb, std::string_view word, bool 
 
 }  // namespace
 
-std::string example_of_fault(std::string_view words) {
+std::string hint_on_fault(std::string_view words) {
   constexpr auto kExamples = std::to_array<std::string_view>(
       {"add_voter c4", "alter_config t min.insync.replicas=1", "clock_rate b1 rate 110% for 10s", "create_topic t",
        "cut b1 from b2 for 10s", "delay b1 from b2 by 100ms for 10s", "elect t-0 type preferred", "heal b1 from b2",
        "lose b1 ratio 5% for 10s", "move_controller", "reassign t-0 to b2 b3", "remove_voter c1", "reset b1 from b2",
        "rolling_restart brokers every 30s for 10s", "slow_disk b1 by 100ms for 10s", "stall app for 10s",
        "throttle 10MB/s", "upgrade cluster to 4.4"});
+  constexpr std::string_view kForms = "`fencepost describe faults` shows the forms";
   const std::string plain = without_phrases(words);
   const Parts parts = split(plain, " ,");
   const std::string_view verb = parts.empty() ? "crash" : parts.front();
   for (const std::string_view example : kExamples) {
-    if (example.substr(0, example.find(' ')) == verb) return std::string(example);
+    if (example.substr(0, example.find(' ')) == verb) return hint_with_example(plain, std::string(example), kForms);
   }
   const sim::FaultTraits* row = sim::find_fault_kind(verb);
-  return std::string(verb) + (row == nullptr || row->can_last() ? " b1 for 10s" : " b1");
+  const std::string example = std::string(verb) + (row == nullptr || row->can_last() ? " b1 for 10s" : " b1");
+  return hint_with_example(plain, example, kForms);
 }
 
 Result<std::string> members_of_fault(std::string_view words) {
-  // The timeline prints "lose packets between b1 and b2".
-  constexpr auto kFillers = std::to_array<std::string_view>({"between", "connections", "of", "packets"});
   const std::string plain = without_phrases(words);
   Parts parts = parts_of_fault(plain);
-  if (parts.empty()) return wrong("which fault?", write_one_of({example_of_fault("")}), "missing-key");
+  if (parts.empty()) return wrong("which fault?", hint_on_fault(""), "missing-key");
   const std::string_view verb = parts.front();
   if (!model::is_among(fault_verbs(), verb))
     return wrong(in_quotes(verb) + " is not a fault", hint_for_verb(parts), "unknown-key");
@@ -262,7 +297,8 @@ Result<std::string> members_of_fault(std::string_view words) {
   std::vector<Parts> sides(1);
   for (std::size_t i = 1; i < parts.size(); ++i) {
     const std::string_view word = parts[i], implied = implied_key(verb, word, !sides.front().empty());
-    const bool is_between = word == "from" || (word == "and" && verb != "isolate") || word == "to";
+    const bool is_between =
+        word == "from" || (word == "and" && verb != "isolate" && !names_sides(parts)) || word == "to";
     if (word == "to" && verb == "reassign") {
       Parts replicas;
       while (i + 1 < parts.size() && !model::is_among(kMembers, parts[i + 1])) replicas.push_back(parts[++i]);
@@ -286,10 +322,12 @@ Result<std::string> members_of_fault(std::string_view words) {
       sides.back().push_back(word);
     }
   }
+  if (verb == "upgrade" && sides.back().size() > 1 && sides.back().front() == "cluster")
+    return wrong(in_quotes(sides.back()[1]) + R"( has no meaning after "cluster")", hint_on_fault(words), "bad-target");
   if (!config.empty()) members += ", \"config\": {" + config + "}";
   if (verb != kRollingRestart && sides.back().empty() != (verb == "move_controller"))
     return wrong(in_quotes(verb) + (sides.back().empty() ? " needs a target" : " takes no target"),
-                 write_one_of({example_of_fault(verb)}), "bad-target");
+                 hint_on_fault(words), "bad-target");
   return {json_string(verb) + ": " + json_of_targets(verb, sides) + members, {}, {}};
 }
 

@@ -134,7 +134,7 @@ Result<std::string> members_of_state(const Comparison& asked) {
   const std::string state = spelled_out(asked.state);
   const StateWord* word = state_word_of(state);
   if (word != nullptr && !is_count(*word) && asked.sign.find_first_of("<>") != std::string_view::npos)
-    return wrong(in_quotes(state) + " is not a number, so it takes only ==", write_one_of({example_of(*word)}));
+    return wrong(in_quotes(state) + " is not a number, so it takes only ==", "");
   return {json_string(state) + ": " + (word == nullptr ? "0" : json_of_value(*word, asked)), {}, {}};
 }
 
@@ -149,8 +149,11 @@ Result<std::string> members_of_fact(std::string_view form, std::string_view word
   std::string json = json_string(form) + ": " + json_string(name);
   for (std::size_t i = 1; i < parts.size(); ++i) {
     const std::size_t equals = parts[i].find('=');
-    if (equals == std::string_view::npos)
-      return wrong(in_quotes(parts[i]) + " is not a field of a fact", write_one_of({example_of_expectation(name)}));
+    if (equals == std::string_view::npos) {
+      std::string hint = "write FIELD=VALUE, where FIELD is node";
+      for (const FactField& field : fields) hint += field.name == "node" ? "" : ", " + std::string(field.name);
+      return wrong(in_quotes(parts[i]) + " is not a field of a fact", hint);
+    }
     const std::string_view key = parts[i].substr(0, equals), value = parts[i].substr(equals + 1);
     const auto field =
         std::find_if(fields.begin(), fields.end(), [&](const FactField& row) { return row.name == key; });
@@ -165,14 +168,20 @@ Result<std::string> members_of_fact(std::string_view form, std::string_view word
   return {json, {}, {}};
 }
 
-void put_in_words(Problem& problem, std::string_view words, const std::string& example) {
+std::string hint_with_example(std::string_view words, const std::string& example, std::string_view otherwise) {
+  const std::vector<std::string_view> given = split(words, " "), offered = split(example, " ");
+  if (std::ranges::mismatch(given, offered).in1 == given.end()) return write_one_of({example});
+  return std::string(otherwise);
+}
+
+void put_in_words(Problem& problem, std::string_view words, const std::string& hint) {
   const bool is_about_form =
       problem.code == "wrong-type" || problem.code == "missing-key" || problem.code == "unknown-key";
   if (contains_any_of(problem.message, {" a list", " a string", " an empty list"}))
     problem.message = in_quotes(words) + " does not have the right form";
   // The advice on a placeholder repeats its braces.
   const bool shows_json = contains_any_of(problem.hint, {"{", "[", "\": "}) && !problem.hint.ends_with("not filled in");
-  if (shows_json || (problem.hint.empty() && is_about_form)) problem.hint = write_one_of({example});
+  if (shows_json || (problem.hint.empty() && is_about_form)) problem.hint = hint;
   shorten_list(problem.hint);
 }
 

@@ -39,11 +39,13 @@ Result<std::string> members_of_state(const Comparison& asked);
 Result<std::string> members_of_fact(std::string_view form, std::string_view words);  // `form`: "fact" or "never"
 Result<std::string> members_of_fault(std::string_view words);
 
-// Each of these returns valid words of the same kind as `words`.
-std::string example_of_fault(std::string_view words);
-std::string example_of_expectation(std::string_view words);
+// Each of these returns a hint for words with a mistake. It offers an example only if that example completes the
+// words, because any other example would mean something else.
+std::string hint_on_fault(std::string_view words);
+std::string hint_on_expectation(std::string_view words);
+std::string hint_with_example(std::string_view words, const std::string& example, std::string_view otherwise);
 
 // The readers of JSON describe a mistake in JSON's terms. This replaces those terms, and shortens a list of names.
-void put_in_words(Problem& problem, std::string_view words, const std::string& example);
+void put_in_words(Problem& problem, std::string_view words, const std::string& hint);
 
 }  // namespace scenarios::spoken

@@ -18,40 +18,60 @@ BASE = {
     "clients": [{"producer": "p1", "acks": "all", "rate": "2/s"}],
 }
 KEYS = {"--fault": "faults", "--expect": "expect"}
-# Each mistake has the words that its advice must offer.
+# Each mistake has all the words that its advice may offer. Other words would not mean the same, or would not load.
 MISTAKES = [
-    ("--fault", "gc b1 for 10s", "pause b1 for 10s"),
-    ("--fault", "kill b2 at 5s", "crash b2 at 5s"),
-    ("--fault", "b1 crashes at 5s", "crash b1 at 5s"),
-    ("--fault", "partition b1 and b2", "cut b1 and b2"),
-    ("--fault", "crash b1 during 5s", "crash b1 for 5s"),
-    ("--fault", "drop b1", "lose b1 ratio 5% for 10s"),
-    ("--fault", "crash b1 for 5s every 30s", "crash b1 for 5s at 40s"),
-    ("--fault", "pause b1 every 20s at 1s", "pause b1 for 10s at 21s"),
-    ("--fault", "lose b1 for 5s", "lose b1 for 5s ratio 10%"),
-    ("--fault", "delay b1 100ms", "delay b1 by 100ms"),
-    ("--fault", "crash b1 10s", "crash b1 for 10s"),
-    ("--fault", "crash b1 for", "crash b1 for 10s"),
-    ("--fault", "crash at 5s", "crash b1 for 10s"),
-    ("--fault", "crash b1 when leader(t-0) == b1", "crash b1 for 10s at 10s"),
-    ("--fault", "cut b1 from b2 from b3", "cut b1 from b2 for 10s"),
-    ("--fault", "heal b1", "heal b1 from b2"),
-    ("--fault", "start b1 for 5s", "start b1"),
-    ("--fault", "reassign t-0", "reassign t-0 to b2 b3"),
-    ("--fault", "alter_config t", "alter_config t min.insync.replicas=1"),
-    ("--fault", "", "crash b1 for 10s"),
-    ("--expect", "no data loss", "records_lost == 0"),
-    ("--expect", "no records lost", "records_lost == 0"),
-    ("--expect", "no duplicates", "records_duplicated == 0"),
-    ("--expect", "downtime < 15s", "writes_stopped <= 15s"),
-    ("--expect", "writes_stopped at most 15s", "writes_stopped <= 15s"),
-    ("--expect", "records_lost != 0", "records_lost == 0"),
-    ("--expect", "all is well", "records_lost == 0"),
-    ("--expect", "leader(t-0) == b1", "leader(t-0) == b1 at 60s"),
-    ("--expect", "leader(t-0) > b1 at 5s", "leader(t-0) == b2"),
-    ("--expect", "isr(t-0) == none at 5s", "isr(t-0) == b1 b2 at 30s"),
-    ("--expect", "hw(t-0, b1) >= many at 5s", "high_watermark(t-0, b1) >= 5 at 30s"),
-    ("--expect", "became_leader b2", "became_leader node=b1"),
+    ("--fault", "gc b1 for 10s", ["pause b1 for 10s"]),
+    ("--fault", "kill b2 at 5s", ["crash b2 at 5s"]),
+    ("--fault", "b1 crashes at 5s", ["crash b1 at 5s"]),
+    ("--fault", "partition b1 and b2", ["cut b1 and b2"]),
+    ("--fault", "crash b1 during 5s", ["crash b1 for 5s"]),
+    ("--fault", "crash b1 in 5s", ["crash b1 at 5s"]),
+    ("--fault", "kill leader of t-0 at 5s", ["crash leader(t-0) at 5s"]),
+    ("--fault", "unpause b1 at 5s", ["resume b1 at 5s"]),
+    ("--fault", "drop b2 at 7s", ["lose b2 at 7s ratio 10%"]),
+    ("--fault", "crash b1 for 5s every 30s", ["crash b1 for 5s at 10s", "crash b1 for 5s at 40s"]),
+    ("--fault", "pause b1 every 20s at 1s", ["pause b1 for 10s at 1s", "pause b1 for 10s at 21s"]),
+    ("--fault", "pause b1 every 20s at 1s..5s", []),
+    ("--fault", "lose b1 for 5s", ["lose b1 for 5s ratio 10%"]),
+    ("--fault", "delay b1 100ms", ["delay b1 by 100ms"]),
+    ("--fault", "crash b1 10s", ["crash b1 at 10s", "crash b1 for 10s"]),
+    ("--fault", "crash b1 for", ["crash b1 for 10s"]),
+    ("--fault", "crash b2 for", []),
+    ("--fault", "crash at 5s", []),
+    ("--fault", "crash b1 before 5s", []),
+    ("--fault", "crash b1 between 5s and 9s", []),
+    ("--fault", "fail disk b1", []),
+    ("--fault", "crash b1 when leader(t-0) == b1", []),
+    ("--fault", "cut b1 from b2 from b3", []),
+    ("--fault", "heal b1", ["heal b1 from b2"]),
+    ("--fault", "start b1 for 5s", []),
+    ("--fault", "reassign t-0", ["reassign t-0 to b2 b3"]),
+    ("--fault", "alter_config t", ["alter_config t min.insync.replicas=1"]),
+    ("--fault", "upgrade cluster to", ["upgrade cluster to 4.4"]),
+    ("--fault", "upgrade cluster to 4.0 with controller.quorum.voters= at 5s", []),
+    ("--expect", "no data loss", ["records_lost == 0"]),
+    ("--expect", "no records lost", ["records_lost == 0"]),
+    ("--expect", "no duplicates", ["records_duplicated == 0"]),
+    ("--expect", "no record_lost", ["never record_lost"]),
+    ("--expect", "no record_lost after 5s", []),
+    ("--expect", "not leader(t-0) == b1 at 5s", []),
+    ("--expect", "no data loss after 5s", []),
+    ("--expect", "data loss", []),
+    ("--expect", "downtime < 4s", ["writes_stopped < 4s", "reads_stopped < 4s"]),
+    ("--expect", "availability > 99%", []),
+    ("--expect", "writes_stopped at most 7s", ["writes_stopped <= 7s"]),
+    ("--expect", "writes_stopped(t-0) <= 1s", []),
+    ("--expect", "writes_stopped <= 1s after 5s", []),
+    ("--expect", "records_lost != 0", ["records_lost > 0"]),
+    ("--expect", "records_lost != 3", []),
+    ("--expect", "never records_lost > 3", ["records_lost <= 3"]),
+    ("--expect", "never leader(t-0) == b2", []),
+    ("--expect", "all is well", []),
+    ("--expect", "leader(t-0) == b1", ["leader(t-0) == b1 at 60s", "always leader(t-0) == b1"]),
+    ("--expect", "leader(t-0) > b1 at 5s", []),
+    ("--expect", "isr(t-0) == none at 5s", []),
+    ("--expect", "hw(t-0, b1) >= many at 5s", []),
+    ("--expect", "never became_leader b2", []),
 ]
 
 
@@ -119,6 +139,9 @@ def test_new_words():
     for key, words, entry in [
         ("faults", "lose 5% b1 at 1s", {"at": "1s", "lose": "b1", "ratio": "5%"}),
         ("faults", "lose packets between b1 and b2, 9% at 1s", {"at": "1s", "lose": [["b1"], ["b2"]], "ratio": "9%"}),
+        ("faults", "crash b1 from 5s to 9s", {"at": "5s", "crash": "b1", "for": "4s"}),
+        ("faults", "cut b1 and b2 from b3 at 1s", {"at": "1s", "cut": [["b1", "b2"], ["b3"]]}),
+        ("faults", "cut b1 from b2 and b3 at 1s", {"at": "1s", "cut": [["b1"], ["b2", "b3"]]}),
         ("faults", "clock_rate b1 150% at 1s", {"at": "1s", "clock_rate": "b1", "rate": "150%"}),
         ("faults", "elect t-0 unclean at 1s", {"at": "1s", "elect": "t-0", "type": "unclean"}),
         (
@@ -150,10 +173,21 @@ def test_advice():
         [problem] = json.loads(written.out)["files"][0]["problems"]
         same((words, typed.returncode, written.returncode), (words, 64, 65))
         has(PLACE.read("words.json").splitlines()[problem["line"] - 1], json.dumps(words))
-        has(typed.err, problem["message"], problem["hint"], f"'{offered}'")
-        assert not re.search(r'[{\[]|": |a list|a string', problem["message"] + problem["hint"]), problem
-        if "(t-0) >" not in words:
-            same((words, PLACE.run("validate", scenario(**{KEYS[option]: [offered]})).returncode), (words, 0))
+        hint = problem.get("hint") or ""
+        has(typed.err, problem["message"], hint)
+        same((words, re.findall("'([^']*)'", hint), "did you mean" in hint), (words, offered, False))
+        assert not re.search(r'[{\[]|": |a list|a string', problem["message"] + hint), problem
+        for one in offered:
+            errors = json.loads(PLACE.run("validate", scenario(**{KEYS[option]: [one]}), "--format=json").out)
+            same([row for row in errors["files"][0]["problems"] if "--on-kafka" not in str(row["hint"])], [])
+
+
+def test_other_meaning():
+    """No hint offers another release, or the opposite of an option"""
+    for option in ("--kafka-version=4.5", "--kafka-version=3.10", "--no-combined"):
+        ended = PLACE.run("run", "--rate", "2/s", option)
+        same((option, ended.returncode, "did you mean" in ended.err), (option, 64, False))
+    has(PLACE.run("run", "--kafka-version", "v3,9").err, 'did you mean "3.9"?')
 
 
 def test_few_suggestions():
