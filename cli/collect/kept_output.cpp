@@ -7,7 +7,9 @@
 #include <span>
 
 #include "scenarios/json/text_parts.h"
+#include "scenarios/plan/ignored_settings.h"
 #include "scenarios/plan/key_tables.h"
+#include "tools/cluster_files/merging/unmodelled_settings.h"
 #include "tools/cluster_files/readers/node_file.h"
 
 namespace cli {
@@ -51,9 +53,9 @@ std::string kept_topic_configs(std::string_view column) {
   return kept;
 }
 
-bool is_saved_broker_key(std::string_view key) {
+bool is_saved_broker_setting(std::string_view key, std::string_view value) {
   return scenarios::shows_value(key) || scenarios::is_about_replication(key) ||
-         key == "offsets.topic.replication.factor";
+         scenarios::value_to_save(key, value).find(scenarios::kUnsavedValue) == std::string::npos;
 }
 
 bool is_setting_name(std::string_view key) {
@@ -70,7 +72,7 @@ std::string kept_synonyms(std::string_view synonyms) {
     const std::string_view key = synonym.substr(colon + 1, equals - colon - 1);
     if (!is_setting_name(key)) continue;
     kept.append(kept.empty() ? "" : ", ").append(synonym.substr(0, equals + 1));
-    kept.append(is_saved_broker_key(key) ? synonym.substr(equals + 1) : "null");
+    kept.append(is_saved_broker_setting(key, synonym.substr(equals + 1)) ? synonym.substr(equals + 1) : "null");
   }
   return kept;
 }
@@ -83,7 +85,7 @@ std::optional<std::string> kept_broker_setting(std::string_view line) {
   if (value_end == std::string_view::npos || equals > value_end || !line.ends_with('}')) return std::nullopt;
   const std::string key(scenarios::trimmed(line.substr(0, equals)));
   if (!is_setting_name(key)) return std::nullopt;
-  if (value_end == sensitive || !is_saved_broker_key(key)) {
+  if (value_end == sensitive || !is_saved_broker_setting(key, line.substr(equals + 1, value_end - equals - 1))) {
     return "  " + key + "=null" + std::string(value_end == sensitive ? kSensitive : kPlain) + "}";
   }
   const std::size_t synonyms = value_end + kPlain.size();

@@ -1,10 +1,12 @@
 #include "cli/kafka_search/play_series.h"
 
 #include <algorithm>
+#include <set>
 
 #include "cli/load.h"
 #include "cli/output.h"
 #include "model/rules/releases.h"
+#include "reports/text/words.h"
 #include "scenarios/json/json_edits.h"
 #include "scenarios/plan/kafka_only.h"
 #include "scenarios/plan/key_tables.h"
@@ -16,6 +18,7 @@
 #include "sim/kernel/fault_moment.h"
 #include "sim/kernel/kafka_invariants.h"
 #include "tools/rehearse/script/played_scenario.h"
+#include "tools/rehearse/script/played_settings.h"
 #include "tools/rehearse/script/refusals.h"
 #include "tools/rehearse/search/worlds.h"
 #include "tools/rehearse/verdict/kafka_settings.h"
@@ -49,6 +52,16 @@ std::vector<scenarios::Problem> refusals_of_world(const sim::Plan& plan, const s
   std::vector<scenarios::Problem> problems;
   std::ranges::transform(reasons, std::back_inserter(problems), unplayable);
   return problems;
+}
+
+void name_settings_left_out(const sim::Plan& plan, const scenarios::Value& scenario,
+                            std::vector<scenarios::Problem>& warnings) {
+  std::set<std::string> keys;
+  for (const sim::IgnoredSetting& setting : scenarios::settings_left_out(plan, scenario)) keys.insert(setting.key);
+  if (keys.empty()) return;
+  scenarios::Problem& warning =
+      warnings.emplace_back(unplayable("Kafka does not get " + reports::listed({keys.begin(), keys.end()})));
+  warning.severity = scenarios::Problem::Severity::warning;
 }
 
 // A play may create a second topic, and a client must then name its own.
@@ -113,8 +126,13 @@ scenarios::PlayOrder PlaySeries::at(std::int64_t play) const {
 
 // Prefers a world in which each --set has an effect.
 scenarios::Result<scenarios::PlayOrder> PlaySeries::first_fitting(std::int64_t play) const {
+  const auto fits = [](const scenarios::Result<scenarios::PlayOrder>& world) {
+    // No world gives Kafka the settings that are left out.
+    return world.value &&
+           std::ranges::all_of(world.warnings, [](const auto& one) { return one.code == "not-playable"; });
+  };
   scenarios::Result<scenarios::PlayOrder> best = draw(play, 0);
-  for (std::uint64_t attempt = 1; attempt < kWorldAttempts && !(best.value && best.warnings.empty()); ++attempt) {
+  for (std::uint64_t attempt = 1; attempt < kWorldAttempts && !fits(best); ++attempt) {
     scenarios::Result<scenarios::PlayOrder> other = draw(play, attempt);
     if (other.value && (!best.value || other.warnings.size() < best.warnings.size())) best = std::move(other);
   }
@@ -163,9 +181,11 @@ scenarios::Result<scenarios::PlayOrder> PlaySeries::draw(std::int64_t play, std:
   scenarios::PlayOrder order = common_;
   const scenarios::Value origin = scenarios::edited_scenario(text, options);
   scenarios::Value& scenario = order.scenario = scenarios::scenario_of(plan, origin);
+  scenarios::add_file_settings(plan, scenario);
   for (const std::string& setting : run_.settings) scenarios::add_unmodelled_setting(plan.config, setting, scenario);
   for (const char* key : {"origins", "finding"}) erase_member(scenario, key);
   std::erase_if(result.warnings, [&](const auto& one) { return concerns_only_model(one.code, one.message, scenario); });
+  name_settings_left_out(plan, scenario, result.warnings);
   name_topics_of_clients(plan, scenario);
   if (!given_.empty()) collect_keys(part_or_null(origin, "cluster"), order.fixed_keys);
   if (!is_as_given) scenarios::add_random_settings(dice.next(), plan, common_.fixed_keys, scenario);

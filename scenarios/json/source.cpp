@@ -68,6 +68,11 @@ std::string printable_line(std::string_view line) {
   return out;
 }
 
+// The first warning of a kind is always kept, because some kinds prevent a pass.
+bool has_room_for_warning(const std::vector<Problem>& warnings, std::string_view code) {
+  return warnings.size() < Problems::kProblemsMax || std::ranges::count(warnings, code, &Problem::code) == 0;
+}
+
 bool is_before(const Problem& a, const Problem& b) { return a.line != b.line ? a.line < b.line : a.column < b.column; }
 
 }  // namespace
@@ -190,7 +195,7 @@ void Problems::error_at_key(std::string_view code, const Member& at, std::string
 }
 
 void Problems::warning(std::string_view code, Position at, std::size_t end, std::string message, std::string hint) {
-  if (warnings_.size() >= kProblemsMax) return;
+  if (!has_room_for_warning(warnings_, code)) return;
   warnings_.push_back(make(Problem::Severity::warning, code, at, end, std::move(message), std::move(hint)));
 }
 
@@ -204,7 +209,7 @@ void Problems::warning_at_key(std::string_view code, const Member& at, std::stri
 
 void Problems::add(Problem problem) {
   const bool is_error = problem.severity == Problem::Severity::error;
-  if ((is_error ? errors_ : warnings_).size() > kProblemsMax) return;
+  if (is_error ? errors_.size() > kProblemsMax : !has_room_for_warning(warnings_, problem.code)) return;
   (is_error ? errors_ : warnings_).push_back(std::move(problem));
 }
 

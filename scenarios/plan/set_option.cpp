@@ -115,8 +115,6 @@ Complaint apply_to_one_topic(model::ClusterConfig& config, std::string_view writ
     return {false, true, "unknown-topic", "\"" + name + "\" is not a topic",
             did_you_mean_or_list(name, known, "topics")};
   }
-  if (is_unmodelled<TopicConfig>(key))
-    return {false, true, "not-modelled", "\"" + key + "\" has no effect in the model", "leave out the topic's name"};
   return apply_key({}, key, text, *topic);
 }
 

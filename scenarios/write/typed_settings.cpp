@@ -35,6 +35,13 @@ void add_unmodelled_setting(const model::ClusterConfig& config, const std::strin
   const ScopedKey scoped = scoped_key_of(std::string_view(setting).substr(0, equals));
   const std::string_view key = scoped.key;
   const Value value = string_value(setting.substr(equals + 1));
+  if (const std::size_t colon = key.find(':'); colon != std::string_view::npos) {
+    if (!is_unmodelled<model::TopicConfig>(key.substr(colon + 1))) return;
+    for (Member& topic : member_in(member_in(scenario, "cluster"), "topics").members) {
+      if (topic.key == key.substr(0, colon)) member_in(member_in(topic.value, "config"), key.substr(colon + 1)) = value;
+    }
+    return;
+  }
   // Only brokers and topics have these values of compression.type, and only producers have "none".
   const bool is_for_logs = key == "compression.type" && (value.text == "producer" || value.text == "uncompressed");
   if (scoped.reaches(KeyOwner::producer) && !is_for_logs)
@@ -42,9 +49,14 @@ void add_unmodelled_setting(const model::ClusterConfig& config, const std::strin
   if (scoped.reaches(KeyOwner::consumer)) set_in_clients(scenario, "consumer", config.consumers, key, value);
   if (key == "compression.type" && value.text == "none") return;
   Value& cluster = member_in(scenario, "cluster");
-  if (scoped.reaches(KeyOwner::cluster) &&
-      (is_unmodelled<model::BrokerSettings>(key) || key == kProtocolVersion || key == kMetadataVersion))
+  const bool is_of_servers = is_unmodelled<model::BrokerSettings>(key) || key == kAutoCreate ||
+                             key == kProtocolVersion || key == kMetadataVersion;
+  if (scoped.reaches(KeyOwner::cluster) && is_of_servers) {
     member_in(member_in(cluster, "config"), key) = value;
+    if (cluster.find("per_broker") != nullptr) {
+      for (Member& broker : member_in(cluster, "per_broker").members) erase_member(broker.value, key);
+    }
+  }
   if (scoped.reaches(KeyOwner::topic) && is_unmodelled<model::TopicConfig>(key) && cluster.find("topics") != nullptr) {
     for (Member& topic : member_in(cluster, "topics").members) member_in(member_in(topic.value, "config"), key) = value;
   }

@@ -30,6 +30,14 @@ constexpr std::uint64_t kPositions = kSkips | 1ULL << harm_index("records_read_a
 constexpr std::uint64_t kAllReads = harms_of(Sufferer::consumer) | 1ULL << harm_index("longest_wait_us") |
                                     1ULL << harm_index("partitions_harmed") | 1ULL << harm_index("recovery_us");
 constexpr std::uint64_t kAllTraffic = kAllReads | harms_of(Sufferer::producer);
+constexpr std::uint64_t kRetries = 1ULL << harm_index("records_duplicated") | 1ULL << harm_index("records_reordered") |
+                                   1ULL << harm_index("records_failed");
+constexpr std::uint64_t kCatchUp = 1ULL << harm_index("under_replicated_us");
+constexpr std::uint64_t kAllHarms = kAllTraffic | harms_of(Sufferer::cluster);
+// What a slower or later answer can cause. The protocol still decides whether an acknowledged record survives.
+constexpr std::uint64_t kDelays =
+    kAllHarms & ~(1ULL << harm_index("records_lost") | 1ULL << harm_index("records_read_then_lost") |
+                  1ULL << harm_index("metadata_lost_us"));
 
 // A setting as it applies to a topic that has a client.
 struct SettingInUse {
@@ -74,29 +82,57 @@ bool is_other_assignor(const SettingInUse& setting) {
 bool compacts(const SettingInUse& setting) { return setting.value.find("compact") != std::string::npos; }
 bool is_given(const SettingInUse& setting) { return !setting.value.empty(); }
 
+bool is_switched_on(const SettingInUse& setting) { return setting.value != "false"; }
+// Each of the other nodes may hold a connection for its requests, and one for its fetches.
+bool limits_connections(const SettingInUse& setting) {
+  return setting.is_below(2 * static_cast<std::int64_t>(setting.plan.config.node_count()));
+}
+// The model's broker exits with its only disk. A broker with another log directory keeps running.
+bool survives_disk(const SettingInUse& setting) {
+  return setting.value.find(',') < setting.value.find_last_not_of(',') &&
+         std::ranges::count(setting.plan.faults, FaultKind::fail_disk, &Fault::kind) > 0;
+}
+
+// What a play on Kafka's code does with the setting.
+enum class InPlay : std::uint8_t {
+  obeyed,
+  refused,  // Kafka would delete records or withhold them from consumers
+  left_out
+};
+
 struct HidingSetting {
   std::string_view key;
   std::string_view feature;  // of the rows with one feature, Kafka obeys the first that is set
   bool (*matters)(const SettingInUse&);
   std::uint64_t harms;
-
-  // Kafka would then delete records or withhold them from consumers.
-  bool hides_records() const { return harms == kSkips || harms == kAllTraffic; }
+  InPlay in_play;
 };
-// isolation.level has no row, because it changes nothing without a transactional producer.
+// isolation.level has no row, because it changes nothing without a transactional producer. TLS and SASL have none,
+// because they cost only time to compute, which no run has. A quota counts bytes per second, so it cannot throttle a
+// run that has fewer bytes in all.
 constexpr auto kHidingSettings = std::to_array<HidingSetting>({
-    {"retention.ms", "retention by time", expires_in_run<1>, kSkips},
-    {"log.retention.ms", "retention by time", expires_in_run<1>, kSkips},
-    {"log.retention.minutes", "retention by time", expires_in_run<60'000>, kSkips},
-    {"log.retention.hours", "retention by time", expires_in_run<3'600'000>, kSkips},
-    {"retention.bytes", "retention by size", fills_in_run, kSkips},
-    {"log.retention.bytes", "retention by size", fills_in_run, kSkips},
-    {"offsets.retention.minutes", "the expiry of committed offsets", expires_in_run<60'000>, kPositions},
-    {"cleanup.policy", "compaction", compacts, kSkips},
-    {"log.cleanup.policy", "compaction", compacts, kSkips},
-    {"group.protocol", "the new group protocol", is_other_protocol, kAllReads},
-    {"partition.assignment.strategy", "this assignor", is_other_assignor, kAllReads},
-    {"transactional.id", "transactions", is_given, kAllTraffic},
+    {"retention.ms", "retention by time", expires_in_run<1>, kSkips, InPlay::refused},
+    {"log.retention.ms", "retention by time", expires_in_run<1>, kSkips, InPlay::refused},
+    {"log.retention.minutes", "retention by time", expires_in_run<60'000>, kSkips, InPlay::refused},
+    {"log.retention.hours", "retention by time", expires_in_run<3'600'000>, kSkips, InPlay::refused},
+    {"retention.bytes", "retention by size", fills_in_run, kSkips, InPlay::refused},
+    {"log.retention.bytes", "retention by size", fills_in_run, kSkips, InPlay::refused},
+    {"offsets.retention.minutes", "the expiry of committed offsets", expires_in_run<60'000>, kPositions,
+     InPlay::obeyed},
+    {"producer.id.expiration.ms", "the expiry of producer ids", expires_in_run<1>, kRetries, InPlay::obeyed},
+    {"cleanup.policy", "compaction", compacts, kSkips, InPlay::refused},
+    {"log.cleanup.policy", "compaction", compacts, kSkips, InPlay::refused},
+    {"group.protocol", "the new group protocol", is_other_protocol, kAllReads, InPlay::obeyed},
+    {"partition.assignment.strategy", "this assignor", is_other_assignor, kAllReads, InPlay::obeyed},
+    {"transactional.id", "transactions", is_given, kAllTraffic, InPlay::refused},
+    {"remote.storage.enable", "tiered storage", is_switched_on, kAllReads | kCatchUp, InPlay::left_out},
+    {"log.dirs", "several log directories", survives_disk, kDelays, InPlay::left_out},
+    {"quota.producer.default", "the producers' quota", fills_in_run, kDelays& kAllTraffic, InPlay::obeyed},
+    {"quota.consumer.default", "the consumers' quota", fills_in_run, kAllReads, InPlay::obeyed},
+    {"client.quota.callback.class", "client quotas", is_given, kDelays& kAllTraffic, InPlay::left_out},
+    {"spec.kafka.quotas", "client quotas", is_given, kDelays& kAllTraffic, InPlay::left_out},  // of Strimzi
+    {"max.connections", "the limit of connections", limits_connections, kDelays, InPlay::obeyed},
+    {"zookeeper.metadata.migration.enable", "the migration to KRaft", is_switched_on, kAllHarms, InPlay::left_out},
 });
 
 struct FeatureInUse {
@@ -113,12 +149,15 @@ std::vector<FeatureInUse> ignored_features(const Plan& plan, bool counts_unread_
   for (const model::ProducerConfig& producer : plan.config.producers) used.insert(producer.topic);
   std::map<std::pair<model::TopicId, std::string_view>, std::string_view> obeyed;  // keys, by topic and feature
   for (const HidingSetting& row : kHidingSettings) {
+    std::set<model::TopicId> topics = counts_unread_topics || (row.harms & ~kAllReads) != 0 ? used : read;
+    if (topics.empty() && (row.harms & ~kAllTraffic) != 0 && !plan.config.topics.empty())
+      topics.insert(model::topic_id(0));  // a harm of the cluster needs no client
     std::string example;
     for (const IgnoredSetting& setting : plan.origins.ignored) {
       if (setting.key != row.key) continue;
       std::string value = model::lower_case(setting.value);
       std::erase(value, ' ');
-      for (const model::TopicId topic : counts_unread_topics || row.harms == kAllTraffic ? used : read) {
+      for (const model::TopicId topic : topics) {
         if (!setting.topic.empty() && setting.topic != plan.config.topics[index(topic)].name) continue;
         const std::string_view first = obeyed.try_emplace({topic, row.feature}, row.key).first->second;
         // The topics of a sample stand for others, which may not override the brokers' default.
@@ -185,9 +224,9 @@ std::vector<BlindSpot> blind_spots(const Plan& plan, const Outcome& outcome) {
   std::vector<BlindSpot> spots;
   add_empty_brokers(plan, outcome, spots);
   for (const auto& [row, words] : ignored_features(plan, false)) {
-    const char* cure = row.hides_records() ? "remove the setting, or test this limit on a real cluster"
-                                           : "remove the setting, or use test --on-kafka";
-    spots.push_back({"the model does not simulate " + words, cure, row.harms});
+    const char* cure = row.in_play == InPlay::obeyed ? "remove the setting, or use test --on-kafka"
+                                                     : "remove the setting, or test this limit on a real cluster";
+    spots.push_back({"the run does not simulate " + words, cure, row.harms});
   }
   return spots;
 }
@@ -195,7 +234,7 @@ std::vector<BlindSpot> blind_spots(const Plan& plan, const Outcome& outcome) {
 std::vector<std::string> features_that_hide_records(const Plan& plan) {
   std::vector<std::string> features;
   for (const auto& [row, words] : ignored_features(plan, true)) {
-    if (row.hides_records()) features.push_back(words);
+    if (row.in_play == InPlay::refused) features.push_back(words);
   }
   return features;
 }

@@ -47,10 +47,28 @@ def test_ignored_settings():
         ("group.protocol=consumer", "writes_stopped <= 1m", HELD),
         ("group.protocol=classic", "reads_stopped <= 1m", HELD),
         ("partition.assignment.strategy=a.CooperativeStickyAssignor", "reads_stopped <= 1m", UNDECIDED),
+        ("remote.storage.enable=true", NO_SKIPS, UNDECIDED),
+        ("t:remote.storage.enable=true", "reads_stopped <= 1m", UNDECIDED),
+        ("remote.storage.enable=true", "records_lost == 0", HELD),
+        ("remote.storage.enable=true t:remote.storage.enable=false", NO_SKIPS, HELD),
+        ("remote.storage.enable=false remote.log.storage.system.enable=true", NO_SKIPS, HELD),
+        ("quota.producer.default=100", "writes_stopped <= 1m", UNDECIDED),
+        ("quota.producer.default=1000000000", "writes_stopped <= 1m", HELD),
+        ("quota.consumer.default=100", "writes_stopped <= 1m", HELD),
+        ("zookeeper.metadata.migration.enable=true", "no_controller <= 1m", UNDECIDED),
+        ("zookeeper.metadata.migration.enable=false log.dirs=/a,/b", "no_leader <= 1m", HELD),
         ("transactional.id=tx", "never record_duplicated", UNDECIDED),
     ]:
         options = " ".join(f"--set {setting}" for setting in settings.split())
         ask(PLACE, f"run -q {GROUP} {options} --expect '{limit}'", code)
+
+
+def test_log_directories():
+    """Several log directories leave the outage of a failed disk undecided, but not the loss of records"""
+    line = "run -q --rate 2/s --fault 'fail_disk b1 at 9s'"
+    has(ask(PLACE, f"{line} --set log.dirs=/a,/b --expect 'writes_stopped <= 1m'", UNDECIDED), "log directories")
+    ask(PLACE, f"{line} --set log.dirs=/a,/b --expect 'records_lost == 0'")
+    ask(PLACE, f"{line} --set log.dirs=/a --expect 'writes_stopped <= 1m'")
 
 
 def test_saved_setting():
@@ -97,6 +115,15 @@ def test_cluster_files():
     for retention, code in ((30_000, UNDECIDED), (86_400_000, HELD)):
         line = exported(1, f"retention.ms={retention}")
         ask(PLACE, f"{line} --fault 'crash b1 at 9s' --expect '{NO_SKIPS}'", code)
+
+
+def test_tiered_cluster():
+    """The brokers' switch of tiered storage counts only while the files do not show the topics' switches"""
+    PLACE.write("b1.properties", "broker.id=1\nremote.log.storage.system.enable=true\n")
+    question = f"--fault 'restart b1 at 9s' --expect '{NO_SKIPS}'"
+    has(ask(PLACE, f"run --from b1.properties --rate 2/s {question}", UNDECIDED), "tiered storage", "real cluster")
+    for configs, code in (("", HELD), ("remote.storage.enable=true", UNDECIDED)):
+        ask(PLACE, f"{exported(1, configs)} --from b1.properties {question}", code)
 
 
 if __name__ == "__main__":

@@ -148,6 +148,8 @@ def test_settings():
         same((result.returncode, PLACE.read("calls")), (65, ""))
         has(result.text, setting)
     has(played(NAME, "--set", "ssl.protocol=TLS", "--set", "retention.ms=86400000").text, "does not get ssl.protocol")
+    for value, code in (("true", 12), ("false", 0)):
+        same(played(NAME, f"--set=remote.storage.enable={value}", "--expect=records_skipped == 0").returncode, code)
 
 
 def test_usage():

@@ -10,7 +10,6 @@
 #include "scenarios/json/text_parts.h"
 #include "scenarios/loader.h"
 #include "scenarios/plan/plan_builder.h"
-#include "sim/run/blind_spots.h"
 #include "tools/cluster_files/broker_racks.h"
 #include "tools/cluster_files/merging/assumptions.h"
 #include "tools/cluster_files/merging/cluster_nodes.h"
@@ -20,6 +19,7 @@
 #include "tools/cluster_files/merging/plausible_releases.h"
 #include "tools/cluster_files/merging/process_merge.h"
 #include "tools/cluster_files/merging/topic_merge.h"
+#include "tools/cluster_files/merging/unmodelled_settings.h"
 #include "tools/cluster_files/merging/value_origins.h"
 #include "tools/cluster_files/readers/cluster_input.h"
 #include "tools/cluster_files/readers/producer_file.h"
@@ -45,6 +45,8 @@ class Builder {
     known.has_source_code = files_.has_source_code;
     known.is_reshaped = files_.changes != ClusterChanges{};
     note_warnings(result.warnings, cluster_.knowledge);
+    result.errors = few_of(std::move(result.errors));
+    result.warnings = few_of(std::move(result.warnings));
     if (result.errors.empty()) result.value = std::move(cluster_);
     return result;
   }
@@ -77,7 +79,7 @@ class Builder {
     tell_missing_settings(nodes_, sketch_, assumed, topics, input_);
     add_assumptions(of_settings);
     note_origins(nodes_, sketch_, topics, input_);
-    note_ignored_settings(topics);
+    note_unmodelled_settings(nodes_, sketch_, topics, input_);
     assume_topics(nodes_, topics, input_);
     // Kafka places replicas by racks only if the brokers have broker.rack. --broker-racks describes the brokers before
     // any change.
@@ -97,34 +99,6 @@ class Builder {
     if (producer) use_producer(*producer, *story);
     cluster_.has_producer = producer.has_value();
     cluster_.scenario = text_of(sketch_, *story);
-  }
-
-  // A value is repeated only if it cannot be a secret.
-  void note_ignored_settings(const std::vector<DescribedTopic>& topics) {
-    const auto note = [&](std::string_view key, std::string_view text) {
-      if (!sim::can_hide_harm(key)) return;
-      std::string value(trimmed(text));
-      if (value.empty() || value == "null") return;
-      if (key.ends_with("policy")) {
-        value = value.find("compact") == std::string::npos ? "delete" : "compact";
-      } else if (!whole_number<std::int64_t>(value)) {
-        value = "...";
-      }
-      input_.knowledge.ignored_settings.insert(std::string(key) + "=" + value);
-    };
-    for (const NodeFile& node : nodes_) {
-      for (const StatedSetting& setting : node.settings) note(setting.property.key, setting.property.value);
-    }
-    for (const ProcessPart& producer : input_.producers) {
-      for (const StatedSetting& setting : producer.settings) {
-        if (setting.property.key.ends_with("transactional.id")) note("transactional.id", setting.property.value);
-      }
-    }
-    // Kafka and its tools compact their own topics, which no sampled client stands for.
-    for (const DescribedTopic& topic : topics) {
-      if (topic.name.starts_with('_')) continue;
-      for (const DescribedConfig& config : topic.configs) note(config.key, config.value);
-    }
   }
 
   void take_broker_racks() {

@@ -67,6 +67,7 @@ class ComposeReader {
       read_topics(kafka);
       add_service_sources(kafka, draft_);
       warn_of_ignored(kafka);
+      for (const std::string& key : kafka.other_keys) draft_.add_other_setting(key);
     }
     for (const ComposeService& service : services_) read_created_topics(service, draft_);
     tell_assumptions();

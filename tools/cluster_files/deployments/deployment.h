@@ -49,6 +49,8 @@ struct Deployment {
   std::set<std::int32_t> guessed_racks{};  // as in ClusterInput
   bool is_spread = true;  // Kubernetes has to spread those brokers, although the zone of each is unknown
   std::vector<SettingSource> sources{};
+  // The settings that are among the properties of no process, with values that are safe to save.
+  std::map<std::string, std::string> other_settings{};
 };
 
 // Returns whether the text is a Compose file or holds Strimzi resources. It does not check that the text is valid.

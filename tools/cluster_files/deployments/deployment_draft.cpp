@@ -42,10 +42,12 @@ void DeploymentDraft::fail(const YamlPlace& at, std::string_view code, std::stri
 }
 
 void DeploymentDraft::warn(const YamlPlace& at, std::string_view code, std::string message, std::string hint) {
-  constexpr std::size_t kWarningsMax = 20;
+  constexpr std::ptrdiff_t kWarningsMax = 20;
   const auto is_same = [&](const Problem& problem) { return problem.message == message; };
   std::vector<Problem>& warnings = result_.warnings;
-  if (warnings.size() >= kWarningsMax || std::any_of(warnings.begin(), warnings.end(), is_same)) return;
+  // Some kinds prevent a pass, so each kind has its own limit.
+  if (std::ranges::count(warnings, code, &Problem::code) >= kWarningsMax || std::ranges::any_of(warnings, is_same))
+    return;
   warnings.push_back(problem_at(at, code, std::move(message), std::move(hint)));
   warnings.back().severity = Problem::Severity::warning;
 }

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "scenarios/json/json_value.h"
+#include "scenarios/plan/ignored_settings.h"
 #include "tools/cluster_files/deployments/deployment.h"
 
 namespace scenarios {
@@ -61,6 +62,9 @@ class DeploymentDraft {
   }
   // Fails on an invalid name. Of two topics with one name, the first is kept.
   void add_topic(DeployedTopic topic);
+  void add_other_setting(const std::string& key, std::string_view value = kUnsavedValue) {
+    deployment_.other_settings[key] = value;
+  }
   // `number` is Kafka's version. An unknown patch release counts as its minor release. If several versions are given,
   // the oldest is used.
   void add_version(std::string_view number);

@@ -216,8 +216,10 @@ class KafkaServiceReader {
   void set(const std::string& key, const ComposeVariable& variable) {
     has_settings_ = true;
     const std::string_view value = trimmed(variable.value.text, " \t\r\n");
-    if (!is_worth_keeping(key)) return;
     const bool is_open = !variable.value.unset.empty() && !needs_no_hosts(key, value);
+    const bool is_dropped = is_worth_keeping(key) ? is_open && !decides_outcome(key) : key != "create.topics";
+    if (is_dropped && !value.empty()) kafka_.other_keys.insert(key);
+    if (!is_worth_keeping(key)) return;
     if (decides_outcome(key) && key != "zookeeper.connect") note_variables(variable.value, is_open);
     if (is_open) open_keys_.insert(key);
     if (is_open || value.empty()) return;

@@ -20,6 +20,7 @@ struct KafkaService {
   bool creates_topics = false;     // the image may act on KAFKA_CREATE_TOPICS
   // What holds further settings that cannot be read, such as "an env_file". Empty: nothing does.
   std::string hidden_settings;
+  std::set<std::string> other_keys;  // of plug-ins, and those whose value has an unset variable
   // The variables of the shell on which a simulated setting or the version depends.
   std::set<std::string> unset, defaulted;
   std::vector<std::string> ignored;  // the service's variables that name a simulated setting which the image ignores

@@ -156,6 +156,7 @@ class StrimziReader {
     }
     check_ready(kafka, Doubt::cluster);
     read_version(*kafka.root);
+    read_other_features(*kafka.root);
     assign_ids(pools);
     add_kafka_sources(kafka, draft_);
     for (const NodePool& pool : pools) {
@@ -164,6 +165,15 @@ class StrimziReader {
       if (pool.is_ephemeral) add_resource_source(pool.resource, spec + " storage", kStorageKey, draft_);
     }
     add_processes(kafka, pools, is_kraft);
+  }
+
+  // The operator turns these sections into settings of the brokers.
+  void read_other_features(const Value& kafka) {
+    for (const std::string section : {"authorization", "listeners", "quotas"}) {
+      if (value_at(kafka, "spec kafka " + section) != nullptr) draft_.add_other_setting("spec.kafka." + section);
+    }
+    if (value_at(kafka, "spec kafka tieredStorage") != nullptr)
+      draft_.add_other_setting("remote.log.storage.system.enable", "true");
   }
 
   void read_version(const Value& kafka) {
@@ -214,6 +224,7 @@ class StrimziReader {
     const Value* storage = value_at(*resource.root, spec + " storage");
     if (storage == nullptr) return pool;
     const Value* volumes = value_at(*storage, "volumes");
+    if (volumes != nullptr && volumes->items.size() > 1) draft_.add_other_setting("log.dirs", "...,...");
     pool.is_ephemeral = volumes != nullptr ? model::has_any(volumes->items, is_ephemeral) : is_ephemeral(*storage);
     if (volumes != nullptr && pool.is_ephemeral &&
         !std::all_of(volumes->items.begin(), volumes->items.end(), is_ephemeral)) {
@@ -274,7 +285,10 @@ class StrimziReader {
   void add_processes(const YamlDocument& kafka, const std::vector<NodePool>& pools, bool is_kraft) {
     std::vector<Property> config = properties_of_config(value_at(*kafka.root, "spec kafka config"));
     std::erase_if(config, [&](const Property& property) {
-      if (!is_worth_keeping(property.key)) return true;
+      if (!is_worth_keeping(property.key)) {
+        if (!property.value.empty()) draft_.add_other_setting(property.key);
+        return true;
+      }
       if (!is_forbidden(property.key, text_at(*kafka.root, "spec kafka version"))) return false;
       draft_.warn({kafka.file, property.key_begin, property.key_end}, "ignored-variable",
                   "Strimzi ignores " + shown_name(property.key), "");

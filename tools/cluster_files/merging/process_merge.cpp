@@ -8,6 +8,7 @@
 
 #include "scenarios/json/text_parts.h"
 #include "tools/cluster_files/merging/cluster_topics.h"
+#include "tools/cluster_files/merging/unmodelled_settings.h"
 
 namespace scenarios {
 namespace {
@@ -20,6 +21,7 @@ struct IdentifiedPart {
   const ProcessPart* part = nullptr;
   NodeFile node;  // what this part alone says
   bool is_template = false;
+  std::map<std::string, std::string> unmodelled{};
 };
 using IdentifiedParts = std::vector<const IdentifiedPart*>;
 
@@ -30,6 +32,8 @@ class ProcessMerger {
 
   std::vector<NodeFile> merge() {
     parts_.reserve(input_.processes.size());
+    defaults_ = unmodelled_values(input_.cluster_defaults, input_);
+    defaults_.merge(unmodelled_values(input_.unmodelled_defaults, input_));
     for (const ProcessPart& part : input_.processes) identify(part);
     for (const bool is_broker : {false, true}) assign_unnamed(is_broker);
     std::vector<NodeFile> nodes;
@@ -39,6 +43,7 @@ class ProcessMerger {
         std::any_of(nodes.begin(), nodes.end(), [](const NodeFile& node) { return node.is_broker; });
     if (!has_broker && !input_.cluster_defaults.empty()) {
       nodes.push_back(read_node({input_.cluster_defaults.front().file}, input_.cluster_defaults));
+      nodes.back().unmodelled = defaults_;
     }
     return nodes;
   }
@@ -56,6 +61,8 @@ class ProcessMerger {
     IdentifiedPart& identified = parts_.emplace_back(IdentifiedPart{&part, read_node(part.place, std::move(settings))});
     NodeFile& node = identified.node;
     if (part.id) node.id = part.id;
+    identified.unmodelled = unmodelled_values(part.settings, input_);
+    identified.unmodelled.merge(unmodelled_values(part.unmodelled, input_));
     if (input_.voters.empty()) voters_.insert(node.voters.begin(), node.voters.end());
     if (!node.id) return;
     by_id_[*node.id].push_back(&identified);
@@ -192,6 +199,18 @@ class ProcessMerger {
     return merged;
   }
 
+  // The same ranks apply as in settings_of(). `parts` is sorted, and insert() keeps an earlier value.
+  std::map<std::string, std::string> unmodelled_of(const IdentifiedParts& parts, bool has_settings) const {
+    std::map<std::string, std::string> values;
+    for (auto part = parts.rbegin(); part != parts.rend(); ++part) {
+      if ((*part)->part->origin < SettingOrigin::cluster_default) values.insert(defaults_.begin(), defaults_.end());
+      values.insert((*part)->unmodelled.begin(), (*part)->unmodelled.end());
+    }
+    values.insert(defaults_.begin(), defaults_.end());
+    if (!has_settings && base_ != nullptr) values.insert(base_->unmodelled.begin(), base_->unmodelled.end());
+    return values;
+  }
+
   NodeFile node_of(std::int32_t id, IdentifiedParts& parts) {
     // The result must not depend on the order of the files. The last part wins.
     std::stable_sort(parts.begin(), parts.end(), [](const IdentifiedPart* a, const IdentifiedPart* b) {
@@ -203,6 +222,7 @@ class ProcessMerger {
     NodeFile node = read_node(parts.front()->node.place, settings_of(parts, has_settings));
     if (id >= 0) node.id = id;
     node.has_settings = has_settings;
+    node.unmodelled = unmodelled_of(parts, has_settings);
     node.has_own_file = any([](const IdentifiedPart* each) { return !each->is_template && !each->part->is_partial; });
     node.has_broker_id = any([](const IdentifiedPart* each) { return each->node.find("broker.id") != nullptr; });
     node.is_ephemeral = any([](const IdentifiedPart* each) { return each->part->is_ephemeral; });
@@ -228,7 +248,8 @@ class ProcessMerger {
   std::vector<IdentifiedPart> parts_;
   std::map<std::int32_t, IdentifiedParts> by_id_;
   std::set<const IdentifiedPart*> used_;
-  const IdentifiedPart* base_ = nullptr;  // the first complete settings of a broker
+  const IdentifiedPart* base_ = nullptr;         // the first complete settings of a broker
+  std::map<std::string, std::string> defaults_;  // the unmodelled ones of the cluster
   std::size_t templated_voters_ = 0;
 };
 

@@ -163,11 +163,13 @@ void note_warnings(const std::vector<Problem>& warnings, ClusterKnowledge& knowl
   constexpr auto kHarmless =
       std::to_array<std::string_view>({"conflict", "duplicate-key", "foreign-line", "ignored-variable",
                                        "unknown-version", "placeholder", "unknown-key"});
-  for (const Problem& warning : warnings) {
+  std::vector<Problem> decisive = warnings;
+  std::erase_if(decisive, [&](const Problem& warning) {
     const bool is_about_key = warning.code == "not-modelled" && warning.message.starts_with('"');
-    if (is_about_key || model::is_among(kHarmless, warning.code)) continue;
+    return is_about_key || model::is_among(kHarmless, warning.code);
+  });
+  for (const Problem& warning : few_of(std::move(decisive)))
     knowledge.not_understood.push_back(file_name_of(warning.file) + ": " + warning.message + ".");
-  }
   std::set<std::string> seen;
   std::erase_if(knowledge.not_understood, [&](const std::string& sentence) { return !seen.insert(sentence).second; });
 }

@@ -8,17 +8,25 @@
 namespace scenarios {
 namespace {
 
+void drop_repeated(std::vector<Problem>& problems) {
+  std::set<std::string> seen;
+  std::erase_if(problems, [&](const Problem& problem) {
+    const bool is_per_place =
+        problem.severity == Problem::Severity::error || problem.code == "placeholder" || problem.code == "foreign-line";
+    return !seen.insert(is_per_place ? headline_of(problem) : problem.message).second;
+  });
+}
+
+}  // namespace
+
 // A reader fixes the first few problems of a kind and tries again, so more of them would only hide the other kinds.
 std::vector<Problem> few_of(std::vector<Problem> problems) {
   constexpr std::size_t kOfOneCodeMax = 6, kInAllMax = 12;
   std::vector<Problem> kept;
   std::optional<Problem> rest;
-  std::set<std::string> seen;
   std::map<std::string, std::size_t> counts;
   for (Problem& problem : problems) {
     const bool is_error = problem.severity == Problem::Severity::error;
-    const bool is_per_place = is_error || problem.code == "placeholder" || problem.code == "foreign-line";
-    if (!seen.insert(is_per_place ? headline_of(problem) : problem.message).second) continue;
     const std::size_t count = ++counts[problem.code];
     if (count == 1 || (count <= kOfOneCodeMax && kept.size() < kInAllMax)) {
       kept.push_back(std::move(problem));
@@ -32,8 +40,6 @@ std::vector<Problem> few_of(std::vector<Problem> problems) {
   if (rest) kept.push_back(std::move(*rest));
   return kept;
 }
-
-}  // namespace
 
 Reading::Reading(std::string file_name, std::string file_text)
     : name(std::move(file_name)), text(std::move(file_text)), source(name, text), problems(source) {}
@@ -82,8 +88,8 @@ void take_problems(ClusterInput& input, std::vector<Problem>& errors, std::vecto
       }
     }
   }
-  errors = few_of(std::move(errors));
-  warnings = few_of(std::move(warnings));
+  drop_repeated(errors);
+  drop_repeated(warnings);
 }
 
 }  // namespace scenarios

@@ -66,7 +66,8 @@ struct ProcessPart {
   bool has_open_rack = false;             // its rack is a placeholder
   bool is_partial = false;                // only the dynamic settings are listed
   bool is_deployed = false, is_ephemeral = false;
-  std::string_view editable_text{};  // the file with all its values, if it holds nothing but these settings
+  std::string_view editable_text{};         // the file with all its values, if it holds nothing but these settings
+  std::vector<StatedSetting> unmodelled{};  // of those that Kafka reports, the ones that do not affect the scenario
 };
 
 // An earlier source outranks a later one, except that a reassignment replaces the replicas of all others.
@@ -100,7 +101,8 @@ struct ReleaseClue {
 struct ClusterInput {
   std::deque<Reading> readings;  // in the order of the files
   std::vector<ProcessPart> processes;
-  std::vector<StatedSetting> cluster_defaults;  // "Default configs for brokers"
+  std::vector<StatedSetting> cluster_defaults;     // "Default configs for brokers"
+  std::vector<StatedSetting> unmodelled_defaults;  // like ProcessPart::unmodelled
   std::vector<TopicList> topic_lists;
   std::vector<DescribedTopic> topic_settings;                         // from kafka-configs.sh, without partitions
   std::map<std::string, std::map<std::int32_t, std::int64_t>> sizes;  // the largest replica, by topic and partition
@@ -112,6 +114,8 @@ struct ClusterInput {
   std::optional<std::int32_t> metadata_version;  // finalized, as an index into model::release_lines()
   std::optional<std::int32_t> kraft_version;
   std::vector<ProcessPart> producers;
+  std::vector<Property> producer_settings;  // those of the tested producer that the model lacks, without a prefix
+  std::map<std::string, std::string> deployed_settings;  // Deployment::other_settings
   std::vector<std::string> assumptions;
   bool assumes_placement = false;          // the files may hide a broker, or the real id or rack of a broker
   bool assumes_settings = false;           // the files may hide the real value of a broker's setting
@@ -135,8 +139,10 @@ struct ClusterInput {
 // Reads each file according to its kind. If a file does not describe a cluster, that is the only error.
 void read_cluster_input(const ClusterFiles& files, ClusterInput& input);
 
-// Moves the problems of all files into `errors` and `warnings`. Equal messages are reported once, their number is
-// limited, and none quotes a line or a value that could not be parsed.
+// Moves the problems of all files into `errors` and `warnings`. Equal messages are reported once, and none quotes a
+// line or a value that could not be parsed.
 void take_problems(ClusterInput& input, std::vector<Problem>& errors, std::vector<Problem>& warnings);
+// Returns the first few problems of each kind, for people. No decision may depend on the result.
+std::vector<Problem> few_of(std::vector<Problem> problems);
 
 }  // namespace scenarios

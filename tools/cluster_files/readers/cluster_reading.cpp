@@ -110,6 +110,7 @@ void read_deployment_files(const std::vector<ClusterFile>& files, ClusterInput& 
     if (about != Doubt::topics || !has_description) input.knowledge.not_understood.push_back(sentence);
   }
   input.knowledge.sources = std::move(deployment.sources);
+  input.deployed_settings = std::move(deployment.other_settings);
   input.hides_settings = deployment.hides_settings;
   input.guessed_racks = deployment.guessed_racks;
   if (deployment.is_spread && !has_description) input.guessed_racks.clear();

@@ -151,6 +151,15 @@ bool is_only_log_folder(std::string_view text, const std::vector<Property>& entr
   return of_broker < lines;
 }
 
+// Tools and applications share Kafka's short keys, and its keys about topics, ZooKeeper and security.
+bool is_key_only_of_broker(const std::string& key) {
+  constexpr auto kBeginnings = std::to_array<std::string_view>(
+      {"advertised.listeners", "auto.", "broker.", "controller.", "default.", "inter.broker.", "listener",
+       "log.retention.", "log.segment.", "num.", "offsets.", "process.roles", "replica.", "transaction.state."});
+  return is_broker_key(key) && !is_client_key(key) &&
+         model::has_any(kBeginnings, [&](std::string_view begin) { return key.starts_with(begin); });
+}
+
 RecognisedFile recognise_settings(std::string_view text) {
   const std::vector<Property> entries = split_settings(text).entries;
   std::set<std::string> keys;
@@ -177,10 +186,12 @@ RecognisedFile recognise_settings(std::string_view text) {
     return unusable_file("the configuration of Kafka Connect, a REST proxy or a schema registry");
   if (keys.contains("version") && keys.contains("cluster.id") && own <= 1)
     return unusable_file("the identity of a log folder");
-  // Plug-ins can add more keys to a broker's file than Kafka has in it.
+  // Plug-ins can add any number of keys to a broker's file. Other programs have a node.id or a log.dir too.
   constexpr std::size_t kConvincing = 4;
   const bool names_process = has({"broker.id", "node.id", "process.roles", "log.dir"});
-  if (names_process && (is_mostly_broker || (own >= kConvincing && is_mostly_keys))) return {{InputKind::process}};
+  const std::size_t telling = count(is_key_only_of_broker);
+  const bool is_broker = is_mostly_broker || (is_mostly_keys && telling > 0);
+  if (names_process && (is_broker || (own >= kConvincing && is_mostly_keys))) return {{InputKind::process}};
   if (has({"key.converter", "connector.class", "offset.storage.", "clusters"})) {
     return unusable_file("a configuration of Kafka Connect or MirrorMaker");
   }
@@ -192,7 +203,7 @@ RecognisedFile recognise_settings(std::string_view text) {
     return {{InputKind::producer}};
   }
   if (has({"group.id", "auto.offset.reset", "key.deserializer"})) return unusable_file("a consumer's configuration");
-  if (is_mostly_broker && !is_client) return {{InputKind::process}};
+  if ((is_mostly_broker || (is_broker && telling > 1)) && !is_client) return {{InputKind::process}};
   if (is_client || has({"security.protocol"})) return unusable_file("a client's connection settings");
   RecognisedFile unknown =
       unusable_file("neither a broker's configuration nor the output of a Kafka tool that Fencepost reads");

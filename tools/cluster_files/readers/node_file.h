@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -29,6 +30,7 @@ struct NodeFile {
   bool has_own_file = false;   // and not only a template, or dynamic settings
   bool has_settings = false;   // from its own file or from a template
   bool is_ephemeral = false;
+  std::map<std::string, std::string> unmodelled;  // the values that only Kafka's own code can obey
   std::string rack;
   std::vector<std::int32_t> voters;  // controller.quorum.voters
   std::size_t bootstrap_servers = 0;

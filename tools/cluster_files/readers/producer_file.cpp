@@ -164,6 +164,7 @@ bool is_used_producer_key(std::string_view key) {
 
 std::optional<SketchProducer> read_producer(const model::Profile& profile, ClusterInput& input) {
   std::optional<SketchProducer> weakest;
+  const ProcessPart* tested = nullptr;
   std::string name;
   std::vector<std::string> assumptions;
   for (const ProcessPart& part : input.producers) {
@@ -174,6 +175,16 @@ std::optional<SketchProducer> read_producer(const model::Profile& profile, Clust
     weakest = std::move(producer);
     name = file;
     assumptions = std::move(own);
+    tested = &part;
+  }
+  for (const ProcessPart& part : input.producers) {
+    for (const StatedSetting& setting : part.settings) {
+      Property property = setting.property;
+      if (is_used_producer_key(property.key)) continue;
+      const std::string_view key = setting.property.key;
+      property.key = key.ends_with("transactional.id") ? "transactional.id" : java_key_of(key);
+      if (&part == tested || property.key == "transactional.id") input.producer_settings.push_back(std::move(property));
+    }
   }
   if (input.producers.size() > 1) {
     assumptions.push_back("Only the producer with the weakest acks is tested: " + file_name_of(name) + ".");

@@ -28,12 +28,23 @@ StatedSetting reported_setting(Reading& file, std::string_view key, std::string_
   return setting;
 }
 
-// Kafka reports hundreds of keys. Only those that affect the scenario are kept.
-void keep_reported(StatedSetting setting, std::vector<StatedSetting>& settings) {
+// Kafka reports hundreds of keys. Only those that affect the scenario go into `settings`.
+void keep_reported(StatedSetting setting, std::vector<StatedSetting>& settings,
+                   std::vector<StatedSetting>& unmodelled) {
   const std::string key = setting.property.key;
-  if (!shows_value(key) && !is_about_replication(key)) return;
+  if (!shows_value(key) && !is_about_replication(key)) {
+    if (!setting.is_unset && is_unmodelled<model::BrokerSettings>(key)) unmodelled.push_back(std::move(setting));
+    return;
+  }
   std::erase_if(settings, [&](const StatedSetting& earlier) { return earlier.property.key == key; });
   settings.push_back(std::move(setting));
+}
+
+// kafka-topics.sh --describe also lists each value that is not Kafka's default.
+bool is_kept_for_topic(const StatedSetting& setting) {
+  const std::string& key = setting.property.key;
+  return !setting.is_unset && (find_setting<model::TopicConfig>(key) != nullptr ||
+                               (!setting.is_default && std::ranges::binary_search(unmodelled_topic_keys(), key)));
 }
 
 class ConfigsReader {
@@ -103,7 +114,7 @@ class ConfigsReader {
                                                  file_name_of(used.file->name) + ", which is used");
       if (is_kept) return;
     }
-    keep_reported(std::move(setting), input_.cluster_defaults);
+    keep_reported(std::move(setting), input_.cluster_defaults, input_.unmodelled_defaults);
   }
 
   // KEY=VALUE sensitive=false synonyms={SOURCE:KEY=VALUE, ...}. The first synonym is the one in force.
@@ -127,10 +138,10 @@ class ConfigsReader {
       if (sources.starts_with("DYNAMIC_DEFAULT_BROKER_CONFIG")) {
         keep_default({setting.property, &file_, SettingOrigin::cluster_default});
       }
-      keep_reported(std::move(setting), process_.part.settings);
+      keep_reported(std::move(setting), process_.part.settings, process_.part.unmodelled);
     } else if (is_defaults) {
       keep_default(std::move(setting));
-    } else if (section_ == Section::topic && !setting.is_unset && find_setting<model::TopicConfig>(key) != nullptr) {
+    } else if (section_ == Section::topic && is_kept_for_topic(setting)) {
       const Property& entry = setting.property;
       input_.topic_settings.back().configs.push_back({entry.key, entry.value, entry.key_begin, entry.key_end,
                                                       entry.value_end, &file_.problems,
@@ -213,7 +224,7 @@ class ServerLogReader {
     const std::optional<std::int32_t> id = whole_number<std::int32_t>(value);
     if ((key == "broker.id" || key == "node.id") && id && *id >= 0) process.part.id = id;
     process.keys.insert(key);
-    keep_reported(std::move(setting), process.part.settings);
+    keep_reported(std::move(setting), process.part.settings, process.part.unmodelled);
     return true;
   }
 

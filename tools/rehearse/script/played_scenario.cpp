@@ -9,23 +9,13 @@
 #include "scenarios/plan/settings.h"
 #include "scenarios/write/typed_settings.h"
 #include "scenarios/write/writer.h"
+#include "tools/rehearse/script/played_settings.h"
 
 namespace scenarios {
 namespace {
 
 constexpr auto kSpeltOutKeys = std::to_array<std::string_view>(
     {"delivery.timeout.ms", "enable.idempotence", "linger.ms", "max.in.flight.requests.per.connection", "retries"});
-
-// A key is not played if it has one of these parts, or is one of the whole keys below.
-constexpr auto kUnplayedParts = std::to_array<std::string_view>(
-    {".class",     "plugin.",           "broker.list", "advertised.", "authorizer.", "bootstrap.servers",
-     "confluent.", "delegation.token.", "listener",    "log.dir",     "metrics",     "migration",
-     "password.",  "providers",         "remote.",     "reporter",    "rlmm.",       "rsm.",
-     "sasl.",      "security.",         "serializer",  "ssl."});
-constexpr auto kUnplayedKeys = std::to_array<std::string_view>(
-    {"broker.id", "client.id", "controller.quorum.voters", "eligible.leader.replicas.version", "host.name",
-     "kraft.version", "metadata.version", "node.id", "port", "process.roles", "transactional.id",
-     "zookeeper.clientCnxnSocket", "zookeeper.connect", "zookeeper.set.acl"});
 
 void spell_out_clients(const sim::Plan& plan, Value& clients) {
   const model::ClusterConfig& config = plan.config;
@@ -54,15 +44,10 @@ Value played_scenario(const sim::Plan& plan, const Value& origin, const std::vec
   sim::Plan bare = plan;
   bare.expectations.clear();
   Value scenario = scenario_of(bare, origin);
+  add_file_settings(plan, scenario);
   for (const std::string& setting : settings) add_unmodelled_setting(plan.config, setting, scenario);
   if (scenario.find("clients") != nullptr) spell_out_clients(plan, member_in(scenario, "clients"));
   return scenario;
-}
-
-bool is_played_key(std::string_view key) {
-  if (find_setting<model::BrokerSettings>(key) != nullptr) return true;  // replica.selector.class is one
-  const auto is_part = [&](std::string_view part) { return key.find(part) != std::string_view::npos; };
-  return std::ranges::none_of(kUnplayedParts, is_part) && std::ranges::find(kUnplayedKeys, key) == kUnplayedKeys.end();
 }
 
 }  // namespace scenarios

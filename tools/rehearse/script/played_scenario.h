@@ -2,7 +2,6 @@
 #pragma once
 
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "scenarios/json/json_value.h"
@@ -14,9 +13,5 @@ namespace scenarios {
 // has no expectations. It spells out each client's start, each producer's count, and the settings of producers whose
 // defaults differ between releases. The rules of any release therefore see the clients that really ran.
 Value played_scenario(const sim::Plan& plan, const Value& origin, const std::vector<std::string>& settings);
-
-// Whether a real process of a rehearsal gets this key. It gets none about addresses, folders, ids, roles, security,
-// plug-ins or feature levels. These keys would not fit the throwaway cluster, or would reach beyond it.
-bool is_played_key(std::string_view key);
 
 }  // namespace scenarios

@@ -10,6 +10,7 @@
 #include "scenarios/json/quantities.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/json/value_tree.h"
+#include "scenarios/plan/ignored_settings.h"
 #include "scenarios/plan/kafka_only.h"
 #include "scenarios/plan/names.h"
 #include "scenarios/plan/settings.h"
@@ -19,7 +20,7 @@
 #include "sim/kernel/world.h"
 #include "sim/replay/recording.h"
 #include "tools/rehearse/compare/timing.h"
-#include "tools/rehearse/script/played_scenario.h"
+#include "tools/rehearse/script/played_settings.h"
 
 namespace scenarios {
 namespace {
@@ -91,6 +92,7 @@ class ScriptWriter {
     for (const std::string_view key : {"cluster", "clients", "faults", "until", "seed"}) {
       if (const Value* part = scenario_.find(key)) member_in(member_in(script, "scenario"), key) = *part;
     }
+    for (const sim::IgnoredSetting& setting : settings_left_out(plan_, scenario_)) left_out_.insert(setting.key);
     return {json_text_of(script) + "\n", {left_out_.begin(), left_out_.end()}};
   }
 

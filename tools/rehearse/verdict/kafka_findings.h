@@ -11,9 +11,6 @@
 
 namespace scenarios {
 
-// After "until", a play may go on for this long. It goes on for longer only while no retention can delete a record.
-inline constexpr model::Duration kRecoveryMax = model::seconds(120);
-
 // A reason why the play cannot decide the test, such as a departure from the script.
 struct PlayDoubt {
   std::string code;  // "never-triggered"

@@ -14,7 +14,7 @@ struct KafkaSettings {
   std::vector<std::string> refusals;          // a sentence for each setting that would make the checks untrue
 };
 // `origin` is the plan's scenario, and `played` is what played_scenario() returns for it.
-KafkaSettings kafka_settings_of(sim::Plan plan, const Value& origin, const Value& played);
+KafkaSettings kafka_settings_of(const sim::Plan& plan, const Value& origin, const Value& played);
 
 // Whether a warning of the loader says only what the model does with a setting.
 bool concerns_only_model(const std::string& code, const std::string& message, const Value& played);
