@@ -30,6 +30,7 @@ struct Option {
   std::string heading = {};   // in the help; empty: "Options"
   bool takes_last = false;    // a repetition replaces the value
   bool needs_equals = false;  // an optional value must follow "=", so that the next word is never taken
+  bool may_be_empty = false;  // an empty word omits only an additional report, and changes no test
 };
 
 struct Options {

@@ -128,6 +128,7 @@ Wrong find_empty_value(const std::vector<std::string>& words, const Options& opt
     if (!is_blank(std::string_view(words[i]).substr(is_joined ? equals + 1 : 0))) continue;
     const std::string name = is_joined ? words[i].substr(0, equals) : i > 0 ? words[i - 1] : "";
     const auto option = find_option(name);
+    if (option != options.all.end() && option->may_be_empty && words[i].empty()) continue;
     if (option != options.all.end() && (is_joined || !std::holds_alternative<bool*>(option->into)))
       return name + " has an empty value; give it one, or leave the option out";
     if (!is_joined) return "an argument is empty; check the variables in the command";

@@ -233,7 +233,8 @@ void add_rehearse_options(Options& options, RehearseArguments& rehearse) {
   options.add(
       {"--out,-o", &rehearse.out, "DIR", "make the folders of the plays here (default rehearsals)", FileKind::any});
   add_format(options, rehearsal_formats(), "text for people, json for programs, junit for CI");
-  options.add({"--junit", &rehearse.junit, "FILE", "also write a JUnit report to this file", FileKind::any});
+  options.add({"--junit", &rehearse.junit, "FILE", "also write a JUnit report to this file", FileKind::any})
+      .may_be_empty = true;
   add_jobs(options, "judge with N threads, and run N virtual plays at once; 0 means one per core (default 0)");
   add_colour(options);
 }

@@ -231,8 +231,10 @@ void add_test_options(Options& options, TestArguments& test) {
   add_invariants(options, test.run);
   add_format(options, report_formats(), "text for people, json for programs, junit or github for CI");
   options.add({"--out", &test.out, "FILE", "write the report of --format to this file", FileKind::any});
-  options.add({"--summary", &test.summary, "FILE", "append a summary in Markdown to this file", FileKind::any});
-  options.add({"--junit", &test.junit, "FILE", "also write a JUnit report to this file", FileKind::any});
+  options.add({"--summary", &test.summary, "FILE", "append a summary in Markdown to this file", FileKind::any})
+      .may_be_empty = true;
+  options.add({"--junit", &test.junit, "FILE", "also write a JUnit report to this file", FileKind::any}).may_be_empty =
+      true;
   add_quiet(options, test.run);
   add_colour(options);
   options.add(

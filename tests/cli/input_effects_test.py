@@ -17,7 +17,7 @@ def test_empty_values():
     """Each declared option of each command refuses an empty value, and names itself"""
     script = PLACE.run("completion", "fish").out
     options = re.findall(r"subcommand_from (\w+)' -l ([\w-]+)(?: -s \w)?( -r)?", script)
-    options = [row for row in options if row[1] != "help"]
+    options = [row for row in options if row[1] not in ("help", "junit", "summary")]
     assert len(options) > 500, len(options)
     for number, (command, name, takes_value) in enumerate(options):
         forms = [[f"--{name}=", "word"], [f"--{name}", ""], [f"--{name}", " \t"], [f"--{name}= "]]
@@ -25,6 +25,12 @@ def test_empty_values():
         ended = PLACE.run(command, *words)
         same((command, words, ended.returncode), (command, words, 64))
         has(ended.err, f"--{name} has an empty value")
+
+
+def test_empty_reports():
+    """An empty name of an additional report changes no test, so a script with an unset variable keeps working"""
+    same(ask(PLACE, f"test {QUESTION} --summary '' --junit ''"), ask(PLACE, f"test {QUESTION}"))
+    has(ask(PLACE, f"test --junit= {QUESTION}", 64), "--junit has an empty value")
 
 
 def test_empty_arguments():
