@@ -172,8 +172,25 @@ def test_late_reads():
     acks = [Event(6.0 if 20 <= n < 50 else P1.due(n), "ack", ["0", str(n)]) for n in range(90)]
     reads = [Event(ack.t, "read", ["1", f"0:{n}:0:{n}"]) for n, ack in enumerate(acks)]
     consumer = mock.Mock(topic="t", start_ms=0, config={})
-    late = checked_reads(consumer, [P1], {"p1": acks, consumer.name: reads}, {}, end=20.0)["late"]
+    late = checked_reads(consumer, [P1], {"p1": acks, consumer.name: reads}, {}, 20.0, {})["late"]
     same([(row["from"], row["to"]) for row in late], [(3.0, 6.0), (10.0, 20.0)])
+
+
+def test_reads_of_missing_records():
+    """A consumer waits for an acknowledged record until a new leader lacks it, or until the consumer has passed it"""
+    acks = [Event(P1.due(n), "ack", ["0", str(n)]) for n in range(100)]
+    reads = [Event(P1.due(n), "read", ["1", f"0:{n}:0:{n}"]) for n in range(100) if not 20 <= n < 70]
+    consumer = mock.Mock(topic="t", start_ms=0, config={})
+
+    def late(elections, log=(), seen=reads):
+        events, logs = {"p1": acks, consumer.name: seen}, {"t-0": {n: (0, n) for n in log}}
+        rows = checked_reads(consumer, [P1], events, logs, 20.0, {"t-0": elections})["late"]
+        return [(row["from"], row["to"]) for row in rows]
+
+    same(late([-1, 6.0]), [(3.0, 6.0)])  # the deposed leader's later acknowledgements are lost at once
+    same(late([-1], log=range(100)), [(3.0, 8.0)])
+    same(late([-1], log=range(100), seen=reads[20:]), [])  # it began at the end of the log
+    same(late([-1], log=range(100), seen=[]), [(1.0, 20.0)])
 
 
 def test_late_writes():

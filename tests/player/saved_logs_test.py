@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Makes recordings from the saved logs of real rehearsals. Speaks TAP.
+"""Makes recordings from the saved logs of rehearsals. Speaks TAP.
 
 Each archive in saved/ is the folder of one rehearsal, without the names of the machine's folders. For KRaft,
 dump.txt has the records of logs/metadata.bin, as Kafka's DumpLogSegments prints them."""
@@ -91,6 +91,12 @@ def test_lost_record():
     partition = recording["clients"]["p1"]["partitions"]["0"]
     same(partition["acked_but_missing"], {"b1": 1, "b2": 1, "b3": 1})
     same({log["records"] for log in recording["final_logs"]["t-0"].values()}, {partition["acked"] - 1})
+
+
+def test_reads_stop_before_the_loss():
+    """Reads stop when the high watermark does, as in the model, although the awaited records are lost later"""
+    recording, _ = extract("unclean-3.9")
+    same([(row["from"], row["to"]) for row in recording["readers"]["app"]["late"]], [(10.5, recording["end"])])
 
 
 def test_no_disk_left():

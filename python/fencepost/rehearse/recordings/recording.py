@@ -59,6 +59,16 @@ def _deciding_log(logs: dict[str, dict[int, Identity]], leader: str | None) -> d
     return logs[max(logs, key=lambda name: (name == leader, len(logs[name])))]
 
 
+def _elections(stored: Sequence[Row]) -> dict[str, list[float]]:
+    times: dict[str, list[float]] = {}
+    leaders: dict[str, int] = {}
+    for state in (fact for fact in stored if fact["fact"] == "partition_state"):
+        if state["leader"] not in (-1, leaders.get(state["partition"])):
+            times.setdefault(state["partition"], []).append(state["t"])
+        leaders[state["partition"]] = state["leader"]
+    return times
+
+
 def _summary(log: Sequence[Batch]) -> dict[str, Any]:
     epochs: dict[int, int] = {}
     for batch in log:
@@ -210,7 +220,8 @@ def make_recording(script: Script, release: str, play: Play, logs: Path) -> dict
         rows = events_of(_lines(output_of(logs, client.name)), play.zero)
         events[client.name] = [event for event in rows if event.t <= play.end]
         deviations += [f"{client.name} failed: {' '.join(event.words)}" for event in rows if event.kind == "died"]
-    remains = Remains(play.zero, play.end, events, partial(_client_lines, script, logs), records, deciding)
+    log_lines = partial(_client_lines, script, logs)
+    remains = Remains(play.zero, play.end, events, log_lines, records, deciding, _elections(stored))
     results: dict[str, dict[str, Row]] = {"clients": {}}
     for name, workload in workloads_of(script).items():
         results.setdefault(workload.member, {})[name] = workload.result(remains)

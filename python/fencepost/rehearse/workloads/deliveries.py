@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from bisect import bisect_left
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -79,14 +80,30 @@ def check_reads(reads: Sequence[tuple[int, Identity]], log: Mapping[int, Identit
     }
 
 
+def _time_of_loss(acknowledged: float, passed: float | None, elections: Sequence[float], end: float) -> float:
+    """A record is lost when a leader without it takes over, or at once if a deposed leader has acknowledged it.
+
+    `passed` is the time when the consumer got a later record instead.
+    """
+    following = [t for t in elections if acknowledged <= t <= (end if passed is None else passed)]
+    if following:
+        return following[0]
+    # After the first election only, the leader may be dead with its disk, and the loss then shows at the end.
+    return acknowledged if passed is not None or len(elections) > 1 else end
+
+
 def checked_reads(
     consumer: Consumer,
     producers: Sequence[Producer],
     events: Mapping[str, Sequence[Event]],
     logs: Mapping[str, Mapping[int, Identity]],
     end: float,
+    elections: Mapping[str, Sequence[float]],
 ) -> dict[str, Any]:
-    """`events` are those of all clients, by name. `logs` has the final log that counts for each partition."""
+    """The waits follow Ledger::pass_over() in sim/run/ledger/reads.cpp, which defines them for the model.
+
+    `events` are those of all clients, by name. `logs` has the final log that counts for each partition.
+    """
     awaited = {
         (number, value): (max(producer.due(value), consumer.start_ms / 1000), partition, answer)
         for number, producer in enumerate(producers)
@@ -95,6 +112,7 @@ def checked_reads(
     }
     reads: dict[str, list[tuple[int, Identity]]] = defaultdict(list)
     waits: dict[str | None, list[_Wait]] = defaultdict(list)
+    firsts: dict[tuple[str | None, int], list[tuple[int, float]]] = defaultdict(list)  # values and when they came
     ages = []
     for event in events[consumer.name]:
         for word in event.words[1:] if event.kind == "read" else []:
@@ -103,6 +121,7 @@ def checked_reads(
             reads[partition].append((offset, (producer, value)))
             if (producer, value) in awaited:
                 waits[partition].append(_Wait(awaited.pop((producer, value))[0], event.t, True))
+                firsts[partition, producer].append((value, event.t))
             ages.append(round(event.t - producers[producer].due(value), 3))
     checked = Counter(repeated=0, skipped=0, vanished=0, unread=0)
     for partition, rows in reads.items():
@@ -110,10 +129,25 @@ def checked_reads(
         checked.update(check_reads(rows, log))
         unread = {record for offset, record in log.items() if offset > rows[-1][0]} & awaited.keys()
         waits[partition] += [_Wait(awaited.pop(record)[0], end, False) for record in unread]
-    # A consumer also waits for a record that never comes, until the record has failed.
-    for since, destination, answer in awaited.values():
+    for values in firsts.values():
+        values.sort()
+    stored = {record for log in logs.values() for record in log.values()}
+    # A consumer also waits for a record that never comes, until the record has failed, is lost or has been passed.
+    for (number, value), (since, destination, answer) in awaited.items():
+        got = firsts[destination, number]
+        later = bisect_left(got, (value, 0.0))
+        passed = got[later][1] if later < len(got) else None
         if answer.kind != "ack":
-            waits[destination].append(_Wait(since, answer.t, False))
+            until = answer.t
+        elif answer.t < consumer.start_ms / 1000 or (later == 0 and passed is not None):
+            continue  # the consumer has begun behind this record
+        elif (number, value) in stored:
+            until = end if passed is None else passed
+        elif producers[number].config.get("acks") == "0":
+            until = answer.t
+        else:
+            until = _time_of_loss(answer.t, passed, elections.get(destination or "", []), end)
+        waits[destination].append(_Wait(since, until, False))
     collects = int(consumer.config.get("fetch.min.bytes", 1)) > 1
     patience = int(consumer.config.get("fetch.max.wait.ms", 500)) / 1000 if collects else 0
     patience += max((_linger(each) for each in producers if each.topic == consumer.topic), default=0)
@@ -130,15 +164,16 @@ def checked_group(
     events: Mapping[str, Sequence[Event]],
     logs: Mapping[str, Mapping[int, Identity]],
     end: float,
+    elections: Mapping[str, Sequence[float]],
 ) -> dict[str, Any]:
     """As checked_reads, but the first member of a group gets the results of all members that read its topic."""
     if not consumer.subscribes:
-        return checked_reads(consumer, script.producers, events, logs, end)
+        return checked_reads(consumer, script.producers, events, logs, end, elections)
     key = (consumer.topic, consumer.config["group.id"])
     members = [each for each in script.consumers if each.subscribes and (each.topic, each.config["group.id"]) == key]
     if consumer != members[0]:
-        return checked_reads(consumer, [], {consumer.name: []}, logs, end)
+        return checked_reads(consumer, [], {consumer.name: []}, logs, end, elections)
     reads = sorted((event for each in members for event in events[each.name]), key=lambda event: event.t)
     start_ms = min([each.start_ms + _FIRST_REBALANCE_MS for each in members] + [int(e.t * 1000) for e in reads[:1]])
     group = replace(consumer, start_ms=start_ms)
-    return checked_reads(group, script.producers, {**events, consumer.name: reads}, logs, end)
+    return checked_reads(group, script.producers, {**events, consumer.name: reads}, logs, end, elections)

@@ -20,6 +20,7 @@ class Remains:
     log_lines: Callable[[str], list[str]]  # gives the lines that a client has logged
     records: Mapping[str, Mapping[str, Mapping[int, Identity]]]  # the final logs, by partition, broker and offset
     deciding: Mapping[str, Mapping[int, Identity]]  # the final log that counts for each partition
+    elections: Mapping[str, Sequence[float]]  # when each partition got a new leader, ascending
 
 
 class Workload(Protocol):
