@@ -34,6 +34,10 @@ bool move_end(RunArguments arguments, Question& question) {
   return true;
 }
 
+bool has_open_end(const RunArguments& arguments, const sim::Plan& plan) {
+  return arguments.edits.until.empty() && !plan.origins.has_written_end && !plan.config.has_application();
+}
+
 }  // namespace
 
 sim::Experiment experiment_with(int jobs, Progress& progress) {
@@ -47,10 +51,13 @@ std::optional<std::uint64_t> seeds_of(const RunArguments& arguments, const sim::
   return std::nullopt;
 }
 
+sim::StopBudget stop_budget_of(const RunArguments& arguments, const sim::Plan& plan) {
+  return has_open_end(arguments, plan) ? sim::budget_for_open_end() : sim::StopBudget{};
+}
+
 bool may_end_later(const RunArguments& arguments, const Question& question) {
   const sim::Plan& plan = question.loaded.plan;
-  return arguments.edits.until.empty() && question.later_end.empty() && !plan.origins.has_written_end &&
-         !plan.config.has_application() &&
+  return has_open_end(arguments, plan) && question.later_end.empty() &&
          model::has_any(plan.expectations, [](const sim::Expectation& row) { return limited_harm(row).has_value(); });
 }
 
@@ -63,6 +70,7 @@ void ask(const RunArguments& arguments, std::span<Question> questions, sim::Expe
   for (Question& question : questions) {
     sim::Plan& plan = question.loaded.plan;
     if (arguments.seeds) set_seed(plan, arguments.seeds->first);
+    question.summary.stop_budget = stop_budget_of(arguments, plan);
     const sim::Variant variant{&plan, &question.summary};
     if (seeds_of(arguments, plan)) {
       together.push_back(variant);
@@ -77,7 +85,9 @@ void ask(const RunArguments& arguments, std::span<Question> questions, sim::Expe
     if (!has_moved) continue;
     on_restart();
     const sim::Variant variant{&question.loaded.plan, &question.summary};
-    run_range(experiment, {&variant, 1}, std::exchange(question.summary, {}).moments);
+    const std::size_t moments = std::exchange(question.summary, {}).moments;
+    question.summary.stop_budget = sim::budget_for_open_end();
+    run_range(experiment, {&variant, 1}, moments);
   }
 }
 
@@ -140,7 +150,11 @@ std::string race_line(const RunArguments& arguments, const Question& question, c
 
 reports::TextOptions prepare_answer(const RunArguments& arguments, Question& question) {
   sim::Summary& summary = question.summary;
-  prove_causes(plan_at(question.loaded.plan, summary.worst_moment), summary.worst);
+  const sim::Plan worst = plan_at(question.loaded.plan, summary.worst_moment);
+  // The other runs may have spent the budget.
+  sim::StopBudget budget = stop_budget_of(arguments, worst);
+  continue_stops(worst, summary.worst, budget);
+  prove_causes(worst, summary.worst);
   reports::TextOptions options{is_coloured(arguments.colour), question.loaded.path,
                                command_for("run", arguments, question, summary.worst_moment)};
   options.why_lost = command_for("why", arguments, question, summary.worst_moment);

@@ -25,6 +25,8 @@ sim::Experiment experiment_with(int jobs, Progress& progress);
 
 // Returns how many seeds the options ask for. nullopt: the plan has windows, so the budget decides.
 std::optional<std::uint64_t> seeds_of(const RunArguments& arguments, const sim::Plan& plan);
+// Returns what a question may spend on the stops that outlast its runs: nothing if the user has chosen the end.
+sim::StopBudget stop_budget_of(const RunArguments& arguments, const sim::Plan& plan);
 // Whether ask() may discard the first runs of this question: it has a limit, and the user has given no end.
 bool may_end_later(const RunArguments& arguments, const Question& question);
 

@@ -31,6 +31,7 @@ impact_sources = number_words_source + files(
   'run/application_checks.cpp',
   'run/blind_spots.cpp',
   'run/checks.cpp',
+  'run/continued_stops.cpp',
   'run/event_limit.cpp',
   'run/experiment/experiment.cpp',
   'run/experiment/paired.cpp',

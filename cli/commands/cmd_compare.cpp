@@ -37,6 +37,7 @@ struct Sides {
   std::vector<RunArguments> variants;  // with which the plans were loaded
   std::vector<std::string> changes;    // of A and B; of modes none
   std::vector<reports::LeftOutMode> left_out;
+  sim::StopBudget stop_budget = sim::budget_for_open_end();  // of each side
 };
 
 // Why the file's version of Kafka does not run in that mode; empty: it does, or the file has other errors.
@@ -69,7 +70,12 @@ int load_sides(const CompareArguments& arguments, std::size_t file, Sides& sides
     sides.changes.push_back((arguments.with.empty() ? "" : " " + shown_name(side.files[file])) + changes_of(side));
   std::vector<RunArguments>& variants = sides.variants =
       arguments.variants.empty() ? modes_of_file(arguments, file, sides) : arguments.variants;
-  for (RunArguments& variant : variants) variant.files = {variant.files[file]};
+  for (RunArguments& variant : variants) {
+    variant.files = {variant.files[file]};
+    // The shared end will look like the user's choice.
+    const std::optional<sim::Plan> plan = load_plan(variant.files.front(), variant, true).value;
+    if (plan && stop_budget_of(variant, *plan).events == 0) sides.stop_budget = {};
+  }
   const bool has_moved_end = share_window_and_end(variants);
   for (const RunArguments& variant : variants) {
     LoadedPlans loaded = load_plans(variant, Notes::left_to_caller, true);
@@ -122,6 +128,7 @@ reports::Comparison run_comparison(const RunArguments& run, const std::string& p
   std::optional<std::uint64_t> seeds = UINT64_MAX;
   for (std::size_t i = 0; i < sides.plans.size(); ++i) {
     comparison.modes.push_back({&sides.plans[i].plan, comparison.is_of_sides ? sides.changes[i] : ""});
+    comparison.modes.back().shown.stop_budget = sides.stop_budget;
     seeds = std::min(seeds, seeds_of(run, sides.plans[i].plan));  // one side with windows gives all a range
   }
   Progress progress(0);

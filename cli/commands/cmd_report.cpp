@@ -44,11 +44,13 @@ int report_command(const ReportArguments& arguments) {
     one.plan = plan_at(one.plan, summary.worst_moment);
   }
   print_notes(one.plan);
-  const reports::Page page = reports::page_of(one.plan, repeat, arguments.has_curtain, range);
+  const reports::Page page =
+      reports::page_of(one.plan, repeat, arguments.has_curtain, range, stop_budget_of(arguments.run, one.plan));
   if (out == "-") return print(page.html) ? kGood : kUsage;
   if (!write_file(out, page.html)) return kUsage;
   const bool has_passed = page.outcome.verdict == sim::Verdict::passed;
-  const std::string word(reports::word_of(page.outcome));
+  std::string word(reports::word_of(page.outcome));
+  if (word == "PASS" && one.plan.expectations.empty()) word += fmt::format(" ({})", reports::kNoLimit);
   return print(fmt::format("{}  {}  {} events, {} KB; open it in a browser\n", out,
                            has_passed || page.outcome.failing_loss > 0
                                ? word

@@ -70,6 +70,8 @@ void run_traced(Runs& runs, Question& question) {
     reports::TraceWriter writer(file.stream(), plan);
     question.summary = summary_of(plan, run_with_facts(runs, plan, &writer));
     runs.is_written = file.close(writer.finish());
+    sim::StopBudget budget = stop_budget_of(runs.arguments, plan);
+    continue_stops(plan, question.summary.worst, budget);
   }
   if (!runs.is_written)
     print_error("fencepost: cannot write the trace to " + runs.arguments.trace + ": " + std::strerror(errno) + "\n");

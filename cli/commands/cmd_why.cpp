@@ -49,6 +49,7 @@ struct WhyArguments {
   std::vector<std::string> repeat_options;
   std::string preface;                  // says which moment of a window is explained
   const sim::Summary* range = nullptr;  // of that window
+  sim::StopBudget stop_budget;
 };
 
 const std::vector<std::string>& why_formats() {
@@ -309,13 +310,16 @@ void choose_run(WhyArguments& arguments, Question& question) {
 
 int explain_run(const WhyArguments& arguments, const LoadedPlan& loaded) {
   const sim::Plan& plan = loaded.plan;
+  sim::StopBudget budget = arguments.stop_budget;
   if (arguments.format == "text" && (arguments.event.empty() || names_episode(arguments.event))) {
     sim::Outcome outcome = sim::run_for_story(plan);
+    continue_stops(plan, outcome, budget);
     const std::string text = episode_answer(arguments, loaded, outcome);
     if (!text.empty()) return print_with_advice(text, arguments, loaded, outcome);
     if (!arguments.event.empty()) return refuse_question("this run has no episode of the kind " + arguments.event);
   }
   sim::CausalRun run = sim::run_with_causes(plan);
+  if (arguments.format == "json") continue_stops(plan, run.outcome, budget);
   std::string event = arguments.event.empty() ? default_event(plan, run.outcome) : arguments.event;
   if (!event.empty() && std::ranges::count(plan.expectations, event, &sim::Expectation::name) > 0) {
     event = culprit_of(plan, run.outcome, event);
@@ -370,6 +374,7 @@ int why_command(const WhyArguments& asked) {
   if (plans.exit != kGood) return plans.exit;
   WhyArguments arguments = asked;
   Question question{std::move(plans.plans.front())};
+  arguments.stop_budget = stop_budget_of(asked.run, question.loaded.plan);
   choose_run(arguments, question);
   if (arguments.format != "text") print_notes(question.loaded.plan);
   return explain_run(arguments, question.loaded);

@@ -47,9 +47,12 @@ std::string range_sentence(const sim::Plan& plan, const sim::Summary& summary, s
     clause.insert(clause.find(" for {}"), " in " + harmed_partitions(plan.config, *episode));
   const auto lasting =
       std::ranges::count_if(summary.runs, [&](const sim::RunResult& run) { return run.unended[harm]; });
-  const std::string ending = sim::is_stop(kind) ? " and never resumed" : " until the end";
-  if (lasting == std::ssize(summary.runs) && !sim::counts_records(kind))
-    return capitalized(clause.substr(0, clause.find(" for {}"))) + ending + ".";
+  if (lasting == std::ssize(summary.runs) && !sim::counts_records(kind)) {
+    return capitalized(sim::is_stop(kind)
+                           ? clause.substr(0, clause.find(" stopped")) + " were " + still_stopped_text(plan.until)
+                           : clause.substr(0, clause.find(" for {}")) + " until the end") +
+           ".";
+  }
   const std::vector<sim::Measure> typical = measures_of(summary.typical(), harm);
   const bool needs_race = sim::worst_of(typical).value == 0;
   const std::string range =
@@ -59,7 +62,8 @@ std::string range_sentence(const sim::Plan& plan, const sim::Summary& summary, s
   if (text.starts_with(kOne)) text.replace(0, kOne.size(), "1 record was");
   if (needs_race) text += " in a race";
   if (range.find(" to ") != std::string::npos) text += " (median " + rounded_amount(harm, median_of(typical)) + ")";
-  return text + (lasting > 0 ? "," + ending + " in " + counted(lasting, "run") : "") + ".";
+  const char* ending = sim::is_stop(kind) ? ", and were still stopped at the end of " : ", until the end in ";
+  return text + (lasting > 0 ? ending + counted(lasting, "run") : "") + ".";
 }
 
 // A fault can slow every write without stopping any.
@@ -104,7 +108,8 @@ std::string range_text(const sim::Summary& summary, std::size_t harm) {
   return least.is_exact() ? from + " to " + rounded_amount(harm, worst) : "at least " + from + " to " + to;
 }
 
-std::string range_sentences(const sim::Plan& plan, const sim::Summary& summary) {
+std::string range_sentences(const sim::Plan& plan, const sim::Summary& measured) {
+  const sim::Summary summary = with_whole_stops(measured);
   const sim::Harms worst = worst_harms_of(summary);
   const bool is_joint = std::ranges::all_of(summary.runs, [](const sim::RunResult& run) {
     const sim::Measure writes = run.harms[kStoppedWrites], reads = run.harms[kStoppedReads];
@@ -154,6 +159,7 @@ std::vector<std::string> worst_episode_lines(const sim::Plan& plan, const sim::O
   for (std::string& line : server_wait_lines(plan.config, outcome.impact)) lines.push_back(std::move(line));
   lines.push_back(clients_sentence(plan, outcome));
   std::erase(lines, "");
+  drop_repeated_sequels(outcome.impact, lines);
   return lines;
 }
 

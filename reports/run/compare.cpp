@@ -226,6 +226,10 @@ void write_mode(JsonWriter& json, const Comparison& comparison, std::size_t colu
   json.begin_array();
   for (const auto& [name, where] : broken_in(mode)) json.value(name);
   json.end_array();
+  json.key("missing_guarantees");
+  json.begin_array();
+  for (const auto& [name, where] : missing_guarantees_in(mode)) json.value(name);
+  json.end_array();
   json.list("notes", note_lines(*mode.plan));
   json.member("headline", headline_of_side(mode));
   write_harms(json, medians_of(mode.shown));

@@ -8,6 +8,32 @@
 #include "sim/kernel/fault_moment.h"
 
 namespace reports {
+namespace {
+
+std::map<std::string, std::string> invariants_in(const ComparedMode& side,
+                                                 std::set<std::string> sim::RunResult::*names) {
+  std::map<std::string, std::string> found;
+  for (const sim::Summary* summary : {&side.shown, &side.paired}) {
+    for (const sim::RunResult& run : summary->runs) {
+      const bool has_moved = summary == &side.paired && run.moment.times.empty();
+      const std::string where = &run == summary->runs.data() ? ""
+                                : has_moved                  ? " (at another moment)"
+                                                             : " (" + moment_text(run.moment) + ")";
+      for (const std::string& name : run.*names) found.emplace(name, where);
+    }
+  }
+  return found;
+}
+
+// A comparison has no limits, so nothing needs the stops as they were at the end.
+void take_whole_stops(std::span<ComparedMode> sides) {
+  for (ComparedMode& side : sides) {
+    side.shown = with_whole_stops(std::move(side.shown));
+    side.paired = with_whole_stops(std::move(side.paired));
+  }
+}
+
+}  // namespace
 
 void run_sides(sim::Experiment experiment, std::span<ComparedMode> sides, std::optional<std::uint64_t> seeds,
                bool tests_differences) {
@@ -28,15 +54,19 @@ void run_sides(sim::Experiment experiment, std::span<ComparedMode> sides, std::o
   run_range(asked, shown, seeds);
   for (ComparedMode& side : sides) {
     side.paired = has_windows(*side.plan) ? side.shown : summary_of(*side.plan, side.first);
+    side.paired.stop_budget = side.shown.stop_budget;
     experiment.period = std::max(experiment.period, longest_period(*side.plan));
   }
+  take_whole_stops(sides);
   if (!tests_differences || sides.size() < 2) return;
   const std::uint64_t affordable = affordable_moments(shown);
   run_moments(experiment, paired,
               std::max<std::uint64_t>(std::min(sim::kFewMoments, affordable), sides.front().shown.moments));
+  take_whole_stops(sides);
   for (const ComparedMode& side : sides.subspan(1)) {
     if (std::ranges::any_of(conclusion_of(sides.front(), side).differences, &HarmDifference::is_contested))
       run_moments(experiment, paired, affordable);
+    take_whole_stops(sides);
   }
 }
 
@@ -47,19 +77,11 @@ sim::Tally median_tally(const ComparedMode& side) {
 }
 
 std::map<std::string, std::string> broken_in(const ComparedMode& side) {
-  std::map<std::string, std::string> broken;
-  for (const sim::Summary* summary : {&side.shown, &side.paired}) {
-    for (const sim::RunResult& run : summary->runs) {
-      const bool has_moved = summary == &side.paired && run.moment.times.empty();
-      const std::string where = &run == summary->runs.data() ? ""
-                                : has_moved                  ? " (at another moment)"
-                                                             : " (" + moment_text(run.moment) + ")";
-      for (const auto* names : {&run.broken, &run.excused}) {
-        for (const std::string& name : *names) broken.emplace(name, where);
-      }
-    }
-  }
-  return broken;
+  return invariants_in(side, &sim::RunResult::broken);
+}
+
+std::map<std::string, std::string> missing_guarantees_in(const ComparedMode& side) {
+  return invariants_in(side, &sim::RunResult::excused);
 }
 
 std::int64_t bytes_behind(const ComparedMode& side) {

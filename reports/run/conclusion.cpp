@@ -89,16 +89,44 @@ void add_client_difference(const ComparedMode& a, const ComparedMode& b, Conclus
                                                 conclusion.names.b, before, conclusion.names.a)});
 }
 
-void add_broken(const std::string& subject, const ComparedMode& side, const ComparedMode& other, bool is_shared,
-                Conclusion& conclusion) {
+using Invariants = std::map<std::string, std::string>;
+
+// Returns the invariants of `side` that `other` has too, or those that `other` lacks.
+std::vector<std::string> names_in(const Invariants& side, const Invariants& other, bool is_shared) {
   std::vector<std::string> names;
-  const std::map<std::string, std::string> of_other = broken_in(other);
-  for (const auto& [name, where] : broken_in(side)) {
-    if (of_other.contains(name) == is_shared) names.push_back(name + where);
+  for (const auto& [name, where] : side) {
+    if (other.contains(name) == is_shared) names.push_back(name + where);
   }
-  if (!names.empty())
+  return names;
+}
+
+void add_broken(const Invariants& a, const Invariants& b, Conclusion& conclusion) {
+  const auto add = [&](const std::string& subject, const std::vector<std::string>& names) {
+    if (names.empty()) return;
     conclusion.invariants.push_back(
         fmt::format("{} the invariant{} {}.", subject, names.size() > 1 ? "s" : "", listed(names)));
+  };
+  const SideNames& sides = conclusion.names;
+  add("Only " + sides.b + " breaks", names_in(b, a, false));
+  add("Only " + sides.a + " breaks", names_in(a, b, false));
+  add("Both " + sides.a + " and " + sides.b + " break", names_in(b, a, true));
+}
+
+// A guarantee that both sides lack is no difference.
+void add_missing_guarantees(const ComparedMode& side, const ComparedMode& other, const std::string& name,
+                            Conclusion& conclusion) {
+  const std::vector<std::string> names = names_in(missing_guarantees_in(side), missing_guarantees_in(other), false);
+  if (names.empty()) return;
+  const bool is_one = names.size() == 1;
+  conclusion.invariants.push_back(fmt::format(
+      "{} and {} differ: {} {} not hold in {}, whose Kafka lacks {}.", conclusion.names.a, conclusion.names.b,
+      listed(names), is_one ? "does" : "do", name, is_one ? "that guarantee" : "those guarantees"));
+}
+
+bool has_open_stop(const ComparedMode& side) {
+  return std::ranges::any_of(side.shown.runs, [](const sim::RunResult& run) {
+    return run.unended[sim::harm_index("writes_stopped_us")] || run.unended[sim::harm_index("reads_stopped_us")];
+  });
 }
 
 // Returns the keys, or "".
@@ -125,9 +153,9 @@ Conclusion conclusion_of(const ComparedMode& a, const ComparedMode& b, const Sid
   Conclusion conclusion{names, input_differences(*a.plan, *b.plan, names), {}, {}, a.paired.moments, ""};
   const std::string ignored = ignored_differences(*a.plan, *b.plan);
   if (!ignored.empty()) conclusion.inputs.push_back("the model ignores the difference in " + ignored);
-  add_broken("Only " + names.b + " breaks", b, a, false, conclusion);
-  add_broken("Only " + names.a + " breaks", a, b, false, conclusion);
-  add_broken("Both " + names.a + " and " + names.b + " break", b, a, true, conclusion);
+  add_broken(broken_in(a), broken_in(b), conclusion);
+  add_missing_guarantees(b, a, names.b, conclusion);
+  add_missing_guarantees(a, b, names.a, conclusion);
   for (std::size_t harm = 0; harm < sim::kHarmMeasures.size(); ++harm) add_harm_difference(a, b, harm, conclusion);
   add_copy_difference(a, b, conclusion);
   add_client_difference(a, b, conclusion);
@@ -137,7 +165,9 @@ Conclusion conclusion_of(const ComparedMode& a, const ComparedMode& b, const Sid
   const auto harms = &sim::RunResult::harms;
   if (!std::ranges::equal(a.shown.runs, b.shown.runs, {}, harms, harms) ||
       !std::ranges::equal(a.paired.runs, b.paired.runs, {}, harms, harms)) {
-    conclusion.otherwise = fmt::format("No harm is clearly smaller or larger in {} than in {}.", names.b, names.a);
+    conclusion.otherwise =
+        fmt::format("No harm is clearly smaller or larger in {} than in {}{}.", names.b, names.a,
+                    has_open_stop(a) == has_open_stop(b) ? "" : " within the run; choose a later --until");
   } else if (!ignored.empty()) {
     conclusion.otherwise = fmt::format("No conclusion: {} and {} differ in {}, which the model does not simulate.",
                                        names.a, names.b, ignored);

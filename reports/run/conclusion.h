@@ -23,7 +23,7 @@ struct HarmDifference {
 struct Conclusion {
   SideNames names;
   std::vector<std::string> inputs;      // clauses about every input that differs
-  std::vector<std::string> invariants;  // sentences about the broken invariants
+  std::vector<std::string> invariants;  // sentences about broken invariants, and then about missing guarantees
   std::vector<HarmDifference> differences;
   std::size_t seeds = 0;  // the moments at which each side has run
   std::string otherwise;  // a sentence for the case that nothing is better or worse; else empty

@@ -85,6 +85,7 @@ void judge_row(const sim::Plan& plan, const sim::Outcome& outcome, DrilledRow& r
   const sim::Session& session = *plan.session;
   const bool has_passed = outcome.verdict == sim::Verdict::passed;
   row.verdict = outcome.verdict;
+  row.has_expectations = !plan.expectations.empty();
   row.is_slow = is_only_slow(session, outcome);
   row.invisible.clear();
   std::vector<std::string> parts;
@@ -173,7 +174,8 @@ std::string text_after_rows(const DrillReport& report, bool colour, std::size_t 
   const auto alike = std::ranges::count(report.rows, result_of(worst), result_of);
   if (worst.verdict != sim::Verdict::passed)
     return text + fmt::format("  {} of {}{} · again: {}\n", alike, report.rows.size(), unseen, one_line(worst.again));
-  return text + fmt::format("  {} of {}{}\n", alike - blind, report.rows.size(), unseen);
+  const std::string limits = worst.has_expectations ? "" : fmt::format("{} · ", kNoLimit);
+  return text + fmt::format("  {}{} of {}{}\n", limits, alike - blind, report.rows.size(), unseen);
 }
 
 std::string json_of_drill(const DrillReport& report, int exit) {

@@ -20,6 +20,7 @@ struct DrilledRow {
   std::vector<std::size_t> invisible{};  // rows of sim::kApplicationRules
   std::string checks = "[]";             // JSON
   model::Duration fault_duration{};
+  bool has_expectations = false;
 };
 // Fills in the members from `verdict` on.
 void judge_row(const sim::Plan& plan, const sim::Outcome& outcome, DrilledRow& row);

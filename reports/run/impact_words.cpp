@@ -97,7 +97,8 @@ std::string harm_clause(const model::ClusterConfig& config, const Episode& episo
     case EpisodeKind::writes_stopped:
     case EpisodeKind::reads_stopped:
       return traffic(config, episode, " stopped") + " " +
-             (episode.ended ? period : "at " + rounded(episode.from) + " and never resumed");
+             (episode.ended ? period
+                            : "at " + rounded(episode.from) + " and were " + still_stopped_text(episode.until));
     case EpisodeKind::lag_growing:
       return fmt::format("The lag of {} keeps growing from {} on and reaches {}", client_names(config, episode),
                          rounded(episode.from), rounded(episode.longest_wait));
@@ -171,7 +172,7 @@ std::string repetitions(const std::vector<const Episode*>& group) {
   model::Duration longest;
   for (std::size_t i = 1; i < group.size(); ++i) {
     records += group[i]->records;
-    longest = std::max(longest, group[i]->length());
+    longest = std::max(longest, whole_episode(*group[i]).length());
   }
   const std::string size = records > 0 ? "harmed " + counted(records, "record")
                                        : fmt::format("lasted {}{}", group.size() > 2 ? "up to " : "", rounded(longest));
@@ -249,7 +250,7 @@ std::string cause_clause(const sim::Plan& plan, const sim::Outcome& outcome, con
 std::string episode_sentence(const sim::Plan& plan, const sim::Outcome& outcome, const Episode& episode) {
   const std::string causes = cause_clause(plan, outcome, episode);
   // A much shorter wait of other partitions may have a cause of its own, which the reruns have dropped.
-  Episode named = episode;
+  Episode named = whole_episode(episode);
   if (sim::is_stop(episode.kind) && !episode.worst_hit.empty() && episode.others_waited * 5 < episode.length())
     named.partitions = episode.worst_hit;
   const bool rebalances =
@@ -269,6 +270,7 @@ std::string episode_sentence(const sim::Plan& plan, const sim::Outcome& outcome,
   // The limit comes last among the reasons, and its sentence refers to the records.
   for (auto reason = episode.reasons.rbegin(); reason != episode.reasons.rend(); ++reason)
     text += " " + reason_sentence(plan.config, episode, *reason);
+  text += sequel_sentence(outcome.impact, episode);
   if (named.partitions != episode.partitions)
     return text + fmt::format(" Other partitions waited at most {} at a time.", rounded(episode.others_waited));
   if (sim::is_stop(episode.kind) && !episode.worst_hit.empty() && episode.worst_hit != episode.partitions &&
@@ -310,8 +312,16 @@ std::string harm_in_brief(const model::ClusterConfig& config, const Episode& epi
     return "at least " + counted(episode.records, "record") + text;
   if (sim::counts_records(episode.kind)) return counted(episode.records, "record") + text;
   if (text.starts_with(' ')) text = traffic_of(config, episode) + text;
-  text += " for " + rounded(episode.length());
-  return episode.ended ? text : text + (sim::is_stop(episode.kind) ? " and never resumed" : ", until the end");
+  const Episode whole = whole_episode(episode);
+  if (!whole.ended && sim::is_stop(episode.kind))
+    return traffic_of(config, episode) + " were " + still_stopped_text(episode.until);
+  return text + " for " + rounded(whole.length()) + (whole.ended ? "" : ", until the end");
+}
+
+std::string still_stopped_text(sim::Time end) {
+  constexpr std::int64_t kSecondUs = model::seconds(1).us;
+  return "still stopped when the run ended at " +
+         (end.us % kSecondUs == 0 ? short_seconds(end - sim::Time{0}) : rounded(end));
 }
 
 // A producer that is down has no records that could be late.
@@ -381,6 +391,7 @@ std::vector<std::string> impact_lines(const sim::Plan& plan, const sim::Outcome&
                         impact.harms[sim::harm_index("records_lost")].doubt == sim::Doubt::uncommitted ? " yet" : "");
   }
   if (!last.empty()) lines.push_back(last);
+  drop_repeated_sequels(impact, lines);
   return lines;
 }
 

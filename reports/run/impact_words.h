@@ -20,8 +20,10 @@ std::string cause_clause(const sim::Plan& plan, const sim::Outcome& outcome, con
 std::optional<sim::Episode> worst_wait(const sim::Impact& impact);
 // Returns the worst kind of harmed records with their total, and the worst wait. Either may be missing.
 std::vector<sim::Episode> worst_harms(const sim::Impact& impact);
-// "12 records duplicated", "writes stopped for 71.9 s and never resumed"
+// "12 records duplicated", "writes stopped for 71.9 s", "writes were still stopped when the run ended at 60 s"
 std::string harm_in_brief(const model::ClusterConfig& config, const sim::Episode& episode);
+// "still stopped when the run ended at 60 s"
+std::string still_stopped_text(sim::Time end);
 // Names the dead clients and the producers that were down. Otherwise it says that no client was held up, if proven.
 std::string clients_sentence(const sim::Plan& plan, const sim::Outcome& outcome);
 

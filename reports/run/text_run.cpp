@@ -21,6 +21,7 @@
 #include "reports/story/narrate.h"
 #include "reports/story/story.h"
 #include "reports/story/timeline.h"
+#include "reports/story/waits.h"
 #include "reports/text/escape.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
@@ -159,32 +160,49 @@ std::string story_of_run(const sim::Plan& plan, const sim::Outcome& outcome, con
   return text + (outcome.has_figures ? "\n" : "") + (has_answer ? "" : text_of_checks(plan, outcome, options));
 }
 
-std::vector<std::string> verdict_parts(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options) {
+// A failure needs no warning that it had no limit.
+std::vector<std::string> leading_findings(const sim::Plan& plan, const sim::Outcome& outcome) {
   std::vector<std::string> parts = findings_of(outcome);
   if (outcome.failing_loss > 0) parts.front() = real_loss_text(plan, outcome);
-  if (outcome.expectations.empty()) parts.pop_back();
-  if (options.range != nullptr) {
-    const std::vector<sim::RunResult>& runs = options.range->runs;
-    if (!outcome.expectations.empty()) parts.back() = score_text(*options.range);
-    const auto losing = std::ranges::count_if(runs, [](const sim::RunResult& run) { return run.lost() > 0; });
-    parts.push_back(word_of(*options.range) == "LOST" ? fmt::format("{} of {} runs lost records", losing, runs.size())
-                                                      : passed_text(*options.range));
-    return parts;
-  }
+  if (outcome.expectations.empty() && outcome.verdict != sim::Verdict::passed) parts.pop_back();
+  return parts;
+}
+
+VerdictLine verdict_of_range(const sim::Plan& plan, const sim::Outcome& worst, const sim::Summary& range) {
+  std::vector<std::string> parts = leading_findings(plan, worst);
+  if (!worst.expectations.empty()) parts.back() = score_text(range);
+  const auto losing = std::ranges::count_if(range.runs, [](const sim::RunResult& run) { return run.lost() > 0; });
+  parts.push_back(word_of(range) == "LOST" ? fmt::format("{} of {} runs lost records", losing, range.runs.size())
+                                           : passed_text(range));
+  return verdict_line(parts, "", "");
+}
+
+VerdictLine verdict_of_run(const sim::Plan& plan, const sim::Outcome& outcome, bool is_verbose) {
+  std::vector<std::string> parts = leading_findings(plan, outcome);
+  const auto& invariants = outcome.invariants;
+  const bool has_breach = std::ranges::any_of(invariants, [](const auto& one) { return one.broken && one.promised; });
+  const bool has_exception =
+      !has_breach && std::ranges::any_of(invariants, [](const auto& one) { return one.broken || one.suspended; });
+  if (has_breach) parts.push_back(invariants_in_brief(outcome));
+  const std::vector<std::string> checks = checks_in_brief(outcome);
+  parts.insert(parts.end(), checks.begin(), checks.end());
   parts.push_back(command_stop_text(plan));
   if (plan.config.has_application() && !plan.session->refusals.empty())
     parts.push_back(counted(std::ssize(plan.session->refusals), "refusal"));
   if (const auto& dropped = plan.notes.dropped_expectations; !dropped.empty())
     parts.push_back(counted(std::ssize(dropped), "expectation") + " dropped");
-  const std::vector<std::string> checks = checks_in_brief(outcome);
-  parts.insert(parts.end(), checks.begin(), checks.end());
-  if (checks.empty() || options.is_verbose || sim::ends_with_breach(plan, outcome))
-    parts.push_back(options.is_verbose ? invariants_text(plan, outcome) : invariants_in_brief(outcome));
   const std::int64_t named_loss =
       outcome.verdict == sim::Verdict::passed ? lost_with_reason(outcome) : outcome.failing_loss;
-  for (std::string& harm : harms_in_brief(plan, outcome, named_loss)) parts.push_back(std::move(harm));
-  std::erase(parts, "");
-  return parts;
+  const std::string harms = joined(harms_in_brief(plan, outcome, named_loss), ", ");
+  const bool have_held = checks.empty() && !has_breach && !has_exception;
+  VerdictLine line = verdict_line(parts, have_held ? invariants_in_brief(outcome) : "", harms);
+  std::erase(line.remarks, harms);  // every report has told of them
+  if (is_verbose) {
+    line.remarks.push_back(invariants_text(plan, outcome));
+  } else if (has_exception && checks.empty()) {
+    line.remarks.push_back(invariants_in_brief(outcome));
+  }
+  return line;
 }
 
 std::string after_verdict(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options) {
@@ -244,22 +262,20 @@ std::string text_of_run(const sim::Plan& plan, const sim::Outcome& outcome, cons
   const bool is_range = options.range != nullptr;
   std::string text =
       options.is_quiet || is_range ? text_of_answer(plan, outcome, options) : story_of_run(plan, outcome, options);
-  std::vector<std::string> parts = verdict_parts(plan, outcome, options);
+  const VerdictLine line =
+      is_range ? verdict_of_range(plan, outcome, *options.range) : verdict_of_run(plan, outcome, options.is_verbose);
+  if (!line.remarks.empty()) append_wrapped(text, capitalized(joined(line.remarks, "; ")) + ".", 0, options.columns);
   std::string rest;
   if (!is_range) {
-    // One effect ends the line of the verdict; several have lines of their own.
-    const std::vector<std::string> did = options.is_verbose ? effects(plan, outcome) : std::vector<std::string>();
-    if (did.size() == 1) parts.push_back(did.front());
-    for (std::size_t i = 0; did.size() > 1 && i < did.size(); ++i) rest += "  " + one_line(did[i]) + "\n";
+    for (const std::string& effect : options.is_verbose ? effects(plan, outcome) : std::vector<std::string>())
+      rest += "  " + one_line(effect) + "\n";
     rest = with_broken_lines(rest + after_verdict(plan, outcome, options), options.columns);
   } else if (!options.is_quiet) {
     rest = commands_of_range(plan, outcome, options);
   }
-  if (outcome.verdict == sim::Verdict::passed && plan.expectations.empty() && !plan.config.has_application())
-    parts.emplace_back(kOnlyInvariants);
   const std::string_view word = is_range ? word_of(*options.range) : word_of(outcome);
   text += paint(word, ink_of_word(word), options.colour) + "  ";
-  append_parts(text, joined(parts, " · "), " · ", word.size() + 2, options.columns, word.size() + 2);
+  append_parts(text, line.text, " · ", word.size() + 2, options.columns, word.size() + 2);
   return text + rest;
 }
 
@@ -267,10 +283,9 @@ std::string text_of_seed(const sim::Outcome& outcome, const TextOptions& options
   const std::string_view word = word_of(outcome);
   const std::string seed = fmt::format("seed {}  ", outcome.seed);
   std::string text = seed + paint(word, ink_of_word(word), options.colour) + "  ";
-  append_parts(text,
-               fmt::format("{} · {} events · fingerprint {}", joined(findings_of(outcome), " · "),
-                           grouped(outcome.events), hex16(outcome.fingerprint)),
-               " · ", seed.size(), options.columns, seed.size() + word.size() + 2);
+  const std::string run = fmt::format("{} events, fingerprint {}", grouped(outcome.events), hex16(outcome.fingerprint));
+  append_parts(text, verdict_line(findings_of(outcome), run, "").text, " · ", seed.size(), options.columns,
+               seed.size() + word.size() + 2);
   return text;
 }
 
@@ -292,7 +307,7 @@ std::string text_of_tally(const sim::Summary& summary) {
   };
   append(&sim::RunResult::lost_to_bugs, "to a Kafka bug");
   append(&sim::RunResult::lost_by_design, "by design");
-  if (summary.worst.expectations.empty()) text += fmt::format("; {}", kOnlyInvariants);
+  if (summary.worst.expectations.empty()) text += fmt::format("; {}", kNoLimit);
   return text + "\n";
 }
 

@@ -51,8 +51,18 @@ Ink ink_of_word(std::string_view word) {
   return word == "FAIL" || word == "BAD" ? Ink::red : Ink::yellow;
 }
 
+VerdictLine verdict_line(std::vector<std::string> findings, const std::string& reassurance, const std::string& harms) {
+  constexpr std::ptrdiff_t kMostParts = 3;
+  std::erase(findings, "");
+  if (std::ssize(findings) + (harms.empty() ? 0 : 1) < kMostParts) findings.push_back(reassurance);
+  findings.push_back(harms);
+  std::erase(findings, "");
+  const auto rest = findings.begin() + std::min(std::ssize(findings), kMostParts);
+  return {joined(std::vector(findings.begin(), rest), " · "), {rest, findings.end()}};
+}
+
 std::string score_text(const sim::Outcome& outcome) {
-  if (outcome.expectations.empty()) return "no expectations";
+  if (outcome.expectations.empty()) return std::string(kNoLimit);
   const auto met = std::count_if(outcome.expectations.begin(), outcome.expectations.end(),
                                  [](const sim::ExpectationResult& result) { return result.met; });
   return fmt::format("{} of {}", met, counted(static_cast<std::int64_t>(outcome.expectations.size()), "expectation"));
@@ -65,7 +75,7 @@ std::string score_text(const sim::Summary& summary) {
     ++all;
     if (check.state == sim::CheckState::held) ++held;
   }
-  return all == 0 ? std::string(kOnlyInvariants) : fmt::format("{} of {}", held, counted(all, "expectation"));
+  return all == 0 ? std::string(kNoLimit) : fmt::format("{} of {}", held, counted(all, "expectation"));
 }
 
 std::string passed_text(const sim::Summary& summary) {

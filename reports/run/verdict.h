@@ -27,10 +27,19 @@ std::string_view word_of(const sim::Summary& summary);
 bool losses_are_expected(const sim::Summary& summary);  // in each run that has any
 Ink ink_of_word(std::string_view word);
 
-// "4 of 4 expectations", "no expectations"
+// What follows the word of a verdict, on every engine and in every command.
+struct VerdictLine {
+  std::string text;                  // at most three parts, separated by " · "
+  std::vector<std::string> remarks;  // the clauses that did not fit; they need a line of their own
+};
+// `findings` come first, the most important first, and then the worst harms. `reassurance` stands between them if there
+// is room, and is otherwise left out. So is any empty text.
+VerdictLine verdict_line(std::vector<std::string> findings, const std::string& reassurance, const std::string& harms);
+
+inline constexpr std::string_view kNoLimit = "no limit was set";
+// "4 of 4 expectations", or kNoLimit
 std::string score_text(const sim::Outcome& outcome);
-std::string score_text(const sim::Summary& summary);  // counts those that every run has met
-inline constexpr std::string_view kOnlyInvariants = "only invariants were checked";
+std::string score_text(const sim::Summary& summary);   // counts those that every run has met
 std::string passed_text(const sim::Summary& summary);  // "19 of 20 seeds passed"
 // Returns the run whose loss is worth explaining: a loss to a bug ranks above any loss by design.
 const sim::RunResult& worst_loss_of(const sim::Summary& summary);

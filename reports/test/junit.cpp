@@ -76,8 +76,8 @@ JunitCase case_of_failed(const TestedScenario& scenario) {
 std::string output_of(const TestedScenario& scenario) {
   std::string text = fmt::format("{}  {}", word_of(scenario), figures_of(scenario));
   // The pytest plugin warns of every later line, and a scenario's own settings are no reason to fail `-W error`.
-  if (!scenario.is_bad()) text += " · " + scenario.assumptions;
-  for (const std::string& note : scenario.notes) text += " · " + note;
+  if (!scenario.is_bad()) text += ". " + scenario.assumptions;
+  for (const std::string& note : scenario.notes) text += " (" + note + ")";
   if (const std::string loss = loss_text(scenario); !loss.empty()) {
     text += "\n" + loss + (scenario.why_lost.empty() ? "" : "\nwhy: " + scenario.why_lost);
   }

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <map>
 
 #include "reports/run/harm_table.h"
@@ -13,14 +14,21 @@
 namespace reports {
 namespace {
 
+// The worst harm to records and the longest stop come first.
 std::vector<std::string> played_harms(const sim::Summary& summary) {
   using sim::harm_index;
   const sim::Harms worst = worst_harms_of(summary);
+  std::vector<std::size_t> harms;
+  for (std::size_t i = harm_index("records_lost"); i <= harm_index("reads_stopped_us"); ++i) {
+    if (worst[i].value > 0) harms.push_back(i);
+  }
+  const auto stops = std::ranges::lower_bound(harms, harm_index("writes_stopped_us"));
+  std::ranges::stable_sort(stops, harms.end(), std::greater(), [&](std::size_t i) { return worst[i].value; });
+  if (stops != harms.begin() && stops != harms.end()) std::rotate(harms.begin() + 1, stops, stops + 1);
+  if (harms.empty() && worst[harm_index("no_controller_us")].value > 0) harms.push_back(harm_index("no_controller_us"));
   std::vector<std::string> parts;
-  for (std::size_t i = harm_index("records_lost"); i <= harm_index("no_controller_us"); ++i) {
+  for (const std::size_t i : harms) {
     const sim::HarmMeasure& harm = sim::kHarmMeasures[i];
-    const bool is_detail = i > harm_index("reads_stopped_us") && (i < harm_index("no_controller_us") || !parts.empty());
-    if (worst[i].value == 0 || is_detail) continue;
     const std::string amount = harm_text(i, worst[i]);
     const std::string_view fate = harm.label.substr(harm.label.find(' '));  // " lost"
     parts.push_back(harm.is_time() ? fmt::format(fmt::runtime(harm.clause), amount)
@@ -31,23 +39,23 @@ std::vector<std::string> played_harms(const sim::Summary& summary) {
 
 }  // namespace
 
-std::string kafka_figures(const TestedScenario& scenario, const KafkaTest& kafka) {
-  const sim::Summary& summary = scenario.summary;
-  std::vector<std::string> parts;
-  if (word_of(scenario) == "FAIL") parts.emplace_back(verdict_of(scenario));
-  if (!kafka.is_in_suite) parts.push_back("Kafka " + kafka.version);
-  parts.push_back(summary.runs.size() == 1 ? fmt::format("seed {}", summary.worst_moment.seed) : passed_text(summary));
-  const bool is_known = kafka.bug == "known";
-  if (!is_known && !summary.worst.expectations.empty()) parts.push_back(score_text(summary));
-  const auto held = std::ranges::count_if(summary.checks, [](const sim::Check& check) {
+VerdictLine kafka_verdict_line(const TestedScenario& scenario, const KafkaTest& kafka,
+                               const std::vector<std::string>& findings) {
+  constexpr std::ptrdiff_t kHarmsOnLine = 2;
+  const auto held = std::ranges::count_if(scenario.summary.checks, [](const sim::Check& check) {
     return check.subject == sim::Check::Subject::invariant && check.state == sim::CheckState::held &&
            !check.is_suspended;
   });
-  if (!is_known) parts.push_back(counted(held, "invariant") + " held");
-  std::vector<std::string> harms = played_harms(summary);
+  const bool is_known = scenario.is_known_bug();
+  const std::string invariants =
+      counted(held, "invariant") + " held" + (kafka.is_in_suite ? "" : " on Kafka " + kafka.version);
+  std::vector<std::string> harms = played_harms(scenario.summary);
   if (kafka.is_in_suite && is_good(scenario)) harms.resize(is_known && !harms.empty() ? 1 : 0);
-  parts.insert(parts.end(), harms.begin(), harms.end());
-  return joined(parts, " · ");
+  const auto rest = harms.begin() + std::min(std::ssize(harms), kHarmsOnLine);
+  VerdictLine line = verdict_line(findings, is_known ? "" : invariants, joined(std::vector(harms.begin(), rest), ", "));
+  line.remarks.insert(line.remarks.end(), rest, harms.end());
+  if (line.text.empty()) line.text = fmt::format("seed {}", scenario.summary.worst_moment.seed);
+  return line;
 }
 
 std::string text_of_unobserved(const std::vector<TestedScenario>& scenarios, std::size_t columns) {

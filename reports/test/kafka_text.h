@@ -8,8 +8,9 @@
 
 namespace reports {
 
-// "Kafka 4.4.0 · seed 1 · 3 of 3 expectations · 24 invariants held · writes stopped for 9.5 s"
-std::string kafka_figures(const TestedScenario& scenario, const KafkaTest& kafka);
+// "3 of 3 expectations · 24 invariants held on Kafka 4.4.0 · writes stopped for 9.5 s". `findings` begin the line.
+VerdictLine kafka_verdict_line(const TestedScenario& scenario, const KafkaTest& kafka,
+                               const std::vector<std::string>& findings);
 
 // Names the invariants that a play can show, but that no play of these scenarios has shown. May be empty.
 std::string text_of_unobserved(const std::vector<TestedScenario>& scenarios, std::size_t columns);

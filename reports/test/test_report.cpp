@@ -143,7 +143,7 @@ void add_summary(TestedScenario& scenario, const sim::Plan& plan, sim::Summary s
   scenario.expects_harms =
       std::ranges::count(plan.expectations, sim::Expectation::Form::harm, &sim::Expectation::form) > 0;
   if (!scenario.kafka)
-    scenario.harm_text = joined(harms_in_brief(plan, summary.worst, lost_with_reason(summary.worst)), " · ");
+    scenario.harm_text = joined(harms_in_brief(plan, summary.worst, lost_with_reason(summary.worst)), ", ");
   // A test of Kafka has its own notes about races.
   for (const std::string& line : scenario.kafka ? note_lines(plan) : answer_notes(plan, worst_harms_of(summary)))
     summary.caveats.insert(scenario.notes.emplace_back("note: " + line));
@@ -185,34 +185,43 @@ std::string_view verdict_of(const TestedScenario& scenario) {
   return scenario.is_bad() ? "bad" : sim::name_of(scenario.summary.worst.verdict);
 }
 
-std::string figures_of(const TestedScenario& scenario) {
-  if (scenario.is_bad()) {
-    return counted(static_cast<std::int64_t>(count_errors(scenario.problems)), "error") + ", not run";
-  }
-  if (scenario.kafka) return kafka_figures(scenario, *scenario.kafka);
+VerdictLine verdict_line_of(const TestedScenario& scenario) {
+  if (scenario.is_bad())
+    return {counted(static_cast<std::int64_t>(count_errors(scenario.problems)), "error") + ", not run", {}};
   const sim::Summary& summary = scenario.summary;
-  std::vector<std::string> parts;
-  if (word_of(scenario) == "FAIL") parts.emplace_back(verdict_of(scenario));
-  parts.push_back(is_single(scenario) ? fmt::format("seed {}", summary.worst_moment.seed) : passed_text(summary));
-  parts.push_back(score_text(summary));
+  std::vector<std::string> findings;
+  if (word_of(scenario) == "FAIL") findings.emplace_back(verdict_of(scenario));
+  if (!scenario.is_known_bug() && (is_good(scenario) || !summary.worst.expectations.empty()))
+    findings.push_back(score_text(summary));
+  if (!is_single(scenario)) findings.push_back(passed_text(summary));
+  if (scenario.kafka) return kafka_verdict_line(scenario, *scenario.kafka, findings);
   const auto exercised = std::ranges::count_if(summary.checks, [](const sim::Check& check) {
     return check.subject == Subject::invariant && check.state != sim::CheckState::undecided && !prevents_pass(check);
   });
-  parts.push_back(counted(exercised, "invariant") + " exercised");
-  if (const auto suspended = std::ranges::count(summary.checks, true, &sim::Check::is_suspended); suspended > 0)
-    parts.back() += fmt::format(", {} of them suspended by a gap", suspended);
-  for (const FileProblem& problem : scenario.problems) {
-    if (problem.code == "known-alarm") parts.push_back(problem.message);
-  }
   const std::int64_t to_bugs = worst_loss_of(summary).lost_to_bugs;
   const std::int64_t by_design =
       std::ranges::max_element(summary.runs, {}, &sim::RunResult::lost_by_design)->lost_by_design;
-  if (to_bugs > 0) parts.push_back(bug_loss_text(to_bugs, to_bugs));
-  if (by_design > 0) parts.push_back(counted(by_design, "acknowledged record") + " lost by design");
-  if (!scenario.harm_text.empty())
-    parts.push_back(scenario.harm_text + (is_single(scenario) ? "" : " (" + moment_text(summary.worst_moment) + ")"));
-  parts.push_back(grouped(summary.events) + " events");
-  return joined(parts, " · ");
+  std::vector<std::string> harms;
+  if (to_bugs > 0) harms.push_back(bug_loss_text(to_bugs, to_bugs));
+  if (by_design > 0) harms.push_back(counted(by_design, "acknowledged record") + " lost by design");
+  // A loss takes the place of the other harms.
+  const bool has_loss = !harms.empty();
+  std::string others = scenario.harm_text;
+  if (!others.empty() && !is_single(scenario)) others += " (" + moment_text(summary.worst_moment) + ")";
+  VerdictLine line =
+      verdict_line(findings, counted(exercised, "invariant") + " exercised", has_loss ? joined(harms, ", ") : others);
+  if (has_loss && !others.empty()) line.remarks.push_back(others);
+  if (const auto suspended = std::ranges::count(summary.checks, true, &sim::Check::is_suspended); suspended > 0)
+    line.remarks.push_back(counted(suspended, "invariant") + " suspended by a gap");
+  for (const FileProblem& problem : scenario.problems) {
+    if (problem.code == "known-alarm") line.remarks.push_back(problem.message);
+  }
+  return line;
+}
+
+std::string figures_of(const TestedScenario& scenario) {
+  const VerdictLine line = verdict_line_of(scenario);
+  return line.remarks.empty() ? line.text : line.text + " (also: " + joined(line.remarks, "; ") + ")";
 }
 
 const sim::RunResult& largest_loss(const TestedScenario& scenario) {
@@ -250,10 +259,14 @@ std::string text_of_scenario(const TestedScenario& scenario, bool colour, std::s
   width = std::max({width, word.size(), is_in_suite ? std::string_view("not seen").size() : 0});
   std::string text = paint(word, ink_of_word(word), colour) + std::string(width + 2 - word.size(), ' ');
   // An answer has the harms.
-  std::string figures = scenario.answer.empty() ? figures_of(scenario) : score_text(scenario.summary);
-  if (!scenario.answer.empty() && !is_single(scenario)) figures += " · " + passed_text(scenario.summary);
-  append_parts(text, one_line(is_in_suite ? scenario.name : scenario.file) + "  " + figures, " · ", width + 4, columns,
-               width + 2);
+  const VerdictLine line =
+      scenario.answer.empty()
+          ? verdict_line_of(scenario)
+          : verdict_line({score_text(scenario.summary), is_single(scenario) ? "" : passed_text(scenario.summary)}, "",
+                         "");
+  append_parts(text, one_line(is_in_suite ? scenario.name : scenario.file) + "  " + line.text, " · ", width + 4,
+               columns, width + 2);
+  if (!line.remarks.empty()) text += with_broken_lines("  also: " + joined(line.remarks, "; ") + "\n", columns);
   return text + details(scenario, columns);
 }
 

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "reports/run/verdict.h"
 #include "reports/text/file_problem.h"
 #include "sim/kernel/plan.h"
 #include "sim/run/experiment/summary.h"
@@ -68,7 +69,9 @@ int exit_of(const TestedScenario& scenario);  // 0, 10, 11, 12; 65 if it is bad
 std::string_view word_of(const TestedScenario& scenario);
 // "passed", "safety violated", "not met", "vacuous", "bad"
 std::string_view verdict_of(const TestedScenario& scenario);
-// "11 of 11 expectations · 5,123 events": what happened, for one line.
+// "11 of 11 expectations · 20 of 20 seeds passed · writes stopped for 9.5 s"
+VerdictLine verdict_line_of(const TestedScenario& scenario);
+// The same line with its remarks in parentheses, for a format that has no other place for them.
 std::string figures_of(const TestedScenario& scenario);
 // "6,000 acknowledged records lost, as these settings allow, and no expectation names them"; empty if the scenario
 // expects them, or none were lost.

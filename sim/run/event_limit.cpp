@@ -10,7 +10,10 @@ class EventLimit : public Observer {
     Time at;
   };
 
-  explicit EventLimit(std::uint64_t events) : left_(events) {}
+  EventLimit(std::uint64_t events, Observer* observer) : left_(events), observer_(observer) {}
+  void on_fact(Time at, model::NodeId node, const model::Fact& fact) override {
+    if (observer_ != nullptr) observer_->on_fact(at, node, fact);
+  }
   bool wants_events() const override { return true; }
   void on_event(const EventView& event) override {
     if (left_ == 0) throw Exceeded{event.at};
@@ -19,13 +22,13 @@ class EventLimit : public Observer {
 
  private:
   std::uint64_t left_;
+  Observer* observer_;
 };
 
 }  // namespace
 
 std::variant<Outcome, Time> run_within(std::uint64_t events, const Plan& plan, RunOptions options) {
-  ENSURE(options.observer == nullptr);
-  EventLimit limit(events);
+  EventLimit limit(events, options.observer);
   options.observer = &limit;
   try {
     return run(plan, options);

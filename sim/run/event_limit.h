@@ -8,7 +8,7 @@
 
 namespace sim {
 
-// Returns the outcome, or the time at which the run exceeded the limit. The options must have no observer. The part
+// Returns the outcome, or the time at which the run exceeded the limit. An observer gets only the facts. The part
 // past the plan's end has its own limit, and does not count.
 std::variant<Outcome, Time> run_within(std::uint64_t events, const Plan& plan, RunOptions options);
 

@@ -115,7 +115,7 @@ def test_why_in_json():
 def test_verdict():
     """The verdict of run and test gives the worst harm"""
     stop = "--rate 10 --fault 'crash brokers at 10s'"
-    has(said(f"run {stop}"), "PASS the invariants held · writes and reads stopped for 50.0 s and never resumed")
+    has(said(f"run {stop}"), "the invariants held · writes and reads were still stopped when the run ended at 60 s")
     lacks(said(f"run {stop}"), "resume after")
     (harm,) = re.findall(r"· writes[a-z ]* stopped for [\d.]+ s", said("run @two-zones"))
     has(said("test @two-zones"), harm)
@@ -123,7 +123,7 @@ def test_verdict():
 
 def test_healthy():
     """A healthy run states its threshold, and mentions no harm and no limit"""
-    has(output("run --until 5s"), "No client was held up for over 1 s.", "\nPASS  the invariants held · only")
+    has(output("run --until 5s"), "No client was held up for over 1 s.", "\nPASS  no limit was set · the inv")
     lacks(output("run --until 5s"), "in flight", "unanswered", "Model limit", "Warning", "Redundancy")
 
 

@@ -127,7 +127,7 @@ def test_last_member():
     """A group that loses one member after the other stops because of both faults"""
     faults = ["--fault", "stop app1 at 10s", "--fault", "stop app2 at 30s"]
     text = PLACE.run("run", "--rate", "5/s", "--consumers", "2", *faults).out
-    tap.has(" ".join(text.split()), "never resumed, because of the shutdown of app1 and the shutdown of app2.")
+    tap.has(" ".join(text.split()), "ended at 90 s, because of the shutdown of app1 and the shutdown of app2.")
 
 
 def test_known():

@@ -138,7 +138,8 @@ def documents_of(section):
     topics = [row["name"] for row in each(["describe"])[0]["topics"]] if section == "describe" else []
     return {
         "run_seeds": lambda: each(["run", "s/good.json", "--seeds", "1:2"], ["run", "s/good.json", "s/dark.json"],
-                                  ["run", "--rate", "1/s", "--fault", "pause b1 at 1s..5s", "--until", "6s"]),
+                                  ["run", "--rate", "1/s", "--fault", "pause b1 at 1s..5s", "--until", "6s"],
+                                  ["run", "--rate", "1/s", "--fault", "isolate b1 at 55s", "--seeds", "1:2"]),
         "run_on_kafka": lambda: [json.loads(ran("leader-fails-over", "--format=json", failure=failure).out)
                                  for failure in (None, "it hangs")],
         "run_on_kafka_seeds": lambda: [json.loads(ran("leader-fails-over", "--format=json", "--seeds=1:2").out)],

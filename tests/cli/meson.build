@@ -1,6 +1,7 @@
 # What people and CI call, from outside.
 called = ['audit', 'ci_docs', 'ci_jobs', 'commands', 'completion', 'editors', 'inputs', 'json_docs', 'junit', 'lab', 'mistakes']
 called += ['new_cluster', 'real_size', 'released', 'released_outputs', 'run_output', 'saved_files', 'searching', 'seeing', 'step']
+called += ['late_ends', 'verdict_line']
 called += ['audit_assumptions', 'audit_findings', 'cluster_kinds', 'collect', 'harms', 'playground', 'tap', 'wrapper']
 called += ['exhaustive', 'outcome', 'random_clusters', 'rehearse', 'rehearse_client', 'rehearse_script', 'scenario_format']
 called += ['audit_commands', 'audit_folders', 'compose_rules', 'rehearse_scaling', 'disks', 'commits', 'librdkafka']

@@ -76,7 +76,7 @@ def test_pass():
     """A pass names what was not observed, and leaves no folder"""
     result = played(NAME)
     same((result.returncode, PLACE.exists("rehearsals")), (0, False))
-    has(result.text, "Kafka 4.4.0 · seed 1 · 8 of 8 expectations")
+    has(result.text, "8 of 8 expectations · ", "invariants held on Kafka 4.4.0")
     unobserved = sorted(row["name"] for row in saved("findings")["invariants"] if row["state"] == "unobserved")
     has(result.text, f"the situation: {', '.join(unobserved)} 1 passed")
 
@@ -362,12 +362,22 @@ def test_run():
     has(timeline, "3.000 FAULT crash b1 c1 4.617 c3 leads the metadata quorum", "19.000 ACT start b1 c1")
     has(timeline, "10.626 c3 t-0 leader b2 · leader epoch 1 · isr b2 b3", "11.613 p1 writes and reads resume")
     assert not any(word in answer + timeline for word in ("because", "heartbeat")), "a play shows no reasons"
-    has(verdict, "PASS Kafka 4.4.0 · seed 1 · 8 of 8 expectations", f"logs and disks: my plays/{NAME}-1")
+    has(verdict, "PASS 8 of 8 expectations · ", f"logs and disks: my plays/{NAME}-1")
     again = shlex.split(result.out.split("again: ")[1])
     same(PLACE.run(*again[1:]).out, result.out.replace(f"{NAME}-1", f"{NAME}-2"))
     same(len({call.split(" /")[0] for call in PLACE.read("calls").splitlines()}), 1)
     assert "FAULT" not in ran(NAME, "-q").out
     has(ran(NAME, "-v").text, "not observed")
+
+
+def test_verdict_has_the_longest_stop():
+    """The line of the verdict has room for a loss and for the longest stop"""
+    recording = with_loss(3)
+    for reader in recording["readers"].values():
+        reader["late"] = [{"partition": "t-0", "from": 3, "to": 20, "longest_wait": 17, "longest_stall": 17}]
+    verdict = " ".join(played(NAME, recording=recording).out.split("also:")[0].split())
+    has(verdict, "3 records lost, reads stopped for 17.000 s")
+    same(verdict.count(" · "), 2)
 
 
 def test_run_group():

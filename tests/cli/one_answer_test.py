@@ -79,7 +79,7 @@ def test_ranges_say_what_runs_say():
     """A range names an endless outage, a latency, a total, and the partitions without a leader"""
     offsets = "--consumers 1 --set offsets.topic.replication.factor=1"
     for options, words in [
-        ("--fault 'crash b1,b2'", "Writes and reads stopped and never resumed."),
+        ("--fault 'crash b1,b2'", "Writes and reads were still stopped when the run ended at 85 s."),
         ("--fault 'delay b2 by 50ms for 60s'", "Writes took 100."),
         ("--replicas 2 --set min.insync.replicas=2 --fault 'rolling_restart brokers'", "s in total (median"),
         (f"{offsets} --fault 'crash coordinator for 40s'", "__consumer_offsets-"),
@@ -92,7 +92,7 @@ def test_last_line_and_width():
     for line in (f"run {DEAD}", f"run -q {DEAD}", f"run {DEAD} --seeds 1:2", f"run {RANGE} --fault 'crash b1'"):
         # The verdict may go on in indented lines.
         verdict = re.search(r"^(PASS|2 seeds:) .*(\n  .*)*", "\n".join(lines_of(line)), re.M)[0]
-        has(" ".join(verdict.split()), "only invariants were checked")
+        has(" ".join(verdict.split()), "no limit was set")
     for line in (
         f"test {RANGE} --acks 1 --fault 'cut b1 from brokers,controllers' --never record_lost",
         "test zombie-leader --seeds 1:2 --never record_lost",

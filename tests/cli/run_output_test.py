@@ -82,7 +82,7 @@ def test_loss_in_test():
     """`test` shows the loss in every format, and passes"""
     result = run("test", "losing.json")
     same(result.returncode, 0)
-    has(result.out, "LOST  losing.json  seed 1 · only invariants were checked · ")
+    has(result.out, "LOST  losing.json  no limit was set · ")
     has(result.out, "\n  losing.json: 200 acknowledged records lost, as the settings allow, "
                     "and the scenario has no\n      expectations\n")
     same(result.out.splitlines()[-1], "1 passed, 0 failed")
@@ -97,9 +97,9 @@ def test_loss_on_page():
     """The page of a run has the word that `run` has for it"""
     same(run("report", "losing.json", "-o", "losing.html").returncode, 0)
     page = PLACE.read("losing.html")
-    has(page, "<p>LOST: 200 acknowledged records, as these settings allow · no expectations</p>")
+    has(page, "<p>LOST: 200 acknowledged records, as these settings allow · no limit was set</p>")
     data = json.loads(re.search(r'<script type="application/json" id="run">(.*?)</script>', page, re.S).group(1))
-    same((data["verdict"], data["found"][-1]), ("LOST", "no expectations"))
+    same((data["verdict"], data["found"][-1]), ("LOST", "no limit was set"))
 
 
 def test_idle_defect():

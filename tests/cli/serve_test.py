@@ -125,7 +125,7 @@ def test_until():
         has(done.out, words)
 
     cases = [
-        (f"{WRITE}; exec sleep 600", 0, "PASS  the command was stopped"),
+        (f"{WRITE}; exec sleep 600", 0, "the command was stopped"),
         (f"{WRITE}; kill $$", 11, "exit code 143"),
         (f"trap 'exit 3' TERM; {WRITE}; sleep 600", 11, "exit code 3"),
         (f"trap '' TERM; {WRITE}; exec sleep 600", 11, "needed SIGKILL"),

@@ -134,8 +134,8 @@ TEST_CASE("the worst of many seeds counts, with the first seed that came to it")
   CHECK(scenario.summary.checks[1].moment.seed == 1);
   CHECK(scenario.summary.checks[1].reason == "never happened: the run ends before it");
   CHECK(reports::figures_of(scenario) ==
-        "not met · 1 of 4 seeds passed · 0 of 1 expectation · 2 invariants exercised · 157 records given up · writes "
-        "stopped for 19.3 s (at least 33.6 s in total) (seed 2) · 41,648 events");
+        "not met · 0 of 1 expectation · 1 of 4 seeds passed (also: 157 records given up, writes stopped for 19.3 s "
+        "(at least 33.6 s in total) (seed 2))");
 }
 
 TEST_CASE("each verdict has its word and its exit code") {

@@ -135,8 +135,8 @@ TEST_CASE("a passed run has nothing to complain about") {
         std::string::npos);
   wide.is_verbose = true;
   const std::string text = reports::text_of_run(plan, outcome, wide);
-  CHECK(text.find("PASS  1 of 1 expectation · 2 invariants exercised, all held (") != std::string::npos);
-  CHECK(text.find(" not exercised) · the pause of b1 held back 31 messages and timers and lost 2 messages\n") !=
+  CHECK(text.find("\n2 invariants exercised, all held (") != std::string::npos);
+  CHECK(text.find("the invariants held\n  the pause of b1 held back 31 messages and timers and lost 2 messages\n") !=
         std::string::npos);
 }
 
@@ -157,7 +157,7 @@ TEST_CASE("a fault that did nothing is named with its place") {
 TEST_CASE("one line for one of many seeds, and how many came to what") {
   sim::Outcome outcome = zombie_outcome();
   CHECK(reports::text_of_seed(outcome, plain()) ==
-        "seed 42  FAIL  not met · 1 of 3 expectations · 10,412 events · fingerprint 0000000053de64a7\n");
+        "seed 42  FAIL  not met · 1 of 3 expectations · 10,412 events, fingerprint 0000000053de64a7\n");
   sim::Summary tally = sim::summary_of(zombie_plan(), outcome);
   for (int i = 0; i < 1'500; ++i) add_run(tally, {.verdict = sim::Verdict::passed}, {});
   CHECK(reports::text_of_tally(tally) == "1,501 seeds: 1,500 passed, 1 not met\n");

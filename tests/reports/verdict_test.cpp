@@ -67,7 +67,7 @@ const sim::InvariantResult& result_of(const sim::Outcome& outcome, std::string_v
 TEST_CASE("a run that expects nothing and loses acknowledged records says so instead of PASS") {
   const std::string text = text_of(cut_and_crash("1"));
   CHECK_FALSE(has(text, "PASS"));
-  CHECK(has(text, "\nLOST  200 acknowledged records, as these settings allow · the invariants"));
+  CHECK(has(text, "\nLOST  200 acknowledged records, as these settings allow · no limit was set"));
   CHECK(has(text, "\nlost by design: 200 records of p1: acks=1"));
   CHECK(has(text, "\nwhy: fencepost why loss.json record_lost\n"));
   CHECK(has(text, "\np1: 1,500 records sent, all acknowledged after "));
@@ -75,7 +75,7 @@ TEST_CASE("a run that expects nothing and loses acknowledged records says so ins
 }
 
 TEST_CASE("a run that loses acknowledged records never reads PASS alone") {
-  CHECK(has(text_of(cut_and_crash(R"("all")")), "\nPASS  the invariants"));
+  CHECK(has(text_of(cut_and_crash(R"("all")")), "\nPASS  no limit was set · the invariants"));
   const std::string expected = text_of(cut_and_crash("1", R"(, "expect": [{"fact": "record_lost"}])"));
   CHECK(has(expected, "\nPASS WITH LOSS  200 acknowledged records, as the scenario expects · 1 of 1 expectation ·"));
   CHECK(has(expected, "\nlost by design: 200 records of p1"));
@@ -106,7 +106,7 @@ TEST_CASE("how many seeds lost acknowledged records, and which of them most") {
   const sim::Summary tally = tests::summary_of_all(plan, {losing, other});
   CHECK(reports::text_of_tally(tally) ==
         "2 seeds: 2 passed; 1 lost acknowledged records by design, at most 200 (seed 7); "
-        "only invariants were checked\n");
+        "no limit was set\n");
 }
 
 TEST_CASE("the gap, not the reason, says whether a loss is by design") {
@@ -142,7 +142,7 @@ TEST_CASE("a loss to a Kafka bug is never called by design") {
   CHECK(has(text_of(plan), "\nPASS WITH LOSS  1 acknowledged record lost to a Kafka bug, as the scenario expects ·"));
   plan.expectations.clear();
   const std::string text = text_of(plan);
-  CHECK(has(text, "\nLOST  1 acknowledged record lost to a Kafka bug ·\n      "));
+  CHECK(has(text, "\nLOST  1 acknowledged record lost to a Kafka bug · no limit was set"));
   CHECK(has(text, "invariants not checked"));
   CHECK(has(text, " lacks 1 acknowledged record of p1: lost to a Kafka bug, the leader"));
   CHECK(has(text, "\nlost to a Kafka bug: 1 record of p1: the leader skipped an epoch and trusted stale follower"));
@@ -150,7 +150,7 @@ TEST_CASE("a loss to a Kafka bug is never called by design") {
 
   reports::TestedScenario scenario{"loss.json"};
   reports::add_summary(scenario, plan, sim::summary_of(plan, told(plan)), {});
-  CHECK(has(reports::figures_of(scenario), " · 1 acknowledged record lost to a Kafka bug · "));
+  CHECK(has(reports::figures_of(scenario), " · 1 acknowledged record lost to a Kafka bug"));
   CHECK_FALSE(has(reports::figures_of(scenario), "by design"));
   CHECK(reports::loss_text(scenario) ==
         "1 acknowledged record lost to a Kafka bug, and the scenario has no expectations");
@@ -178,10 +178,10 @@ TEST_CASE("a larger loss by design does not hide a loss to a Kafka bug") {
   reports::add_summary(scenario, plan, tally, {});
   CHECK(reports::text_of_tally(tally) ==
         "2 seeds: 2 passed; 1 lost acknowledged records to a Kafka bug, at most 2 (seed 8); 1 lost acknowledged "
-        "records by design, at most 200 (seed 7); only invariants were checked\n");
+        "records by design, at most 200 (seed 7); no limit was set\n");
   CHECK(reports::worst_loss_of(tally).moment.seed == 8);
   CHECK(has(reports::figures_of(scenario),
-            " · 2 acknowledged records lost to a Kafka bug · 200 acknowledged records lost by design · "));
+            " · 2 acknowledged records lost to a Kafka bug, 200 acknowledged records lost by design"));
 }
 
 TEST_CASE("liveness invariants that the run ends too early for are counted, and the named \"until\" judges them") {

@@ -73,6 +73,8 @@ class RunQueue {
     for_each_on_threads(batch_.size(), experiment_.jobs, [&](std::size_t i) { carry_out(batch_[i]); });
     for (PlannedRun& done : batch_) {
       Summary& summary = *done.variant.summary;
+      if (needs_continuation(done.outcome, summary.stop_budget))
+        continue_stops(plan_for(done), done.outcome, summary.stop_budget);
       if (experiment_.on_run && !is_stopped_)
         is_stopped_ = !experiment_.on_run(done.variant, done.result, done.outcome);
       if (summary.runs.empty()) summary.cost = cost_of(*done.variant.plan, done.outcome);

@@ -23,7 +23,9 @@ std::set<std::string> idle_clients_of(const Plan& plan, const Impact& impact) {
 }
 
 std::vector<std::int64_t> rank_of_run(const Outcome& outcome) {
-  const Harms& harms = outcome.impact.harms;
+  const Harms harms = with_whole_waits(outcome.impact.harms, outcome.impact.later_harms);
+  const bool has_lasting_stop =
+      std::ranges::any_of(outcome.impact.episodes, [](const Episode& one) { return one.sequel && !one.sequel->ended; });
   std::vector<std::int64_t> rank{severity_of(outcome.verdict)};
   for (const Check& check : outcome.checks) {
     if (check.subject != Check::Subject::expectation) continue;
@@ -31,7 +33,7 @@ std::vector<std::int64_t> rank_of_run(const Outcome& outcome) {
   }
   rank.insert(rank.end(),
               {harms[harm_index("metadata_lost_us")].value, harms[harm_index("records_lost")].value,
-               harms[harm_index("records_skipped")].value,
+               harms[harm_index("records_skipped")].value, has_lasting_stop ? 1 : 0,
                std::max(harms[harm_index("writes_stopped_us")].value, harms[harm_index("reads_stopped_us")].value)});
   for (const Measure& measure : harms) rank.push_back(measure.value);
   return rank;
@@ -84,6 +86,11 @@ void add_run(Summary& summary, RunResult result, Outcome outcome) {
   const bool is_worst = summary.runs.empty() || is_worse_run(outcome, summary.worst);
   for (const Check& check : outcome.checks) add_check(check, result.moment, is_worst, summary.checks);
   summary.events += outcome.events;
+  result.later_harms = outcome.impact.later_harms;
+  result.resumed_later = result.unended;
+  for (const Episode& episode : outcome.impact.episodes) {
+    if (!episode.ended && !episode.resumes_later()) result.resumed_later.reset(static_cast<std::size_t>(episode.kind));
+  }
   if (is_worst) {
     summary.worst = std::move(outcome);
     summary.worst_moment = result.moment;
@@ -100,6 +107,14 @@ Summary summary_of(const Plan& plan, Outcome outcome) {
   summary.cost = cost_of(plan, outcome);
   RunResult result = result_of(plan, outcome);
   add_run(summary, std::move(result), std::move(outcome));
+  return summary;
+}
+
+Summary with_whole_stops(Summary summary) {
+  for (RunResult& run : summary.runs) {
+    run.harms = with_whole_waits(run.harms, run.later_harms);
+    run.unended &= ~run.resumed_later;
+  }
   return summary;
 }
 

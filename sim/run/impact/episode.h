@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -133,11 +134,29 @@ struct Episode {
   bool is_proven = false;
   std::vector<EpisodeError> errors{};  // the commonest first
   RoleLoss role_loss = RoleLoss::missing;
+  // How a stop that has not ended goes on in a longer run (sim/run/continued_stops.h).
+  struct Sequel {
+    Time until;
+    bool ended = false;
+    std::vector<Phase> phases{};  // of the longer run's episode; sim/why/tested_waits.h adds them
+    bool operator==(const Sequel&) const = default;
+  };
+  std::optional<Sequel> sequel{};
 
+  bool resumes_later() const { return sequel && sequel->ended; }
+  Time last_seen() const { return sequel ? sequel->until : until; }
   model::Duration length() const { return until - from; }
   model::Duration time_in(PhaseKind wait) const;
   bool operator==(const Episode&) const = default;
 };
+
+// Returns the episode with the end and the phases of its sequel if it resumes later, and else unchanged.
+Episode whole_episode(Episode episode);
+// Whether a wait counts as a stop, given its longest time without progress in one partition. This decides for the
+// model's runs and for the recordings of Kafka's code.
+constexpr bool is_stall(model::Duration without_progress, model::Duration wait) {
+  return without_progress.us * 2 >= wait.us;
+}
 
 // Appends a phase, or extends the last one if it is the same wait.
 void append_phase(std::vector<Phase>& phases, const Phase& next);

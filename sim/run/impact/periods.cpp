@@ -84,7 +84,7 @@ bool keeps_growing(const std::vector<std::int64_t>& lags, std::size_t first) {
 Time end_of_group(std::span<const Harmed> group) { return std::ranges::max(group, {}, &Harmed::until).until; }
 
 bool is_stall(std::span<const Harmed> group) {
-  return std::ranges::max(group, {}, &Harmed::stall).stall() * 2 >= length_of_group(group);
+  return is_stall(std::ranges::max(group, {}, &Harmed::stall).stall(), length_of_group(group));
 }
 
 bool has_growing_lag(std::span<const Harmed> group, const Evidence& evidence, model::Duration step) {

@@ -129,7 +129,8 @@ class RecordedEpisodes {
         whole.longest_stall = std::max(whole.longest_stall, next->longest_stall);
         if (const auto partition = next->partition) partitions.push_back(*partition);
       }
-      const bool is_stop = 2 * whole.longest_stall >= whole.to - whole.from;
+      const bool is_stop =
+          is_stall(model::milliseconds(whole.longest_stall), model::milliseconds(whole.to - whole.from));
       const EpisodeKind kind = config_.is_producer(client) ? (is_stop ? writes_stopped : writes_slow)
                                                            : (is_stop ? reads_stopped : reads_slow);
       episodes_.push_back({kind,

@@ -64,7 +64,7 @@ class RecordedHarms {
       waits.slow.add(from, to);
       waits.longest = std::max(waits.longest, sim::time_of(late.longest_wait).us);
       if (stall >= sim::kLate.us) waits.maybe_stopped.add(from, to);
-      if (2 * stall >= to - from) waits.stopped.add(from, to);
+      if (sim::is_stall({stall}, {to - from})) waits.stopped.add(from, to);
     }
   }
 

@@ -1,0 +1,64 @@
+#!/usr/bin/env python3
+"""The line of the verdict. `verdict_line_test.py PROGRAM`; speaks TAP."""
+
+import re
+import shlex
+import sys
+
+import tap
+from asking import ask, ask_json
+from place import Place
+from tap import has, same
+
+PLACE = Place(sys.argv[1])
+LOSS = "--rate 2/s --acks 1 --set unclean.leader.election.enable=true --fault 'stop b2,b3 at 10s for 40s'"
+LOSS += " --fault 'crash b1 at 30s'"
+CRASH = "--rate 2/s --fault 'crash b1 at 10s'"
+
+
+def verdicts(line):
+    """Returns each verdict's line with its indented rest."""
+    text = PLACE.run(*shlex.split(line)).out.replace("·\n", "·")
+    found = re.findall(r"^(?:seed \d+  )?((?:PASS|LOST|FAIL|VACUOUS) .*)", text, re.M)
+    assert found, text
+    return [" ".join(one.split()) for one in found]
+
+
+def test_three_parts():
+    """No verdict has more than three parts"""
+    failing = "zombie-controller --defect takes-older-controller-epoch"
+    limits = (f"{LOSS} --never record_lost", f"{CRASH} --expect 'writes_stopped <= 1s'")
+    for question in (LOSS, *limits, "zombie-leader", failing):
+        for command in ("run", "run -v", "run --seeds 1:2", "test", "test --seeds 1:2"):
+            for line in verdicts(f"{command} {question}"):
+                assert line.count(" · ") <= 2, line
+
+
+def test_no_limit():
+    """A pass without an expectation says so first"""
+    for line in (f"run {CRASH}", f"run -v {CRASH}", f"run {CRASH} --seeds 1:2", "run --rate 2/s --fault 'crash b1'"):
+        for verdict in verdicts(line):
+            assert verdict.startswith("PASS no limit was set · "), verdict
+    same(verdicts(f"test {CRASH}"), ["PASS command line no limit was set"])
+    assert "no limit" not in verdicts(f"run {CRASH} --never record_lost")[0]
+
+
+def test_remarks():
+    """Invariants that were not checked are named above the verdict, which then does not say that they held"""
+    has(ask(PLACE, f"run -q {LOSS}"), "not checked (no guarantee of Kafka here, see -v), the others held. LOST")
+    assert "invariant" not in verdicts(f"run {LOSS}")[0]
+
+
+def test_missing_guarantee():
+    """`compare` calls a guarantee that a release lacks a difference"""
+    line = "compare --rate 2/s --acks 1 --fault 'stop b2,b3 at 10s for 60s' --kafka-version-b 3.6"
+    for form in ("text", "json", "html"):
+        text = ask(PLACE, f"{line} --format {form}")
+        has(text, "A and B differ: high-watermark-min-isr does not hold in B")
+        assert not re.search("breaks the invariant|invariants broken", text), form
+    old = ask_json(PLACE, line)["comparisons"][0]["modes"][1]
+    same((old["broken_invariants"], old["missing_guarantees"]), ([], ["high-watermark-min-isr"]))
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
