@@ -44,6 +44,7 @@ impact_sources = number_words_source + files(
   'run/impact/group_waits.cpp',
   'run/impact/harms.cpp',
   'run/impact/impairment_index.cpp',
+  'run/impact/last_replica.cpp',
   'run/impact/node_logs.cpp',
   'run/impact/open_path.cpp',
   'run/impact/periods.cpp',

@@ -50,6 +50,11 @@ constexpr auto kReasonMeanings = std::to_array<std::string_view>({
     "Kafka has too few brokers to create __consumer_offsets",
     "the records exceed a size limit",
     "the leader sent the consumer to a replica outside the ISR again",
+    "the partition waited for a member of its ISR, and all members were absent",
+    "the partition waited for an eligible leader replica (KIP-966), and all of them were absent",
+    "the partition had no in-sync or eligible replica, and waited for its last known leader",
+    "the only replica that may lead returned with a new disk (KIP-858)",
+    "only an unclean election could have chosen another replica",
     "Kafka has a known flaw",
 });
 static_assert(kReasonMeanings.size() == static_cast<std::size_t>(sim::ReasonKind::open_gap) + 1);

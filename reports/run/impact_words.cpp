@@ -267,8 +267,10 @@ std::string episode_sentence(const sim::Plan& plan, const sim::Outcome& outcome,
   if (const auto end = later_end_of_reads(outcome.impact, episode))
     text += fmt::format(" Reads needed {} more.", rounded(*end - episode.until));
   // The limit comes last among the reasons, and its sentence refers to the records.
-  for (auto reason = episode.reasons.rbegin(); reason != episode.reasons.rend(); ++reason)
-    text += " " + reason_sentence(plan.config, episode, *reason);
+  for (auto reason = episode.reasons.rbegin(); reason != episode.reasons.rend(); ++reason) {
+    if (const std::string sentence = reason_sentence(plan.config, episode, *reason); !text.ends_with(sentence))
+      text += " " + sentence;
+  }
   if (named.partitions != episode.partitions)
     return text + fmt::format(" Other partitions waited at most {} at a time.", rounded(episode.others_waited));
   if (sim::is_stop(episode.kind) && !episode.worst_hit.empty() && episode.worst_hit != episode.partitions &&
@@ -359,8 +361,10 @@ std::vector<std::string> impact_lines(const sim::Plan& plan, const sim::Outcome&
   for (const auto& group : repeated_harms(episodes, lists_all)) {
     Episode worst = *group.front();
     std::erase_if(worst.reasons, [&](const sim::EpisodeReason& reason) {
-      return !reasons.insert(reason_sentence(plan.config, worst, reason)).second && !worst.faults.empty() && !lists_all;
+      return reasons.contains(reason_sentence(plan.config, *group.front(), reason)) && !worst.faults.empty() &&
+             !lists_all;
     });
+    for (const sim::EpisodeReason& reason : worst.reasons) reasons.insert(reason_sentence(plan.config, worst, reason));
     lines.push_back(episode_sentence(plan, outcome, worst) + repetitions(group));
     const auto longest =
         std::ranges::max_element(worst.phases, {}, [](const sim::Phase& one) { return one.until - one.from; });

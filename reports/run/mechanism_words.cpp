@@ -11,6 +11,7 @@
 #include "model/rules/gaps.h"
 #include "reports/text/words.h"
 #include "sim/run/impact/mechanisms.h"
+#include "sim/run/outages.h"
 
 namespace reports {
 namespace {
@@ -88,6 +89,34 @@ std::string evictions_text(const model::ClusterConfig& config, const std::vector
   for (const auto& [leader, names] : followers)
     parts.push_back(config.name_of(leader) + " to remove " + first_few({names.begin(), names.end()}, "followers"));
   return "waiting for " + joined(parts, ", and ") + ", from an ISR";
+}
+
+std::string absence_words(const model::ClusterConfig& config, sim::Absence absence) {
+  if (absence == sim::Absence::dead) return "down";
+  if (absence == sim::Absence::paused) return "paused";
+  if (absence != sim::Absence::cut_off) return "still starting";
+  return config.is_kraft() ? "cut off from the controller" : "cut off from ZooKeeper";
+}
+
+std::string last_replica_sentence(const model::ClusterConfig& config, const sim::Episode& episode,
+                                  const sim::EpisodeReason& reason, const std::string& partition) {
+  if (reason.node == model::kNoNode) return partition + " had no in-sync or eligible leader replica left.";
+  std::set<model::NodeId> brokers{reason.node};
+  std::string state = absence_words(config, static_cast<sim::Absence>(reason.value));
+  for (const sim::EpisodeReason& other : episode.reasons) {
+    if (other.kind != reason.kind) continue;
+    brokers.insert(other.node);
+    if (other.value != reason.value) state = "unavailable";
+  }
+  std::vector<std::string> names;
+  names.reserve(brokers.size());
+  for (const model::NodeId broker : brokers) names.push_back(config.name_of(broker));
+  const char* role = reason.kind == sim::ReasonKind::last_in_sync_replica    ? "in-sync replica"
+                     : reason.kind == sim::ReasonKind::last_eligible_replica ? "eligible leader replica"
+                                                                             : "known leader";
+  if (names.size() > 1)
+    return fmt::format("{} waited for one of its last {}s, {}, which were {}.", partition, role, listed(names), state);
+  return fmt::format("{} waited for its last {}, {}, which was {}.", partition, role, names.front(), state);
 }
 
 }  // namespace
@@ -191,6 +220,18 @@ std::string reason_sentence(const model::ClusterConfig& config, const sim::Episo
       return fmt::format("The records of {} are larger than {}.", node, setting);
     case sim::ReasonKind::referred_again:
       return fmt::format("When its lease ended, the leader referred it to {} again, which KAFKA-14372 prevents.", node);
+    case sim::ReasonKind::last_in_sync_replica:
+    case sim::ReasonKind::last_eligible_replica:
+    case sim::ReasonKind::last_known_leader:
+      return last_replica_sentence(config, episode, reason, partition);
+    case sim::ReasonKind::new_disk:
+      return fmt::format(
+          "The last in-sync replica of {}, {}, returned with a new disk, so the controller did not elect it (KIP-858).",
+          partition, node);
+    case sim::ReasonKind::clean_elections:
+      return fmt::format("No other replica of {} could lead, because {}.", partition,
+                         reason.value == 0 ? "unclean elections are off"
+                                           : "this release ignores unclean.leader.election.enable in KRaft mode");
     case sim::ReasonKind::open_gap:
       return fmt::format("Kafka has a known flaw here ({}). {}", model::name_of(reason.gap),
                          model::row_of(reason.gap).what);

@@ -24,7 +24,7 @@ std::vector<std::string> phase_lines(const sim::Plan& plan, const sim::Episode& 
 std::string awaited_by(sim::PhaseKind kind);     // "waiting for the session of a node to expire"
 std::string_view title_of(sim::PhaseKind kind);  // "The failure goes unnoticed"
 
-// "t-0 has one replica, on b1."
+// "t-0 has one replica, on b1." The reasons that name the awaited brokers of one partition share a sentence.
 std::string reason_sentence(const model::ClusterConfig& config, const sim::Episode& episode,
                             const sim::EpisodeReason& reason);
 

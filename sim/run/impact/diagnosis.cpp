@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "model/base/ensure.h"
+#include "model/rules/rules.h"
 
 namespace sim {
 namespace {
@@ -53,6 +54,7 @@ Diagnosis::Diagnosis(const Plan& plan, const Evidence& evidence, const std::vect
       latencies_(plan.links.by_way),
       evidence_(evidence),
       gaps_(gaps),
+      ignores_unclean_setting_(plan.config.is_kraft() && !plan.rules->kraft.unclean_election_is_configurable),
       index_(plan.config, spans, evidence) {
   if (!config_.is_kraft()) deciders_.push_back(model::kZooKeeper);
   for (std::size_t i = 1; i < config_.node_count(); ++i) {
@@ -317,12 +319,21 @@ Phase Diagnosis::phase_at(const Moment& now) const {
       if (error <= now.at && now.at < restart) return {PhaseKind::client_error, {}, restart, now.harmed.node};
     }
   }
-  if (status.is_below_min_isr && needs_isr(now.harmed) &&
-      (status.leader != model::kNoNode || now.harmed.node == model::kNoNode)) {
-    return without_replicas(
-        now, {PhaseKind::isr_growth, {}, kNoEnd, model::kNoNode, "min.insync.replicas", status.min_insync_replicas});
-  }
   if (status.leader == model::kNoNode) return without_replicas(now, open_phase(PhaseKind::eligible_replica));
+  if (status.is_below_min_isr) {
+    // The metadata may name a leader that is long dead, and only a leader that serves can refuse a write.
+    const bool serves = status.is_led && !is_down(status.leader, now.at);
+    if (serves && needs_isr(now.harmed)) {
+      return without_replicas(
+          now, {PhaseKind::isr_growth, {}, kNoEnd, model::kNoNode, "min.insync.replicas", status.min_insync_replicas});
+    }
+    if (!serves && lacks_successor(now)) {
+      Spans of_leader;
+      of_broker(status.leader, model::kNoNode, now.at, now.at, of_leader);
+      blame(of_leader, now.causes);
+      return without_replicas(now, open_phase(PhaseKind::eligible_replica));
+    }
+  }
   if (const Spans obstacles = only(blocks, on_path(now)); !obstacles.empty()) return behind_obstacle(now, obstacles);
   if (status.has_taken_role) return at_client(now);
   if (const auto phase = without_controller(now.at, now.causes)) return *phase;

@@ -97,6 +97,18 @@ class Diagnosis {
   void add_preferred_election(const Episode& episode, model::PartitionId partition,
                               std::vector<EpisodeReason>& reasons) const;
 
+  // In last_replica.cpp.
+  std::optional<Absence> absence_of(model::NodeId broker, Time at) const;  // nullopt: the controller can elect it
+  bool asks_for_unclean_elections(model::PartitionId partition, Time at, Time& next) const;
+  // Returns the brokers that may lead and what bars the others, if none of those brokers can be elected. Otherwise it
+  // returns nothing. `next` is lowered to the time at which the answer may change.
+  std::vector<EpisodeReason> awaited_replicas(model::PartitionId partition, const PartitionStatus& status, Time at,
+                                              Time& next) const;
+  bool lacks_successor(const Moment& now) const;  // the stored leader is absent, and no election could replace it
+  void add_last_replica(const Episode& episode, model::PartitionId partition,
+                        std::vector<EpisodeReason>& reasons) const;
+  bool has_no_broker(const Episode& episode, Time middle) const;
+
   // In open_path.cpp: the waits in which no impairment lies between the client, the leader and the ISR.
   Phase on_open_path(const Moment& now) const;
   std::optional<Phase> until_eviction(const Moment& now) const;
@@ -124,6 +136,7 @@ class Diagnosis {
   const std::vector<Latency>& latencies_;
   const Evidence& evidence_;
   const std::vector<model::OpenGap>& gaps_;
+  bool ignores_unclean_setting_;
   Route no_route_;
   GroupEvents no_group_;
   ImpairmentIndex index_;

@@ -39,10 +39,27 @@ std::string_view name_of(PhaseKind kind) {
 }
 
 std::string_view name_of(ReasonKind kind) {
-  constexpr auto kNames = std::to_array<std::string_view>(
-      {"no_broker", "one_replica", "too_few_replicas", "no_spare_replica", "replica_copying", "only_dead_brokers",
-       "unreachable_replica", "stale_replica", "send_blocked", "limit_expired", "preferred_election", "long_link",
-       "no_offsets_topic", "oversized_records", "referred_again", "open_gap"});
+  constexpr auto kNames = std::to_array<std::string_view>({"no_broker",
+                                                           "one_replica",
+                                                           "too_few_replicas",
+                                                           "no_spare_replica",
+                                                           "replica_copying",
+                                                           "only_dead_brokers",
+                                                           "unreachable_replica",
+                                                           "stale_replica",
+                                                           "send_blocked",
+                                                           "limit_expired",
+                                                           "preferred_election",
+                                                           "long_link",
+                                                           "no_offsets_topic",
+                                                           "oversized_records",
+                                                           "referred_again",
+                                                           "last_in_sync_replica",
+                                                           "last_eligible_replica",
+                                                           "last_known_leader",
+                                                           "new_disk",
+                                                           "clean_elections",
+                                                           "open_gap"});
   static_assert(kNames.size() == static_cast<std::size_t>(ReasonKind::open_gap) + 1);
   return kNames[static_cast<std::size_t>(kind)];
 }

@@ -57,6 +57,10 @@ void Evidence::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
     controllers[at] = node;
   } else if (const auto* quorum = std::get_if<model::VotersChanged>(&fact)) {
     voters[at] = quorum->voters;
+  } else if (const auto* eligible = std::get_if<model::ElrChanged>(&fact)) {
+    eligible_replicas[eligible->partition][at] = *eligible;
+  } else if (const auto* topic = std::get_if<model::TopicConfigChanged>(&fact)) {
+    unclean_settings[topic->topic][at] = topic->unclean_leader_election_enable;
   } else if (std::holds_alternative<model::StartFailed>(fact)) {
     of(node).failed_starts.push_back(at);
   } else if (std::holds_alternative<model::MetadataLogLost>(fact)) {

@@ -150,6 +150,9 @@ class Evidence {
   std::map<std::pair<model::NodeId, model::PartitionId>, ReplicaEvents> replicas;
   std::map<Time, model::NodeId> controllers;  // from each time on
   std::map<Time, model::Replicas> voters;     // as committed, from each change on
+  // Both are as committed, from each change on. The flag is unclean.leader.election.enable.
+  std::map<model::PartitionId, std::map<Time, model::ElrChanged>> eligible_replicas;
+  std::map<model::TopicId, std::map<Time, bool>> unclean_settings;
   // The long ones, by the two nodes in ascending order.
   std::map<std::pair<model::NodeId, model::NodeId>, std::vector<Retransmission>> retransmissions;
   std::map<model::GroupId, GroupEvents> groups;

@@ -12,7 +12,7 @@ enum class PhaseKind : std::uint8_t {
   leader_election,
   isr_eviction,
   eligible_replica,  // no replica that may lead is available
-  isr_growth,        // the ISR is smaller than min.insync.replicas
+  isr_growth,        // a leader serves, but the ISR is smaller than min.insync.replicas
   request_timeout,
   connection_timeout,
   quorum_majority,
@@ -49,7 +49,7 @@ constexpr bool awaits_repair(PhaseKind kind) {
 
 // The comments name the members of EpisodeReason that each kind sets.
 enum class ReasonKind : std::uint8_t {
-  no_broker,            // every broker is down
+  no_broker,            // every broker is down for nearly the whole episode
   one_replica,          // `partition` has one replica, on `node`
   too_few_replicas,     // `partition` has `count` replicas, fewer than `setting` demands
   no_spare_replica,     // `partition` has `count` replicas, and `setting` demands all of them
@@ -64,7 +64,17 @@ enum class ReasonKind : std::uint8_t {
   no_offsets_topic,     // `setting` exceeds the `count` brokers
   oversized_records,    // every record of `node` exceeds `setting`
   referred_again,       // the leader of `partition` referred the consumer to `node`, although it was outside the ISR
-  open_gap,             // `gap`
+  // `partition` waits for `node`, and `value` is that broker's Absence. Each awaited broker has its own reason.
+  last_in_sync_replica,
+  last_eligible_replica,  // KIP-966; without a `node`, no replica is left that is known to be complete
+  last_known_leader,
+  new_disk,         // only `node` may lead `partition`, and has returned with another disk (KIP-858)
+  clean_elections,  // `setting` keeps the other replicas of `partition` from leading; `value` 1: the release ignores it
+  open_gap,         // `gap`
 };
+// Whether the reason names a broker without which a partition gets no leader.
+constexpr bool is_last_replica(ReasonKind kind) {
+  return ReasonKind::last_in_sync_replica <= kind && kind <= ReasonKind::new_disk;
+}
 
 }  // namespace sim

@@ -125,7 +125,7 @@ void Diagnosis::add_placement(const Episode& episode, model::PartitionId partiti
   const bool needs_minimum = episode.kind == EpisodeKind::records_failed
                                  ? evidence_.of(episode.clients.front()).acks == model::Acks::all
                                  : episode.time_in(PhaseKind::isr_growth) * 2 > episode.length();
-  if (!status.is_below_min_isr || !needs_minimum) return;
+  if (!status.is_below_min_isr || !status.is_led || !needs_minimum) return;
   if (replicas < minimum || (replicas == minimum && replicas > 1)) {
     add_reason(reasons, {replicas < minimum ? ReasonKind::too_few_replicas : ReasonKind::no_spare_replica,
                          model::kNoNode, partition, "min.insync.replicas", minimum, replicas});
@@ -133,7 +133,7 @@ void Diagnosis::add_placement(const Episode& episode, model::PartitionId partiti
   for (const model::NodeId replica : model::without(status.replicas, status.isr)) {
     Spans found;
     of_broker(replica, status.leader, at - kLate, at + kLate, found);
-    if (config_.data_takes_time && status.is_led && only(blocks, found).empty())
+    if (config_.data_takes_time && only(blocks, found).empty())
       add_reason(reasons, {ReasonKind::replica_copying, replica, partition});
   }
 }
@@ -169,10 +169,10 @@ void Diagnosis::add_offsets_topic(const Episode& episode, Time at, std::vector<E
                                 std::ssize(config_.brokers)});
   Episode commits = episode;
   commits.phases = {{PhaseKind::isr_growth, episode.from, episode.until}};
-  add_placement(
-      commits,
-      evidence_.of(std::ranges::find(episode.phases, PhaseKind::group_coordinator, &Phase::kind)->node).offsets, at,
-      reasons);
+  const model::PartitionId offsets =
+      evidence_.of(std::ranges::find(episode.phases, PhaseKind::group_coordinator, &Phase::kind)->node).offsets;
+  add_placement(commits, offsets, at, reasons);
+  add_last_replica(episode, offsets, reasons);
 }
 
 void Diagnosis::add_oversized_records(const Episode& episode, std::vector<EpisodeReason>& reasons) const {
@@ -206,9 +206,7 @@ std::vector<EpisodeReason> Diagnosis::reasons_of(const Episode& episode) const {
   Time middle = episode.from + episode.length() / 2;
   const EpisodeReason limit =
       episode.kind == EpisodeKind::records_failed ? of_failures(episode, middle) : EpisodeReason{};
-  bool has_broker = false;
-  for (std::size_t i = 1; i <= config_.brokers.size() && !has_broker; ++i)
-    has_broker = !is_down(model::node_id(i), middle) || index_.awaits_registration(model::node_id(i), middle);
+  const bool has_broker = !has_no_broker(episode, middle);
   if (!has_broker && (is_stop(episode.kind) || limit.count > 0)) reasons.push_back({ReasonKind::no_broker});
   std::vector<model::PartitionId> partitions = episode.worst_hit.empty() ? episode.partitions : episode.worst_hit;
   // Commits always need the minimum, whereas a topic may have no producer with acks=all.
@@ -217,6 +215,7 @@ std::vector<EpisodeReason> Diagnosis::reasons_of(const Episode& episode) const {
         partitions, {}, [&](model::PartitionId one) { return config_.topic_of(one).name != model::kOffsetsTopic; });
   for (const model::PartitionId partition : partitions) {
     if (has_broker) add_placement(episode, partition, middle, reasons);
+    if (has_broker) add_last_replica(episode, partition, reasons);
     if (is_client_wait(episode.kind)) add_read_replica(episode, partition, middle, reasons);
     if (episode.faults.empty()) add_preferred_election(episode, partition, reasons);
   }
@@ -239,6 +238,7 @@ std::vector<EpisodeReason> Diagnosis::reasons_of(const Episode& episode) const {
         model::row_of(gap.what.gap).kind != model::GapKind::kafka_bug ||
         !std::ranges::binary_search(episode.partitions, gap.what.partition))
       continue;
+    if (std::ranges::count(reasons, gap.what.gap, &EpisodeReason::gap) > 0) continue;
     for (std::size_t i = 0; i < model::invariants().size(); ++i) {
       if (model::contains(gap.suspended, i) && model::invariants()[i].kind == model::InvariantKind::liveness)
         add_reason(reasons, {.kind = ReasonKind::open_gap, .partition = gap.what.partition, .gap = gap.what.gap});
