@@ -89,6 +89,7 @@ reports_sources = with_nodes + with_rules + files(
   'run/limits.cpp',
   'run/log_words.cpp',
   'run/mechanism_words.cpp',
+  'run/other_episodes.cpp',
   'run/plan_differences.cpp',
   'run/session_words.cpp',
   'run/text_run.cpp',

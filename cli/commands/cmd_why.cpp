@@ -21,6 +21,7 @@
 #include "reports/run/limits.h"
 #include "reports/run/log_words.h"
 #include "reports/run/mechanism_words.h"
+#include "reports/run/other_episodes.h"
 #include "reports/story/waits.h"
 #include "reports/text/escape.h"
 #include "reports/text/words.h"
@@ -30,6 +31,7 @@
 #include "reports/why/why.h"
 #include "scenarios/plan/harm_expectations.h"
 #include "scenarios/plan/settings.h"
+#include "sim/run/impact/mechanisms.h"
 #include "sim/run/record_guards.h"
 #include "sim/run/story_facts.h"
 #include "sim/why/causes_of_episodes.h"
@@ -37,6 +39,7 @@
 #include "sim/why/wrong_step.h"
 #include "tools/remedies/advice_report.h"
 #include "tools/remedies/explained_harms.h"
+#include "tools/remedies/follower_reads.h"
 
 namespace cli {
 namespace {
@@ -165,8 +168,10 @@ std::string advice_text(const WhyArguments& arguments, const LoadedPlan& loaded,
 }
 
 // The history of a failed or repeated record does not say what the clients waited for.
-std::string wait_text(const sim::Plan& plan, const sim::Outcome& outcome, const sim::Episode& wait) {
+std::string wait_text(const sim::Plan& plan, const sim::Outcome& outcome, const sim::Episode& harm, sim::Episode wait) {
   constexpr std::size_t kMostPhases = 4;
+  if (!wait.faults.empty())
+    std::erase_if(wait.reasons, [&](const sim::EpisodeReason& one) { return model::is_among(harm.reasons, one); });
   std::string text = "\n" + wrapped_lines({reports::episode_sentence(plan, outcome, wait)});
   std::vector<std::string> phases = reports::phase_lines(plan, wait);
   if (phases.size() > kMostPhases + 1) {
@@ -174,7 +179,20 @@ std::string wait_text(const sim::Plan& plan, const sim::Outcome& outcome, const 
     phases.emplace_back("  (run -v lists the later waits)");
   }
   for (const std::string& line : phases) text += reports::with_broken_lines(line + "\n", columns());
-  return text;
+  return text + wrapped_lines({reports::total_with_other_episodes(plan, outcome, wait)});
+}
+
+// A partition that waits for its last replica needs an operator, even if another harm is worse.
+std::string last_replica_text(const sim::Plan& plan, const sim::Outcome& outcome,
+                              const std::vector<sim::Episode>& explained) {
+  const auto names_replica = [](const sim::Episode& episode) {
+    return model::has_any(episode.reasons, [](const sim::EpisodeReason& one) { return is_last_replica(one.kind); });
+  };
+  if (model::has_any(explained, names_replica)) return "";
+  std::vector<sim::Episode> waits = reports::joint_episodes(outcome.impact.episodes);
+  std::erase_if(waits, [&](const sim::Episode& one) { return sim::counts_records(one.kind) || !names_replica(one); });
+  if (waits.empty()) return "";
+  return wrapped_lines({reports::episode_sentence(plan, outcome, std::ranges::min(waits, sim::is_worse))});
 }
 
 bool has_trouble(const sim::Impact& impact) {
@@ -201,7 +219,8 @@ std::string unexplained_limit_text(const sim::Plan& plan, const sim::Outcome& ou
   std::vector<std::string> lines{"No record waited for over 1 s, so there is no wait to explain."};
   if (const std::optional<sim::Measure> calm = remedies::breach_without_faults(plan, outcome)) {
     lines = {fmt::format("No fault is the cause, because a run without faults breaks the limit too ({}).",
-                         reports::harm_text(harm, *calm))};
+                         reports::harm_text(harm, *calm)),
+             remedies::follower_delay_sentences(plan, outcome, harm, *calm)};
   } else if (sim::kHarmMeasures[harm].sufferer == sim::Sufferer::cluster) {
     lines = {reports::redundancy_line(outcome.impact), reports::recovery_line(plan, outcome)};
   }
@@ -244,7 +263,9 @@ std::string episode_answer(const WhyArguments& arguments, const LoadedPlan& load
   }
   const bool has_limit = event.empty() && !remedies::broken_limits(plan, outcome).empty();
   if (!worst && has_limit) text += unexplained_limit_text(plan, outcome);
-  const std::string other = event.empty() && (worst || has_limit) ? other_record_harm(plan, outcome, worst) : "";
+  const std::string other = event.empty() && (worst || has_limit)
+                                ? other_record_harm(plan, outcome, worst) + last_replica_text(plan, outcome, episodes)
+                                : "";
   if (!worst && !has_limit && event.empty() && default_event(plan, outcome).empty())
     text += harmless_text(plan, outcome);
   if (!worst && text.empty() && other.empty()) return "";
@@ -256,14 +277,16 @@ std::string episode_answer(const WhyArguments& arguments, const LoadedPlan& load
     text += wrapped_lines({reports::capitalized(reports::recovery_line(plan, outcome))});
   if (arguments.run.quiet) {
     for (const sim::Episode& episode : episodes)
-      text += wrapped_lines({reports::episode_sentence(plan, outcome, episode)});
+      text += wrapped_lines({reports::episode_sentence(plan, outcome, episode),
+                             reports::total_with_other_episodes(plan, outcome, episode)});
     return text + other + wrapped_lines(reports::caveat_lines(plan, outcome));
   }
   if (!sim::counts_records(worst->kind))
     return reports::text_of_episode(plan, outcome, *worst, columns(), text) + (other.empty() ? "" : "\n" + other);
   return reports::text_of_episode(plan, sim::run(plan, {.keep_facts = true, .keep_record_facts = true}), *worst,
                                   columns(), text) +
-         (episodes.size() > 1 ? wait_text(plan, outcome, episodes.back()) : "") + (other.empty() ? "" : "\n" + other);
+         (episodes.size() > 1 ? wait_text(plan, outcome, *worst, episodes.back()) : "") +
+         (other.empty() ? "" : "\n" + other);
 }
 
 // The reader gets the explanation while the remedies are tried.
@@ -392,7 +415,7 @@ Without EVENT, the command briefly explains the first broken invariant, or else 
 the history of a typical harmed record, or what the clients waited for. If a fault has a window or
 no time, the command explains the worst moment, unless --seed chooses one.
 
-For a harm, the command then tries other designs, timeouts, gentler actions and a newer release.
+For a harm, the command then tries an operator's actions, designs, timeouts and a newer release.
 It lists up to three changes that remove at least a quarter of the harm, each with its price.
 
 Examples:

@@ -11,6 +11,7 @@
 #include "reports/run/limits.h"
 #include "reports/run/log_words.h"
 #include "reports/run/mechanism_words.h"
+#include "reports/run/other_episodes.h"
 #include "reports/story/lost_disks.h"
 #include "reports/story/timeline.h"
 #include "reports/story/waits.h"
@@ -302,6 +303,8 @@ std::string text_of_episode(const sim::Plan& plan, const sim::Outcome& outcome, 
     phases.back() = "  (run -v lists the later waits)";
   }
   for (const std::string& line : phases) head += with_broken_lines(line + "\n", columns);
+  if (const std::string total = total_with_other_episodes(plan, outcome, episode); !total.empty())
+    append_wrapped(head, total, 0, columns);
   if (!episode.errors.empty()) append_wrapped(head, errors_sentence(plan.config, {episode}), 0, columns);
   for (const std::string& line : server_wait_lines(plan.config, outcome.impact)) append_wrapped(head, line, 0, columns);
   if (!history.heading.empty()) append_wrapped(head += "\n", history.heading, 0, columns);

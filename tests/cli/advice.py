@@ -17,6 +17,12 @@ KINDS = [
     ("records_duplicated", "records_read_again", "records_reordered"),
     ("writes_stopped_us", "reads_stopped_us"),
 ]
+IMMEDIATE = (
+    "starting a server that is down",
+    "waiting until the ISR is full",
+    "moving the replicas of a broker that is gone",
+    "one unclean election",
+)
 
 
 def saved(place: Place, line: str) -> Any:
@@ -58,15 +64,21 @@ def group_works(place: Place, line: str) -> bool:
 def check_promise(offer: Json, before: Json, after: Json) -> None:
     was, now, harm = before["harms"], after["harms"], offer["harm"]
     assert (was[harm], now[harm]) == (offer["before"], offer["after"])
-    assert 4 * now[harm] <= 3 * was[harm] or "not in this run" in offer["price"]
+    is_exact = before["harm_kinds"][harm] == "exact", after["harm_kinds"][harm] == "exact"
+    ends_harm = is_exact == (False, True) and now[harm] < was[harm] and offer["name"].startswith(IMMEDIATE)
+    assert 4 * now[harm] <= 3 * was[harm] or "not in this run" in offer["price"] or ends_harm
     assert offer["price"].count(";") <= 1
-    assert after["harm_kinds"][harm] == "exact" or before["harm_kinds"][harm] != "exact"
-    assert 4 * sum(offer["moments_after"]) <= 3 * sum(offer["moments_before"])
+    # The outage with which a loss is prevented may last to the end, and leave the last records unconfirmed.
+    is_down = any(after["harm_kinds"][key] != "exact" for key in ("no_leader_us", "below_min_isr_us"))
+    assert is_exact != (True, False) or (harm in KINDS[0] and is_down)
+    assert 4 * sum(offer["moments_after"]) <= 3 * sum(offer["moments_before"]) or ends_harm
     rank = next((rank for rank, keys in enumerate(KINDS) if harm in keys), 3)
     for other, keys in enumerate(KINDS):
         for key in keys:
             may_grow = other >= rank or key == "records_read_again" or (other == 2 and was[key] > 0)
-            assert may_grow or now[key] <= was[key], f"{key} must veto"
+            may_grow = may_grow or (other == 0 and "unclean election" in offer["name"])
+            is_pending = other > 0 and before["harm_kinds"][key] != "exact" and offer["name"].startswith(IMMEDIATE)
+            assert may_grow or is_pending or now[key] <= was[key], f"{key} must veto"
             is_worse = now[key] > 1.2 * was[key] + (1e6 if key.endswith("_us") else 0)
             assert not is_worse or before["harm_kinds"][key] != "exact" or key in offer["worse"], f"{key} is a price"
 

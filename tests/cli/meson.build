@@ -9,6 +9,7 @@ called += ['answers', 'blame', 'laws', 'set_owners', 'guards', 'one_input', 'wha
 called += ['audit_patch', 'drill', 'from_files', 'equal_answers', 'gate_script', 'outputs', 'group_promises']
 called += ['blind_spots', 'limits', 'measures', 'moments', 'on_kafka', 'one_answer', 'races']
 called += ['ci_turns', 'drawn_remedies', 'history', 'known_cures', 'layout_options']
+called += ['last_replica', 'operator_cures']
 called += ['questions', 'rehearse_virtual', 'remedies', 'small_cases', 'timeouts', 'translations', 'words']
 called += ['assumptions', 'expert_remedies', 'explanations', 'fair_lessons', 'kafka_only', 'kafka_search']
 installing = ['docs_commands', 'installed']

@@ -221,7 +221,9 @@ std::vector<Proposal> action_proposals(const Symptom& symptom) {
   std::vector<Proposal> found;
   propose_throttled_moves(symptom, found);
   if (symptom.is_outage()) propose_throttled_copies(symptom, found);
-  if (std::optional<Proposal> in_turn = stops_in_turn(symptom)) found.push_back(*std::move(in_turn));
+  for (const auto postpone : {stops_in_turn, stops_after_recovery}) {
+    if (std::optional<Proposal> later = postpone(symptom)) found.push_back(*std::move(later));
+  }
   propose_clean_stops(symptom, found);
   propose_slower_roll(symptom, found);
   if (symptom.is_outage()) propose_stop_of_sick_broker(symptom, found);

@@ -55,7 +55,11 @@ std::vector<Worsening> worsenings_of(const Advice& advice, const Trial& trial) {
     if (average.ranking == sim::Ranking::worse && average.in_a != average.in_b) {
       found.push_back({harm, average.in_a, average.in_b});
     } else if (!is_jitter && is_better(is_time, is_time ? before : sim::exactly(before.value), after)) {
-      found.push_back({harm, before, after, trial.runs.size() > 1});
+      const auto grows = [&](const sim::RunResult& was, const sim::RunResult& is) {
+        return is.harms[harm].value > was.harms[harm].value;
+      };
+      found.push_back(
+          {harm, before, after, trial.runs.size() > 1 && !std::ranges::equal(advice.before, trial.runs, grows)});
     }
   }
   return found;
@@ -101,25 +105,35 @@ std::vector<std::string> remaining_harms(const Advice& advice, const Trial& tria
   return parts;
 }
 
-// The first part is what the change always costs. The second is the most important of the rest, where a harm that the
-// runs have shown comes first.
+// The first part is what each of the changes always costs. The second has the harms to clients that have grown in the
+// runs, or else the most important of the rest.
 std::string price_text(const Advice& advice, const Trial& trial) {
   std::vector<std::string> rest, details;
-  if (trial.runs.front().harms[trial.harm].value * 4 > advice.before.front().harms[trial.harm].value * 3)
-    rest.emplace_back("it helps at other moments, but not in this run");
-  for (const auto& [harm, before, after, is_in_one_run] : worsenings_of(advice, trial)) {
-    if (harm == sim::harm_index("under_replicated_us") || harm == sim::harm_index("partitions_harmed")) continue;
+  const sim::Measure was = advice.before.front().harms[trial.harm], is = trial.runs.front().harms[trial.harm];
+  if (is.value * 4 > was.value * 3) {
+    const bool ends = needs_later_end(was.doubt) && is_comparable(is) && is.value < was.value;
+    rest.emplace_back(ends ? "most of the harm comes before the change, which ends it"
+                           : "it helps at other moments, but not in this run");
+  }
+  const std::vector<Worsening> worsenings = worsenings_of(advice, trial);
+  const auto repeats = [&](std::size_t harm, std::size_t slow, std::size_t stopped) {
+    return harm == slow && std::ranges::count(worsenings, stopped, &Worsening::harm) > 0;
+  };
+  for (const auto& [harm, before, after, is_in_one_run] : worsenings) {
+    if (harm == sim::harm_index("under_replicated_us") || harm == sim::harm_index("partitions_harmed") ||
+        repeats(harm, sim::harm_index("writes_slow_us"), sim::harm_index("writes_stopped_us")) ||
+        repeats(harm, sim::harm_index("reads_slow_us"), sim::harm_index("reads_stopped_us")))
+      continue;
     // The states of the cluster and the latencies only repeat what the clients suffer.
     (harm >= sim::harm_index("no_leader_us") ? details : rest)
         .push_back(fmt::format("{}: {} instead of {}{}", harm_words(harm), reports::harm_text(harm, after),
                                reports::harm_text(harm, before.value == 0 ? sim::exactly(0) : before),
                                is_in_one_run ? " in one run" : ""));
   }
-  const std::vector<std::string>& prices = trial.proposal.prices;
-  rest.insert(rest.end(), prices.begin() + 1, prices.end());
-  std::ranges::move(remaining_harms(advice, trial), std::back_inserter(rest));
-  rest.insert(rest.end(), details.begin(), details.end());
-  return prices.front() + (rest.empty() ? "" : "; " + rest.front());
+  const std::vector<std::string> remaining = remaining_harms(advice, trial);
+  if (rest.empty() && !remaining.empty()) rest = {remaining.front()};
+  if (rest.empty() && !details.empty()) rest = {details.front()};
+  return reports::joined(trial.proposal.prices, ", and ") + (rest.empty() ? "" : "; " + reports::joined(rest, ", "));
 }
 
 std::vector<std::string> words_of_options(const Trial& trial) {
@@ -153,7 +167,7 @@ void add_offer_rows(const Advice& advice, std::size_t harm, bool lists_all, Offe
       if (trial.harm != harm || !is_offered(trial, as_trade_off) || !(lists_all || trial.is_recommended)) continue;
       const OfferWords words = words_of_offer(advice, trial);
       if (rows.size() == first) {
-        rows.push_back({heading, words.harm, "price"});
+        rows.push_back({heading, words.harm + (model::is_among(advice.totals, harm) ? " in total" : ""), "price"});
         rows.push_back({fmt::format("  (unchanged, at {} moments)", advice.before.size()), words.before, ""});
       } else if (rows.size() == section) {
         rows.push_back({heading, "", ""});

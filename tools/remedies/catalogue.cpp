@@ -23,6 +23,8 @@ constexpr auto kChangeRows = [] {
        "a leader that is cut off from its followers refuses writes", design, true},
       {restore_replicas, "full ISRs", "the missing replicas must catch up", design},
       {wait_for_isr, "waiting until the ISR is full", "the maintenance takes longer", design},
+      {start_server, "starting a server that is down", kReactionTime, gentle_action},
+      {replace_replicas, "moving the replicas of a broker that is gone", "replicas must be copied", gentle_action},
       {persistent_storage, "persistent storage", "persistent volumes", design, true},
       {more_brokers, "more brokers", kMachines, design},
       {more_racks, "a third rack", kMachines, design},
@@ -53,6 +55,8 @@ constexpr auto kChangeRows = [] {
       {newer_clients, "newer clients", "an upgrade of the clients", upgrade},
       {lower_min_insync_replicas, "a lower min.insync.replicas",
        "less durability, because a leader may acknowledge records that its followers lack", weakens_durability, true},
+      {forced_election, "one unclean election", "the records that only the absent replica has are lost",
+       weakens_durability, true},
       {unclean_elections, "unclean elections", "a replica that lacks acknowledged records may become the leader",
        weakens_durability, true},
       {acks_one, "acks=1", "a leader's failure can lose acknowledged records", weakens_durability, true},
@@ -96,6 +100,7 @@ constexpr auto kTimeoutRows = std::to_array<Timeout>({
     {"reconnect.backoff.max.ms", 500, kMoreAttempts, ""},
     {"retry.backoff.ms", 100, "the brokers get more retries", "each retry comes later"},
     {"replica.fetch.backoff.ms", 100, "a follower repeats refused fetches more often", ""},
+    {"replica.fetch.wait.max.ms", 1, "idle followers send more fetches, which costs the brokers CPU time", ""},
     {"group.initial.rebalance.delay.ms", 1'000, "a new group rebalances more often", ""},
 });
 

@@ -40,8 +40,11 @@ enum class Remedy : std::uint8_t {
   throttled_copy,
   stop_sick_broker,
   stop_cut_broker,
+  start_server,
+  replace_replicas,
   newer_clients,
   lower_min_insync_replicas,
+  forced_election,  // an operator asks for one unclean election
   unclean_elections,
   acks_one,
 };

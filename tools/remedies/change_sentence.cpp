@@ -48,6 +48,9 @@ constexpr auto kRemedyActions = [] {
       {throttled_copy, "throttle the copying of replicas"},
       {stop_sick_broker, "stop the broker that has the bad disk"},
       {stop_cut_broker, "stop the broker that is cut off"},
+      {start_server, "start the servers that are down"},
+      {replace_replicas, "move the replicas of the broker that is gone"},
+      {forced_election, "elect a replica from outside the ISR, and accept the loss"},
       {lower_min_insync_replicas, "require fewer in-sync replicas for a write"},
       {unclean_elections, "let a replica from outside the ISR become the leader"},
       {acks_one, "let the leader alone acknowledge a write"},
@@ -83,6 +86,7 @@ constexpr auto kTimeoutMeanings = std::to_array<TimeoutMeaning>({
     {"reconnect.backoff.max.ms", "the longest pause before a reconnect"},
     {"retry.backoff.ms", "the pause before a retry"},
     {"replica.fetch.backoff.ms", "a follower's pause after a refused fetch"},
+    {"replica.fetch.wait.max.ms", "the time for which a leader holds a follower's empty fetch"},
     {"group.initial.rebalance.delay.ms", "the delay of a group's first rebalance"},
 });
 

@@ -118,6 +118,10 @@ Proposal with_group(const Symptom& symptom, Proposal proposal) {
   return proposal;
 }
 
+Proposal rebootstrap_proposal() {
+  return proposal_of(Remedy::rebootstrap, {setting_option("metadata.recovery.strategy", "rebootstrap")});
+}
+
 std::vector<Proposal> client_proposals(const Symptom& symptom) {
   std::vector<Proposal> found;
   propose_guarantees(symptom, found);
@@ -127,8 +131,7 @@ std::vector<Proposal> client_proposals(const Symptom& symptom) {
     }
   }
   propose_for_consumers(symptom, found);
-  if (symptom.waits_for(PhaseKind::bootstrap))
-    found.push_back(proposal_of(Remedy::rebootstrap, {setting_option("metadata.recovery.strategy", "rebootstrap")}));
+  if (symptom.waits_for(PhaseKind::bootstrap)) found.push_back(rebootstrap_proposal());
   return found;
 }
 

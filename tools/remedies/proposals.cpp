@@ -5,9 +5,18 @@
 #include <algorithm>
 
 #include "model/base/ensure.h"
+#include "sim/run/impact/mechanisms.h"
 #include "tools/remedies/safety.h"
 
 namespace remedies {
+namespace {
+
+bool has_change(const Proposal& proposal, std::initializer_list<Remedy> ids) {
+  return std::ranges::any_of(ids,
+                             [&](Remedy id) { return std::ranges::count(proposal.names, change_of(id).name) > 0; });
+}
+
+}  // namespace
 
 Proposal proposal_of(Remedy id, Options options) {
   const Change& change = change_of(id);
@@ -38,7 +47,9 @@ Proposal together(Proposal a, const Proposal& b) {
   add_new(b.prices, a.prices);
   add_new(b.edits, a.edits);
   add_new(b.instructions, a.instructions);
-  const auto subject = [](const Option& one) { return one.name + one.value.substr(0, one.value.find('=') + 1); };
+  const auto subject = [](const Option& one) {
+    return one.name + (one.name == "--fault" ? one.value : one.value.substr(0, one.value.find('=') + 1));
+  };
   for (const Option& option : b.options) {
     const auto known = std::ranges::find(a.options, subject(option), subject);
     if (known == a.options.end()) {
@@ -52,6 +63,28 @@ Proposal together(Proposal a, const Proposal& b) {
   a.shortened_ms = 0;
   if (a.new_release.empty()) std::tie(a.old_release, a.new_release) = std::pair(b.old_release, b.new_release);
   return a;
+}
+
+bool is_immediate(const Proposal& proposal) {
+  using enum Remedy;
+  return proposal.names.size() == (has_change(proposal, {rebootstrap}) ? 2U : 1U) &&
+         has_change(proposal, {start_server, wait_for_isr, replace_replicas, forced_election});
+}
+
+bool accepts_loss(const Proposal& proposal) {
+  return has_change(proposal, {Remedy::forced_election, Remedy::unclean_elections});
+}
+
+bool can_combine(const Proposal& a, const Proposal& b) {
+  const auto appends = [](const Proposal& one) {
+    return model::has_any(one.edits, [](const scenarios::JsonEdit& edit) {
+      return edit.path.size() == 2 && edit.path.front() == scenarios::PathStep("faults");
+    });
+  };
+  const auto adds = [&](const Proposal& one) {
+    return appends(one) || std::ranges::count(one.options, "--fault", &Option::name) > 0;
+  };
+  return !(appends(a) && adds(b)) && !(appends(b) && adds(a));
 }
 
 void add_to_load_options(const Proposal& proposal, scenarios::LoadOptions& options) {
@@ -78,6 +111,23 @@ void add_to_load_options(const Proposal& proposal, scenarios::LoadOptions& optio
 bool Symptom::waits_for(sim::PhaseKind kind) const {
   return std::ranges::any_of(outcome.impact.episodes,
                              [&](const sim::Episode& one) { return one.time_in(kind) >= sim::kLate; });
+}
+
+sim::Time Symptom::first_need_after(sim::Time from) const {
+  using enum sim::PhaseKind;
+  if (measure == sim::harm_index("under_replicated_us") || measure == sim::harm_index("recovery_us")) return from;
+  sim::Time first = sim::kNoEnd;
+  for (const sim::Episode& episode : outcome.impact.episodes) {
+    if (is_loss() && episode.kind == harm && episode.until > from) first = std::min(first, episode.until);
+    for (const sim::Phase& phase : episode.phases) {
+      const bool is_of_server = phase.kind == eligible_replica || phase.kind == isr_growth ||
+                                phase.kind == quorum_majority || phase.kind == group_coordinator ||
+                                phase.kind == fault_end;
+      if (is_outage() && is_of_server && phase.until - std::max(phase.from, from) >= sim::kLate)
+        first = std::min(first, std::max(phase.from, from));
+    }
+  }
+  return first;
 }
 
 bool Symptom::is_loss() const { return severity_of_harm(harm) == Severity::lost; }

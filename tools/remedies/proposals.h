@@ -41,6 +41,13 @@ Option setting_option(std::string_view key, const std::string& value);
 Option setting_option(std::string_view key, std::int64_t value);
 // An option that both have keeps its larger number.
 Proposal together(Proposal a, const Proposal& b);
+// Whether an operator can do it during the incident, with the cluster as it is. A combination counts only if its
+// other part lets the clients find the brokers again.
+bool is_immediate(const Proposal& proposal);
+// Whether its purpose is to give up records for the end of an outage.
+bool accepts_loss(const Proposal& proposal);
+// False if both add faults, and one does so by an edit. That edit would replace the other proposal's fault.
+bool can_combine(const Proposal& a, const Proposal& b);
 void add_to_load_options(const Proposal& proposal, scenarios::LoadOptions& options);
 
 // Loads the scenario as the command line would with this further change. It may respell the options. nullopt: the
@@ -59,14 +66,18 @@ struct Symptom {
   bool waits_for(sim::PhaseKind kind) const;
   bool is_loss() const;
   bool is_outage() const;
+  // Returns the first time after `from` at which the harm needed a missing server or replica, or sim::kNoEnd.
+  sim::Time first_need_after(sim::Time from) const;
 };
 
 // A change may come with several values. The one to prefer at equal effect comes first.
 std::vector<Proposal> client_proposals(const Symptom& symptom);
 std::vector<Proposal> design_proposals(const Symptom& symptom);
 std::vector<Proposal> action_proposals(const Symptom& symptom);
+std::vector<Proposal> recovery_proposals(const Symptom& symptom);  // for servers that stay down
 std::vector<Proposal> timeout_proposals(const Symptom& symptom);
 std::vector<Proposal> upgrade_proposals(const Symptom& symptom);  // to the newest release
+Proposal rebootstrap_proposal();
 // Returns 5 s for the clients' request timeout, for the age of their metadata, and for both.
 std::vector<Proposal> short_client_timeouts(const Symptom& symptom);
 
@@ -83,6 +94,9 @@ Proposal pair_of(const Symptom& symptom, const Proposal& a, const Proposal& b);
 Proposal with_group(const Symptom& symptom, Proposal proposal);
 // Returns the scenario's stops of brokers, each delayed until the ISRs are full again. nullopt: none must wait.
 std::optional<Proposal> stops_in_turn(const Symptom& symptom);
+// Returns the scenario with its planned stops and rolling restarts postponed, from the first one that begins before the
+// cluster has recovered from earlier faults. nullopt: there is no such stop, or the cluster never recovers.
+std::optional<Proposal> stops_after_recovery(const Symptom& symptom);
 
 std::string whole_seconds(model::Duration time);  // rounded up: "40s"
 Option end_later_by(const Symptom& symptom, model::Duration time);

@@ -48,11 +48,12 @@ Severity severity_of_harm(EpisodeKind kind) {
 
 bool vetoes(EpisodeKind caused, EpisodeKind cured) { return severity_of_harm(caused) < severity_of_harm(cured); }
 
-std::string damage_of(EpisodeKind cured, std::span<const sim::RunResult> before,
-                      std::span<const sim::RunResult> after) {
+std::string damage_of(EpisodeKind cured, std::span<const sim::RunResult> before, std::span<const sim::RunResult> after,
+                      bool accepts_loss) {
   for (const auto& [kind, words] : kDamages) {
     // A consumer with at-least-once delivery expects to read records again.
-    const bool is_price = kind == EpisodeKind::records_read_again || sim::is_stop(kind);
+    const bool is_loss = kind == EpisodeKind::records_lost || kind == EpisodeKind::records_skipped;
+    const bool is_price = kind == EpisodeKind::records_read_again || sim::is_stop(kind) || (accepts_loss && is_loss);
     if (!is_price && vetoes(kind, cured) && grows(kind, before, after)) return std::string(words);
   }
   for (std::size_t i = 0; i < after.size(); ++i) {

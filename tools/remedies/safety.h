@@ -16,9 +16,9 @@ Severity severity_of_harm(sim::EpisodeKind kind);
 bool vetoes(sim::EpisodeKind caused, sim::EpisodeKind cured);
 
 // These two return words such as "loses more records", or "". The lists have the same moments. More waiting, and
-// more records that are read again, are only a price.
+// more records that are read again, are only a price. So are lost and skipped records if the change accepts a loss.
 std::string damage_of(sim::EpisodeKind cured, std::span<const sim::RunResult> before,
-                      std::span<const sim::RunResult> after);
+                      std::span<const sim::RunResult> after, bool accepts_loss = false);
 // Without a fault, nothing may be lost, fail or stop that did not before.
 std::string damage_without_faults(const sim::RunResult& before, const sim::RunResult& after);
 

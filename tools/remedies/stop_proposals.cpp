@@ -1,16 +1,23 @@
-// Planned stops of brokers that overlap, done one after the other instead.
+// Planned stops of brokers that overlap each other or an outage, done later instead.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "scenarios/json/value_tree.h"
+#include "scenarios/plan/fault_windows.h"
+#include "scenarios/plan/rolling_restart.h"
 #include "sim/kernel/fault_moment.h"
+#include "sim/kernel/number_words.h"
 #include "tools/remedies/proposals.h"
 
 namespace remedies {
 namespace {
+
+// The return of a broker falls differently between the heartbeats at another moment.
+constexpr model::Duration kMargin = model::seconds(5);
 
 // The time in which one broker is stopped.
 struct PlannedStop {
@@ -83,12 +90,122 @@ std::map<std::size_t, std::size_t> written_places(const Symptom& symptom) {
   return by_row;
 }
 
+// An entry of "faults" that has a time or a window.
+struct TimedEntry {
+  std::size_t place = 0;
+  std::string_view verb;
+  std::string targets;  // "b1,b2"
+  sim::Time at;         // the earliest time of a window
+};
+
+// Returns the entries with these verbs, the earliest first.
+std::vector<TimedEntry> timed_entries(const Symptom& symptom, std::initializer_list<std::string_view> verbs) {
+  const scenarios::Source source("", "");
+  scenarios::Problems ignored(source);
+  const std::vector<scenarios::Value>& faults = part_or_null(symptom.scenario, "faults").items;
+  std::vector<TimedEntry> entries;
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    for (const std::string_view verb : verbs) {
+      const scenarios::Value *who = faults[i].find(verb), *at = faults[i].find("at");
+      if (who == nullptr || at == nullptr) continue;
+      std::string targets = json_of(*who);
+      std::erase_if(targets, [](char sign) { return sign == '"' || sign == '[' || sign == ']' || sign == ' '; });
+      if (const auto window = read_fault_time(*at, {{0}, scenarios::kUntilMax}, ignored))
+        entries.push_back({i, verb, targets, window->first});
+    }
+  }
+  std::ranges::stable_sort(entries, {}, &TimedEntry::at);
+  return entries;
+}
+
+// Keeps the faults that come before a stop at that time, each at the end of its window, and lets the cluster recover
+// from them. nullopt: there is no such fault.
+std::optional<sim::Plan> plan_before(sim::Plan plan, sim::Time stop) {
+  constexpr model::Duration kRecovery = model::seconds(60);
+  std::erase_if(plan.faults, [&](const sim::Fault& one) {
+    const sim::Time first = one.window ? one.window->first + one.window->offset : one.at;
+    return is_disturbance(one.kind) && (first > stop || (first == stop && one.kind == sim::FaultKind::stop));
+  });
+  if (std::ranges::none_of(plan.faults, sim::is_disturbance, &sim::Fault::kind)) return std::nullopt;
+  for (const auto& [window, at] : windows_of(plan)) set_time(plan, window, window.second);
+  sim::Time last = stop;
+  for (const sim::Fault& one : plan.faults) last = std::max(last, one.at + one.lasts.value_or(model::Duration{}));
+  const sim::Time end = std::min(last, plan.until) + kRecovery;
+  const model::Duration more = std::max(end - plan.until, model::Duration{});
+  plan = with_later_end(std::move(plan), more);
+  plan.until = end;
+  plan.expectations.clear();
+  return plan;
+}
+
+// "b3 is back and ", for the brokers whose own impairments last beyond that time.
+std::string returns_after(const model::ClusterConfig& config, const sim::Outcome& outcome, sim::Time at) {
+  std::set<std::string> names;
+  for (const sim::ImpairmentSpan& span : sim::spans_of(outcome.impairments)) {
+    if (config.is_broker(span.what.node) && !span.what.is_of_link() && span.until > at)
+      names.insert(config.name_of(span.what.node));
+  }
+  if (names.empty()) return "";
+  return sim::first_few({names.begin(), names.end()}, "brokers") + (names.size() == 1 ? " is" : " are") + " back and ";
+}
+
+// Moves the stops, and the starts that end them, by the same delay.
+Proposal postponed(const Symptom& symptom, std::span<const TimedEntry> stops, model::Duration delay,
+                   const std::string& awaited) {
+  std::vector<TimedEntry> entries(stops.begin(), stops.end());
+  for (const TimedEntry& start : timed_entries(symptom, {"start"})) {
+    const auto is_ended = [&](const TimedEntry& one) { return one.targets == start.targets && one.at < start.at; };
+    if (std::ranges::any_of(stops, is_ended)) entries.push_back(start);
+  }
+  Proposal proposal = proposal_of(Remedy::wait_for_isr, {end_later_by(symptom, delay)});
+  std::vector<std::string> moves;
+  for (const TimedEntry& entry : entries) {
+    const std::string at = whole_seconds({(entry.at + delay).us});
+    proposal.edits.push_back({{"faults", entry.place, "at"}, scenarios::json_string(at)});
+    moves.push_back(fmt::format("{} {} at {}", entry.verb, entry.targets, at));
+  }
+  proposal.instructions = {fmt::format("wait until {}the ISR is full: {}", awaited, fmt::join(moves, ", "))};
+  return proposal;
+}
+
+// A postponed stop loses its window, and a moment lists its times in the order of the windows.
+bool keeps_moments(const Symptom& symptom, Proposal proposal) {
+  const std::optional<sim::Plan> plan = symptom.load(proposal);
+  if (!plan) return false;
+  const std::map<sim::Window, sim::Time> now = windows_of(*plan), before = windows_of(symptom.plan);
+  const auto is_same = [](const auto& a, const auto& b) { return a.first == b.first; };
+  return std::ranges::mismatch(now, before, is_same).in1 == now.end();
+}
+
 }  // namespace
+
+std::optional<Proposal> stops_after_recovery(const Symptom& symptom) {
+  constexpr std::size_t kMostRuns = 3;
+  const std::vector<TimedEntry> stops = timed_entries(symptom, {"stop", "restart", scenarios::kRollingRestart});
+  // stops_in_turn() covers a scenario that has nothing but single stops.
+  const bool has_roll = std::ranges::count(stops, std::string_view(scenarios::kRollingRestart), &TimedEntry::verb) > 0;
+  const auto is_accident = [](sim::FaultKind kind) { return is_disturbance(kind) && kind != sim::FaultKind::stop; };
+  if (!has_roll && std::ranges::none_of(symptom.plan.faults, is_accident, &sim::Fault::kind)) return std::nullopt;
+  std::size_t runs = 0;
+  for (std::size_t i = 0; i < stops.size() && runs < kMostRuns; ++i) {
+    const sim::Time at = stops[i].at;
+    if (symptom.first_need_after(at) == sim::kNoEnd) break;
+    const std::optional<sim::Plan> earlier = plan_before(symptom.plan, at);
+    if (!earlier) continue;
+    ++runs;
+    const sim::Outcome outcome = sim::run(*earlier, {.keep_figures = true});
+    const std::optional<sim::Time> healthy = outcome.impact.healthy_from;
+    if (!healthy) break;
+    if (*healthy <= at) continue;
+    Proposal proposal = postponed(symptom, std::span(stops).subspan(i), *healthy + kMargin - at,
+                                  returns_after(symptom.plan.config, outcome, at));
+    if (keeps_moments(symptom, proposal)) return proposal;
+  }
+  return std::nullopt;
+}
 
 std::optional<Proposal> stops_in_turn(const Symptom& symptom) {
   constexpr std::size_t kMostStops = 8;
-  // The return of a broker falls differently between the heartbeats at another moment.
-  constexpr model::Duration kMargin = model::seconds(5);
   const std::vector<PlannedStop> stops = planned_stops(symptom);
   std::map<std::size_t, std::size_t> places = written_places(symptom);
   if (stops.size() < 2 || stops.size() > kMostStops || places.empty()) return std::nullopt;

@@ -9,6 +9,7 @@
 #include "scenarios/plan/key_tables.h"
 #include "sim/run/impact/mechanisms.h"
 #include "tools/remedies/design_rules.h"
+#include "tools/remedies/follower_reads.h"
 #include "tools/remedies/proposals.h"
 
 namespace remedies {
@@ -120,7 +121,7 @@ Proposal at_default(const Symptom& symptom, const Timeout& timeout, const report
     is_shorter = milliseconds_in(one.usual) < milliseconds_in(one.value);
   }
   Proposal proposal = with_values(symptom, timeout, values, is_shorter);
-  proposal.prices.emplace_back("this is the default");
+  if (!proposal.prices.empty()) proposal.prices.front() += " (this is the default)";
   proposal.kind = Kind::design;
   proposal.shortened_ms = 0;
   return proposal;
@@ -167,6 +168,11 @@ std::vector<Proposal> timeout_proposals(const Symptom& symptom) {
     found.push_back(with_values(symptom, timeout, shorter, true));
     // A large scenario tries only the first proposals, and a longer wait seldom helps.
     (timeout.price_of_less.empty() ? found : last).push_back(with_values(symptom, timeout, longer, false));
+  }
+  if (const auto wait = shorter_follower_wait(symptom.plan, symptom.outcome, symptom.measure,
+                                              symptom.outcome.impact.harms[symptom.measure])) {
+    found.push_back(with_values(symptom, *find_timeout(kFollowerWaitKey),
+                                {{std::string(kFollowerWaitKey), wait->us / 1'000}}, true));
   }
   found.insert(found.end(), last.begin(), last.end());
   std::erase_if(found, [](const Proposal& one) { return one.options.empty(); });

@@ -6,7 +6,9 @@
 #include <utility>
 
 #include "model/rules/changes.h"
+#include "reports/run/other_episodes.h"
 #include "sim/run/experiment/paired.h"
+#include "sim/run/impact/mechanisms.h"
 #include "tools/remedies/explained_harms.h"
 #include "tools/remedies/safety.h"
 #include "tools/remedies/trial_runs.h"
@@ -37,12 +39,48 @@ bool share_name(const Proposal& a, const Proposal& b) {
   return model::has_any(a.names, [&](const std::string& name) { return model::is_among(b.names, name); });
 }
 
-// Timeouts follow the other changes of their kind.
+// A new leader is of no use to a client that knows only the dead one.
+bool strands_client(const Candidate& one) {
+  const auto waits = [](const sim::Episode& harm) { return harm.time_in(sim::PhaseKind::bootstrap) >= sim::kLate; };
+  return is_immediate(one.proposal) && model::has_any(one.variant->summary.worst.impact.episodes, waits);
+}
+
+bool needs_brokers(const Proposal& proposal) {
+  return std::ranges::count(proposal.options, "--brokers", &Option::name) > 0;
+}
+
+// A cure for lost records may keep a partition down until the end, so that the run can neither confirm the last records
+// nor find a leader for a later fault. That outage is the cure's price, so the records that were lost so far count.
+void discount_outage(std::size_t harm, const sim::RunResult& before, sim::RunResult& after) {
+  constexpr std::size_t kNoLeader = sim::harm_index("no_leader_us"),
+                        kBelowMinimum = sim::harm_index("below_min_isr_us");
+  sim::Measure& measure = after.harms[harm];
+  const bool is_waiting = measure.doubt == sim::Doubt::uncommitted || measure.doubt == sim::Doubt::records_waiting;
+  if (is_waiting && (after.unended[kNoLeader] || after.unended[kBelowMinimum])) measure.doubt = sim::Doubt::none;
+  if (after.harms[kNoLeader].value >= before.harms[kNoLeader].value + sim::kLate.us)
+    after.felt_faults = std::max(after.felt_faults, before.felt_faults);
+}
+
+// Records that still wait at the end will fail or be sent again, whatever ends their outage. So if an operator ends it,
+// those harms are a price and no veto.
+std::vector<sim::RunResult> without_pending_harms(Runs before, Runs after) {
+  std::vector<sim::RunResult> runs(after.begin(), after.end());
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    for (const std::size_t harm : {sim::harm_index("records_failed"), sim::harm_index("records_duplicated"),
+                                   sim::harm_index("records_reordered")}) {
+      if (before[i].harms[harm].doubt == sim::Doubt::records_waiting) runs[i].harms[harm] = before[i].harms[harm];
+    }
+  }
+  return runs;
+}
+
+// Timeouts follow the other changes of their kind. A large scenario tries only the first proposals, so what an operator
+// can do at once counts as a design.
 std::pair<Kind, std::ptrdiff_t> place_in_catalogue(const Proposal& proposal) {
   std::ptrdiff_t row = 0;
   for (const std::string& name : proposal.names)
     row = std::max(row, std::ranges::find(changes(), name, &Change::name) - changes().begin());
-  return {proposal.kind, row};
+  return {is_immediate(proposal) ? Kind::design : proposal.kind, row};
 }
 
 // How long the run waited for the timeout that the proposal lowers.
@@ -64,15 +102,19 @@ class RemedySearch {
 
   void try_proposals() {
     std::vector<Proposal> singles;
-    for (const auto propose :
-         {client_proposals, design_proposals, action_proposals, timeout_proposals, upgrade_proposals})
+    for (const auto propose : {client_proposals, design_proposals, action_proposals, recovery_proposals,
+                               timeout_proposals, upgrade_proposals})
       std::ranges::move(propose(symptom_), std::back_inserter(singles));
     std::ranges::stable_sort(singles, {}, place_in_catalogue);
     try_once(singles);
+    try_with_rebootstrap();
     try_pairs();
-    if (std::ranges::any_of(candidates_,
-                            [](const Candidate& one) { return one.is_promising() && !one.is_trade_off(); }))
-      return;
+    // An operator's reaction does not prevent the next incident.
+    const auto prevents = [](const Candidate& one) {
+      return one.is_promising() && !one.is_trade_off() &&
+             !(is_immediate(one.proposal) && one.proposal.kind == Kind::gentle_action);
+    };
+    if (std::ranges::any_of(candidates_, prevents)) return;
     // Some harms need a whole design, such as brokers, replicas and controllers, or all timeouts of a failover.
     try_all_together(
         [](const Proposal& one) { return one.kind == Kind::design && find_timeout(one.names.front()) == nullptr; });
@@ -82,7 +124,15 @@ class RemedySearch {
   // Returns up to `count` remedies, the best first. They change nothing that `taken` has changed.
   std::vector<Candidate*> confirm_best(std::size_t count, const std::vector<Candidate*>& taken) {
     std::vector<Candidate*> best;
-    for (Candidate* one : ranked(with_result(Result::unconfirmed))) {
+    std::vector<Candidate*> order = ranked(with_result(Result::unconfirmed));
+    // The election is all that is left if the broker cannot return, so it gets a place although it is a trade-off.
+    const auto is_election = [](const Candidate* one) { return one->is_trade_off() && is_immediate(one->proposal); };
+    if (count > 1) std::ranges::stable_partition(order, is_election);
+    for (Candidate* one : order) {
+      const auto also_loses = [&](const Candidate* other) {
+        return accepts_loss(other->proposal) && accepts_loss(one->proposal);
+      };
+      if (model::has_any(best, also_loses) || model::has_any(taken, also_loses)) continue;
       const auto is_other_value = [&](const Candidate* other) { return other->proposal.names == one->proposal.names; };
       const auto overlaps = [&](const Candidate* other) { return share_name(other->proposal, one->proposal); };
       if (best.size() == count || model::has_any(best, is_other_value) || model::has_any(taken, overlaps)) continue;
@@ -104,7 +154,12 @@ class RemedySearch {
     for (const bool is_recommended : {true, false}) {
       std::vector<Candidate*> offers = with_result(Result::helps);
       std::erase_if(offers, [&](const Candidate* one) { return one->is_recommended != is_recommended; });
-      for (const Trial* one : ranked(offers)) trials.push_back(*one);
+      for (const Candidate* one : ranked(offers)) {
+        trials.push_back(*one);
+        // The report keeps the doubts that discount_outage() has removed.
+        const Runs measured = Runs(one->variant->summary.runs).first(one->runs.size());
+        trials.back().runs.assign(measured.begin(), measured.end());
+      }
     }
     for (const Trial& one : candidates_) {
       if (one.result != Result::helps) trials.push_back(one);
@@ -146,19 +201,37 @@ class RemedySearch {
     return gain.ranking == sim::Ranking::better && !may_be_luck;
   }
 
+  // A harm that lasts to the end has no length of which a quarter could be taken.
+  bool ends_lasting_harm(Runs after) const {
+    const std::vector<sim::Measure> measures = proven_measures(after);
+    for (std::size_t i = 0; i < after.size(); ++i) {
+      const sim::Measure was = runs_.before().runs[i].harms[harm_];
+      if (!is_time() || !needs_later_end(was.doubt) || !is_comparable(measures[i]) || measures[i].value >= was.value)
+        return false;
+    }
+    return true;
+  }
+
   // Any change moves a count a little, so only a change that would otherwise be offered is called harmful.
   void judge(Candidate& one, std::size_t moments, Result if_good) const {
-    const Runs after = Runs(one.variant->summary.runs).first(moments);
-    one.runs.assign(after.begin(), after.end());
+    const Runs measured = Runs(one.variant->summary.runs).first(moments);
+    one.runs.assign(measured.begin(), measured.end());
+    // Any other change may only have postponed the loss beyond the end.
+    for (std::size_t i = 0; i < moments && symptom_.is_loss() && one.proposal.removes_cause; ++i)
+      discount_outage(harm_, runs_.before().runs[i], one.runs[i]);
+    const Runs after = one.runs;
     one.result = Result::no_help;
-    if (!has_gain(after, one.proposal.removes_cause)) return;
+    if (!has_gain(after, one.proposal.removes_cause) && !(is_immediate(one.proposal) && ends_lasting_harm(after)))
+      return;
     for (const Candidate& part : candidates_) {
       if (!part.is_promising() || !is_part_of(part.proposal, one.proposal) || part.runs.size() < moments) continue;
-      if (is_clearly_less(after, Runs(part.runs).first(moments))) continue;
+      if (is_immediate(one.proposal) || is_clearly_less(after, Runs(part.runs).first(moments))) continue;
       one.remark = "one of them does as much alone";
       return;
     }
-    one.remark = damage_of(symptom_.harm, before(moments), after);
+    const std::vector<sim::RunResult> vetted =
+        is_immediate(one.proposal) ? without_pending_harms(before(moments), after) : one.runs;
+    one.remark = damage_of(symptom_.harm, before(moments), vetted, accepts_loss(one.proposal));
     one.result = one.remark.empty() ? if_good : Result::harmful;
   }
 
@@ -173,6 +246,16 @@ class RemedySearch {
       if (one.is_promising()) reject_dodge(one);
       candidates_.push_back(std::move(one));
     }
+  }
+
+  void try_with_rebootstrap() {
+    std::vector<Proposal> pairs;
+    for (Candidate& one : candidates_) {
+      if (one.result != Result::no_help || !strands_client(one)) continue;
+      one.remark = "a client knows only dead brokers";
+      pairs.push_back(together(one.proposal, rebootstrap_proposal()));
+    }
+    try_once(pairs);
   }
 
   // Whom a client asks for metadata is a matter of chance, so one run without a gain does not rule these out.
@@ -221,7 +304,8 @@ class RemedySearch {
     });
     std::vector<Proposal> pairs;
     for (const Candidate* other : all) {
-      if (pairs.size() < kMostPartners && !share_name(best.proposal, other->proposal))
+      if (pairs.size() < kMostPartners && !share_name(best.proposal, other->proposal) &&
+          can_combine(best.proposal, other->proposal))
         pairs.push_back(pair_of(symptom_, best.proposal, other->proposal));
     }
     try_once(pairs);
@@ -247,6 +331,16 @@ class RemedySearch {
   void confirm(Candidate& one) {
     confirm_as_is(one);
     if (one.result == Result::helps && !one.proposal.new_release.empty()) find_first_release(one);
+    if (one.result == Result::helps && strands_client(one)) add_rebootstrap(one);
+  }
+
+  // Replaces an action that strands a client at some moment, if the client's return to its bootstrap servers helps.
+  void add_rebootstrap(Candidate& one) {
+    TrialRuns::Variant* variant = runs_.run_once({together(one.proposal, rebootstrap_proposal())}).front();
+    if (variant == nullptr || !variant->plan) return;
+    Candidate both{{variant->proposal, harm_}, variant, one.number};
+    confirm_as_is(both);
+    if (both.result == Result::helps && total_of(both.runs) < total_of(one.runs)) one = std::move(both);
   }
 
   // Returns the asked run of a proposal, or nothing if it does not apply or the budget is spent.
@@ -290,7 +384,8 @@ class RemedySearch {
   }
 
   // The effect decides, and among equal effects the kind and then the order of the proposals. Trade-offs come last, and
-  // a combination follows its first part. All candidates have the same number of runs.
+  // a combination follows its first part. More brokers follow what helps at once. All candidates have the same number
+  // of runs.
   std::vector<Candidate*> ranked(std::vector<Candidate*> rest) const {
     std::vector<Candidate*> order;
     const auto stage_of = [&](const Candidate* one) {
@@ -299,12 +394,18 @@ class RemedySearch {
       };
       return std::pair(one->is_trade_off(), model::has_any(rest, is_part) && !model::has_any(order, is_part));
     };
+    const auto helps_at_once = [](const Candidate* one) {
+      return one->is_promising() && !one->is_trade_off() && is_immediate(one->proposal);
+    };
     while (!rest.empty()) {
       const Candidate* best = std::ranges::min(
           rest, {}, [&](const Candidate* one) { return std::pair(stage_of(one), total_of(one->runs)); });
-      const auto next = std::ranges::min_element(rest, {}, [&](const Candidate* one) {
+      auto next = std::ranges::min_element(rest, {}, [&](const Candidate* one) {
         return std::tuple(stage_of(one), is_clearly_less(best->runs, one->runs), one->proposal.kind, one->number);
       });
+      const auto sooner = std::ranges::min_element(
+          rest, {}, [&](const Candidate* one) { return std::pair(!helps_at_once(one), total_of(one->runs)); });
+      if (needs_brokers((*next)->proposal) && helps_at_once(*sooner)) next = sooner;
       order.push_back(*next);
       rest.erase(next);
     }
@@ -330,6 +431,7 @@ Advice find_remedies(const Symptom& symptom, const AdviceRequest& request) {
       advice.limit = limit->most;
   }
   for (const std::size_t harm : request.harms) {
+    if (reports::exceeds_each_episode(symptom.outcome.impact, harm)) advice.totals.push_back(harm);
     RemedySearch& search = searches.emplace_back(
         Symptom{symptom.plan, symptom.outcome, symptom.scenario, symptom.load, harm, kind_of_measure(harm)}, runs);
     search.try_proposals();

@@ -13,7 +13,7 @@ inline constexpr std::size_t kMostRecommended = 3;
 
 struct Trial {
   enum class Result : std::uint8_t {
-    helps,  // it removes a quarter of the harm, over all moments
+    helps,  // it removes a quarter of the harm, or an operator's action ends a lasting harm, over all moments
     no_help,
     harmful,         // it would help, but safety.h forbids it
     unconfirmed,     // it helps in the asked run, but was not tried at other moments
@@ -31,6 +31,7 @@ struct Trial {
 
 struct Advice {
   std::vector<std::size_t> harms;
+  std::vector<std::size_t> totals;    // the harms that exceed the episode that explains them
   std::optional<std::int64_t> limit;  // that the first harm has broken
   std::vector<sim::RunResult> before;
   std::vector<Trial> trials;  // by harm, and then the best first
@@ -46,7 +47,7 @@ struct AdviceRequest {
 // Tries each proposal once, and then the best together with some others. The best results are confirmed at eight
 // moments, and in a run without faults. If none helps, short timeouts of the clients are tried at all moments. An
 // upgrade goes to the first release that helps. At most kMostRecommended trials are recommended, and none contradicts
-// another.
+// another. What an operator can do at once comes before a change that needs more brokers.
 Advice find_remedies(const Symptom& symptom, const AdviceRequest& request);
 
 }  // namespace remedies
