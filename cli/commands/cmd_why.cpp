@@ -165,7 +165,13 @@ std::optional<remedies::Advice> advice_on(const WhyArguments& arguments, const L
 
 std::string advice_text(const WhyArguments& arguments, const LoadedPlan& loaded, const sim::Outcome& outcome) {
   const std::optional<remedies::Advice> advice = advice_on(arguments, loaded, outcome);
-  return advice ? "\n" + remedies::text_of_advice(*advice, arguments.run.verbose, columns()) : "";
+  if (!advice) return "";
+  std::string text = "\n" + remedies::text_of_advice(*advice, arguments.run.verbose, columns());
+  // The explanation has the whole length of such a stop, but each trial ends with the scenario.
+  if (std::ranges::any_of(outcome.impact.episodes, &sim::Episode::resumes_later))
+    text += wrapped_lines({"The trials count only the time until the run's end at " +
+                           sim::short_seconds({loaded.plan.until.us}) + "; a later --until compares whole stops."});
+  return text;
 }
 
 // The history of a failed or repeated record does not say what the clients waited for.
