@@ -180,7 +180,7 @@ A scenario fails if it breaks an invariant, misses an expectation, has a fault w
 "vacuous"), or cannot be loaded. The last line is "N passed, N failed". The command exits with the
 code of the worst scenario. From worst to best, the codes are 65, 10, 11, 12 and 0.
 If a fault has a window or no time, the scenario must pass at 20 moments (fewer if it is large),
-and in races with a write in flight.
+and in races with a write in flight. A limit whose race no run has met is undecided.
 
 --format junit is for GitLab and Jenkins, and --format github writes annotations for GitHub Actions.
 With --out FILE, the report goes to that file and the text goes to standard output.
