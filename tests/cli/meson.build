@@ -13,7 +13,7 @@ called += ['blind_spots', 'limits', 'measures', 'moments', 'on_kafka', 'one_answ
 called += ['ci_turns', 'drawn_remedies', 'history', 'known_cures', 'layout_options']
 called += ['last_replica', 'operator_cures']
 called += ['questions', 'rehearse_virtual', 'remedies', 'small_cases', 'timeouts', 'translations', 'words']
-called += ['assumptions', 'expert_remedies', 'explanations', 'fair_lessons', 'kafka_only', 'kafka_search']
+called += ['assumptions', 'expert_remedies', 'explanations', 'fair_lessons', 'kafka_only', 'kafka_races', 'kafka_search']
 called += ['file_settings', 'input_effects']
 installing = ['docs_commands', 'installed']
 # Of these areas, the cases with `@tap.long` form a test of the suite `long`.
