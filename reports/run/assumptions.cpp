@@ -45,7 +45,7 @@ std::string how_to_harm_writes(const model::ClusterConfig& config, const model::
   if (sim::is_exposed(producer, harm))
     return harm == EpisodeKind::records_lost
                ? fmt::format("with {}, a change of leader can lose a write in flight", acks_setting(producer))
-           : harm == EpisodeKind::records_duplicated ? "without idempotence, a retry can duplicate a record"
+           : harm == EpisodeKind::records_duplicated ? "without idempotence, a retry can duplicate a record in flight"
                                                      : "without idempotence, a retry can reorder records if several "
                                                        "requests are in flight, as at a higher rate";
   if (harm != EpisodeKind::records_lost || topic.assignment.front().size() == 1) return "";

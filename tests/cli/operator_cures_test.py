@@ -33,6 +33,13 @@ def test_start_or_elect():
         assert 4 * max(election["moments_after"]) <= 3 * min(election["moments_before"])
 
 
+def test_start_beside_election():
+    """An unclean election is offered only together with the start that loses nothing, although designs help more"""
+    cluster = "--rate 2/s --mode zookeeper --replicas 2 --set min.insync.replicas=1"
+    text = ask(PLACE, f"why {cluster} --fault 'crash b2 at 10s for 60s' --fault 'crash b1 at 60s'")
+    has(text, "elect t-0 type unclean", "--fault 'start b1 at")
+
+
 def test_late_end():
     """A start that ends a lasting outage is a cure, even if most of the outage in the run comes before it"""
     faults = "--fault 'stop b2,b3 at 10s for 170s' --fault 'crash b1 at 170s' --until 210s"

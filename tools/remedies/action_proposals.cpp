@@ -201,6 +201,7 @@ void propose_stop_of_sick_broker(const Symptom& symptom, std::vector<Proposal>& 
                                           symptom.plan.config.name_of(broker), whole_seconds({at.us}),
                                           fault.lasts ? " for " + whole_seconds(*fault.lasts - kReaction) : "");
     found.push_back(proposal_of(is_of_disk ? Remedy::stop_sick_broker : Remedy::stop_cut_broker, {{"--fault", words}}));
+    found.back().prices = {reaction_price(kReaction)};
   }
 }
 

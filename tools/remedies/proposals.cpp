@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "model/base/ensure.h"
+#include "sim/kernel/number_words.h"
 #include "sim/run/impact/mechanisms.h"
 #include "tools/remedies/safety.h"
 
@@ -32,6 +33,10 @@ Option setting_option(std::string_view key, const std::string& value) {
 Option setting_option(std::string_view key, std::int64_t value) { return setting_option(key, std::to_string(value)); }
 
 std::string whole_seconds(model::Duration time) { return fmt::format("{}s", (time.us + 999'999) / 1'000'000); }
+
+std::string reaction_price(model::Duration time) {
+  return "an alarm and an operator must react within " + sim::short_seconds(time);
+}
 
 Option end_later_by(const Symptom& symptom, model::Duration time) {
   return {"--until", whole_seconds({(symptom.plan.until + time).us})};

@@ -106,7 +106,7 @@ class RecoveryProposer {
     for (const auto& [at, names] : servers)
       faults.push_back(fmt::format("start {} at {}", sim::joined(names, ","), at));
     Proposal proposal = proposal_of(Remedy::start_server);
-    proposal.prices = {"an alarm and an operator must react within " + sim::short_seconds(quickest)};
+    proposal.prices = {reaction_price(quickest)};
     add(proposal, faults, last, "start each server that stays down");
   }
 

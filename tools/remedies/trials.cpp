@@ -127,7 +127,13 @@ class RemedySearch {
     std::vector<Candidate*> order = ranked(with_result(Result::unconfirmed));
     // The election is all that is left if the broker cannot return, so it gets a place although it is a trade-off.
     const auto is_election = [](const Candidate* one) { return one->is_trade_off() && is_immediate(one->proposal); };
-    if (count > 1) std::ranges::stable_partition(order, is_election);
+    if (count > 1 && model::has_any(order, is_election)) {
+      // Nobody should accept a loss without seeing the action that costs no record.
+      const auto harmless = std::ranges::find_if(
+          order, [](const Candidate* one) { return !one->is_trade_off() && is_immediate(one->proposal); });
+      if (harmless != order.end()) std::rotate(order.begin(), harmless, harmless + 1);
+      std::ranges::stable_partition(order, is_election);
+    }
     for (Candidate* one : order) {
       const auto also_loses = [&](const Candidate* other) {
         return accepts_loss(other->proposal) && accepts_loss(one->proposal);
