@@ -207,8 +207,8 @@ std::string program_folder() { return program_file().parent_path().generic_strin
 
 std::string python_folder() {
   const fs::path above = program_file().parent_path().parent_path();  // a build folder, or an installation's prefix
-  const fs::path python = (is_there(above / "meson-info") ? above.parent_path() : above / kShare) / "python";
-  return is_there(python / "fencepost/rehearse") ? python.generic_string() : "";
+  const fs::path player = (is_there(above / "meson-info") ? above.parent_path() : above / kShare) / "kafka/player";
+  return is_there(player / "fencepost_player") ? player.generic_string() : "";
 }
 
 std::string scenario_named(const std::string& word) {

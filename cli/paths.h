@@ -35,9 +35,9 @@ std::string built_in_folder(std::string_view name);
 std::string built_in_recordings();  // the same for tests/recordings
 
 std::string program_folder();  // that holds the program's file
-// The folder that holds the Python package: python/ of the clone in which the program was built, or
-// share/fencepost/python of its installation. Empty: there is none. Code is never taken from the working directory, or
-// from other folders above the program.
+// The folder that holds the player's Python package: kafka/player of the clone in which the program was built, or the
+// same below share/fencepost of its installation. Empty: there is none. Code is never taken from the working directory,
+// or from other folders above the program.
 std::string python_folder();
 
 // What a scenario's name on the command line means: a file or folder of that name, the same with .json, else the one of

@@ -8,13 +8,13 @@ install_subdir('../scenarios/kafka', install_dir: share / 'scenarios')
 install_subdir('../scenarios/lessons', install_dir: share / 'scenarios')
 install_data('../scenarios/scenario.schema.json', install_dir: share / 'scenarios')
 install_subdir('../tests/recordings', install_dir: share / 'tests', exclude_files: 'meson.build')
-# `rehearse` runs this package. It is private to the program, so it suits every version of Python.
+# The player is private to the program, so it suits every version of Python.
 install_subdir(
-  '../python/fencepost',
-  install_dir: share / 'python',
-  exclude_directories: package_caches,
+  '../kafka/player/fencepost_player',
+  install_dir: share / 'kafka' / 'player',
+  exclude_directories: player_caches,
 )
-install_subdir('../jvm', install_dir: share)
+install_subdir('../kafka/jvm', install_dir: share / 'kafka')
 
 # The manual page is made of the program's help, so a program for another machine needs an emulator.
 emulator = get_option('emulator') == '' ? [] : [get_option('emulator')]

@@ -21,12 +21,16 @@ interpreter.install_sources(
   subdir: 'fencepost',
 )
 install_subdir(
-  'fencepost/rehearse',
-  install_dir: interpreter.get_install_dir() / 'fencepost',
+  '../kafka/player/fencepost_player',
+  install_dir: interpreter.get_install_dir(),
   exclude_directories: player_caches,
   install_tag: 'python-runtime',
 )
-install_subdir('../jvm', install_dir: interpreter.get_install_dir() / 'fencepost', install_tag: 'python-runtime')
+install_subdir(
+  '../kafka/jvm',
+  install_dir: interpreter.get_install_dir() / 'fencepost_player',
+  install_tag: 'python-runtime',
+)
 
 # A wheel lays {datadir} over the root of its environment, and {mandir} nowhere. So the files have their share/ once more
 # here, and pyproject.toml leaves those of packaging/ out.

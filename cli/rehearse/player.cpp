@@ -49,7 +49,7 @@ ProcessResult run_python(ProcessOptions options) {
 
 ProcessOptions player_call(const Player& player, const std::string& call, const std::vector<std::string>& rest,
                            ProcessOutput out) {
-  std::vector<std::string> words{"-m", "fencepost.rehearse", call};
+  std::vector<std::string> words{"-m", "fencepost_player", call};
   if (player.is_virtual) words.emplace_back("--virtual");
   if (player.inspects) words.emplace_back("--inspect");
   if (!player.kafka_home.empty()) words.insert(words.end(), {"--kafka-home", player.kafka_home});
@@ -113,7 +113,7 @@ std::optional<Player> find_player(const std::string& kafka_home, const std::vect
   if (const std::string beside = program_folder() + "/python3"; access(beside.c_str(), X_OK) == 0)
     player.python = beside;
   const ProcessResult imported = run_python(
-      python_call(player, {"-c", "import fencepost.rehearse"}, ProcessOutput::captured, ProcessOutput::captured));
+      python_call(player, {"-c", "import fencepost_player"}, ProcessOutput::captured, ProcessOutput::captured));
   if (imported.end == ProcessEnd::succeeded) return player;
   print_error(
       "fencepost rehearse: this command needs Python 3 with Fencepost's Python package; install Fencepost's wheel with "

@@ -1,4 +1,4 @@
-// Calls the player, which is the Python package fencepost.rehearse. The player starts the cluster and records it.
+// Calls the player, which is the Python package fencepost_player. The player starts the cluster and records it.
 // Its standard error is the program's, so the user sees its progress and its messages.
 #pragma once
 

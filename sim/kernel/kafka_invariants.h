@@ -1,5 +1,5 @@
 // The invariants that only a play of Kafka's code checks. The model has no predicate for them; the player
-// (python/fencepost/rehearse/invariants) reports them by name. Their ids follow those of model::invariants().
+// (kafka/player/fencepost_player/invariants) reports them by name. Their ids follow those of model::invariants().
 #pragma once
 
 #include <array>

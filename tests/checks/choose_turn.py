@@ -13,7 +13,7 @@ import sys
 
 # The beginnings of the paths that each slow check covers.
 COVERED = {
-    "applications": ("examples/", "python/fencepost/rehearse/application/", "tests/jvm/application"),
+    "applications": ("examples/", "kafka/player/fencepost_player/application/", "tests/jvm/application"),
     "audits": ("tools/audit/", "tools/cluster_files/"),
     "clients": ("tools/wire/", "cli/serve/sockets", "tests/real_clients/"),
     "current-toolchain": ("meson.build", "meson_options.txt"),
@@ -22,22 +22,26 @@ COVERED = {
         *(f"tools/wire/{name}" for name in ("activity", "backlog", "drill", "habits", "sequels", "visitor", "writers")),
         *(f"tests/real_clients/{name}" for name in ("account", "drill", "python/reported_twins", "python/twins")),
     ),
-    "kafka-bugs": ("scenarios/kafka/fixed/", "python/fencepost/rehearse/inspection/", "tests/jvm/scenarios/verdicts/"),
-    "kafka-suite": ("scenarios/kafka/", "python/fencepost/rehearse/invariants/", "tools/rehearse/verdict/"),
-    "known-bugs": ("python/fencepost/rehearse/search/", "tests/jvm/known_bugs_test"),
+    "kafka-bugs": (
+        "scenarios/kafka/fixed/",
+        "kafka/player/fencepost_player/inspection/",
+        "tests/jvm/scenarios/verdicts/",
+    ),
+    "kafka-suite": ("scenarios/kafka/", "kafka/player/fencepost_player/invariants/", "tools/rehearse/verdict/"),
+    "known-bugs": ("kafka/player/fencepost_player/search/", "tests/jvm/known_bugs_test"),
     "linters": ("tests/lint",),
     "macos": ("tests/build-for-macos", "subprojects/"),
     "packages": ("packaging/", "pyproject.toml", "tests/packages"),
     "pages": ("playground/", "reports/page/", "reports/scene/", "scenarios/lessons/", "tests/pages/"),
     "properties": ("sim/run/", "tools/remedies/"),
     "real-kafka": ("cli/collect/", "tests/real_kafka/live_audit"),
-    "rehearsal": ("cli/rehearse/", "python/fencepost/rehearse/", "tools/rehearse/", "tests/real_kafka/rehearsal"),
+    "rehearsal": ("cli/rehearse/", "kafka/player/fencepost_player/", "tools/rehearse/", "tests/real_kafka/rehearsal"),
     "sanitized-tests": ("scenarios/json/", "scenarios/plan/"),
     "sanitizers": ("model/base/", "sim/kernel/"),
     "searches": ("model/", "sim/search/", "tests/random/"),
     "threads": ("sim/run/experiment/",),
-    "upgrades": ("python/fencepost/rehearse/faults/upgrades", "scenarios/plan/upgrade", "tests/jvm/upgrade_test"),
-    "virtual": ("jvm/", "python/fencepost/rehearse/machines/virtual/", "tests/jvm/"),
+    "upgrades": ("kafka/player/fencepost_player/faults/upgrades", "scenarios/plan/upgrade", "tests/jvm/upgrade_test"),
+    "virtual": ("kafka/jvm/", "kafka/player/fencepost_player/machines/virtual/", "tests/jvm/"),
 }
 # This file changes along with sources of any kind.
 GENERATED = "tests/linting/tidied.txt"

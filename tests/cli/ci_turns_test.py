@@ -30,8 +30,8 @@ def test_paths_before_hash():
     for paths, turns in [
         (["cli/serve/live_session.cpp", "README.md", "tests/linting/tidied.txt"], {"drills"}),
         (["tools/wire/drill.cpp", "tools/wire/drill.h", "tools/wire/fetch.cpp"], {"drills"}),
-        (["tools/wire/fetch.cpp", "jvm/A.java"], {"clients", "virtual"}),
-        (["docs/guide/ci.md", "jvm/README.md"], set(TURNS)),
+        (["tools/wire/fetch.cpp", "kafka/jvm/A.java"], {"clients", "virtual"}),
+        (["docs/guide/ci.md", "kafka/jvm/README.md"], set(TURNS)),
     ]:
         same({CHOOSER["choose"](paths, number, TURNS) for number in range(100)}, turns)
 
@@ -46,7 +46,7 @@ def test_extent_of_change():
         return subprocess.run(words, cwd=place.name, env=env, check=True, capture_output=True, text=True).stdout
 
     call("git", "init")
-    for name in ("README.md", "cli/serve/a.cpp", "cli/serve/b.cpp", "jvm/A.java"):
+    for name in ("README.md", "cli/serve/a.cpp", "cli/serve/b.cpp", "kafka/jvm/A.java"):
         call("git", "add", place.write(name, "text"))
         call("git", "-c", "user.name=test", "-c", "user.email=test@example.org", "commit", "-m", name)
     for base, turn in [("HEAD~3", "drills"), ("HEAD", "virtual"), ("unknown", "virtual")]:

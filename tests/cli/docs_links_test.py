@@ -13,7 +13,7 @@ from place import ROOT
 from tap import same
 
 TOP = Path(ROOT)
-PRODUCT = ("cli", "model", "packaging", "playground", "python", "reports", "scenarios", "sim", "tools")
+PRODUCT = ("cli", "kafka", "model", "packaging", "playground", "python", "reports", "scenarios", "sim", "tools")
 FOLDERS = (*PRODUCT, "docs", "tests", ".ci")
 # A path from the top of the repository. A word in capitals is a placeholder, and is treated like a wildcard.
 PATH = re.compile(rf"(?<![\w/.$}}-])(?:{'|'.join(map(re.escape, FOLDERS))})/[\w./*-]*[\w*]")

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Stands in for `python3 -m fencepost.rehearse` when FENCEPOST_PYTHON names this file. It starts no Kafka.
+"""Stands in for `python3 -m fencepost_player` when FENCEPOST_PYTHON names this file. It starts no Kafka.
 
 FAKE_PLAYER holds its orders as JSON; rehearsing.py lists them. Each call is appended to the file that "log" names.
 """
@@ -67,7 +67,7 @@ def play(folder: Path) -> int:
 
 
 def main() -> int:
-    assert sys.argv[1:3] == ["-m", "fencepost.rehearse"], sys.argv
+    assert sys.argv[1:3] == ["-m", "fencepost_player"], sys.argv
     call, *words = sys.argv[3:]
     note({"call": call, "words": words, "folder": os.getcwd(), "bytecode": not sys.dont_write_bytecode})
     paths = [word for word in words if word != "--virtual"]

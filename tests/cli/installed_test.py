@@ -52,7 +52,7 @@ def test_cluster():
 def test_rehearse():
     """Rehearse starts the installed player, which has all of its files and leaves no cache behind"""
     USER.starts_the_player()
-    sources, installed = Path(ROOT, "python/fencepost"), Path(SHARE, "fencepost/python/fencepost")
+    sources, installed = Path(ROOT, "kafka/player"), Path(SHARE, "fencepost/kafka/player")
     wanted = {path.relative_to(sources) for path in sources.rglob("*") if "__pycache__" not in path.parts}
     same(wanted ^ {path.relative_to(installed) for path in installed.rglob("*")}, set())
 

@@ -271,8 +271,8 @@ def described_invariants():
 
 def test_names_of_player():
     """The program knows every invariant that the player can report"""
-    sys.path.insert(0, f"{ROOT}/python")
-    from fencepost.rehearse.invariants.judge import names_for
+    sys.path.insert(0, f"{ROOT}/kafka/player")
+    from fencepost_player.invariants.judge import names_for
 
     names = {*names_for(True), *names_for(False)}
     same(names - described_invariants().keys(), set())

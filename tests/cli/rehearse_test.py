@@ -258,7 +258,7 @@ def test_missing_tool():
 
 def test_program_alone():
     """The program without its Python package says what to install, and takes none from the working directory"""
-    PLACE.write("alone/fencepost/rehearse/__init__.py", "raise SystemExit(0)\n")
+    PLACE.write("alone/fencepost_player/__init__.py", "raise SystemExit(0)\n")
     PLACE.write("alone/mine.json", json.dumps(library(NAME)))
     PLACE.write("alone/bin/python3", f'#!/bin/sh\nexec "{sys.executable}" -S -E "$@"\n')  # without installed packages
     os.chmod(PLACE.path("alone/bin/python3"), 0o755)

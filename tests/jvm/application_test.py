@@ -12,8 +12,8 @@ from kafka_edits import COMMITS_ALONE, write_classes
 from on_kafka import PLACE, broken, printed, recorded
 
 import tap
-from fencepost.rehearse.machines.virtual.jdk import find_jdk, installed_homes
-from fencepost.rehearse.releases.distribution import client_libraries
+from fencepost_player.machines.virtual.jdk import find_jdk, installed_homes
+from fencepost_player.releases.distribution import client_libraries
 from place import ROOT, source
 from tap import has, same
 

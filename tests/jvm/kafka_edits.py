@@ -5,10 +5,10 @@ import sys
 from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parents[1] / "python"))
+sys.path.insert(0, str(HERE.parents[1] / "kafka/player"))
 
-from fencepost.rehearse.machines.virtual.jdk import find_jdk, installed_homes  # noqa: E402
-from fencepost.rehearse.releases.distribution import from_maven  # noqa: E402
+from fencepost_player.machines.virtual.jdk import find_jdk, installed_homes  # noqa: E402
+from fencepost_player.releases.distribution import from_maven  # noqa: E402
 
 RAFT, CONTROLLER = "org.apache.kafka.raft", "org.apache.kafka.controller"
 # These twelve were written down before the suite.

@@ -15,13 +15,13 @@ import time
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
+sys.path[:0] = [str(ROOT / "kafka/player"), str(ROOT / "tests" / "cli")]
 
 from kafka_edits import SKIPPED_EPOCH_FIX, write_classes  # noqa: E402
 
 import tap  # noqa: E402
-from fencepost.rehearse.machines.virtual.jdk import find_jdk, installed_homes  # noqa: E402
-from fencepost.rehearse.releases.distribution import from_maven  # noqa: E402
+from fencepost_player.machines.virtual.jdk import find_jdk, installed_homes  # noqa: E402
+from fencepost_player.releases.distribution import from_maven  # noqa: E402
 from place import Place  # noqa: E402
 from tap import has, same  # noqa: E402
 
@@ -106,7 +106,7 @@ def another_installation():
         home = Path(name)
         (home / "bin").mkdir()
         program = shutil.copy(PLACE.program, home / "bin")
-        for folder in ("python/fencepost", "jvm"):
+        for folder in ("kafka/player", "kafka/jvm"):
             shutil.copytree(ROOT / folder, home / "share/fencepost" / folder)
         for jars in (from_maven(version).jars[0].parent for version in ("3.9", "4.4")):
             shutil.copytree(jars, home / ".cache/fencepost" / jars.name)
@@ -170,8 +170,8 @@ def play_again(play, name, *options, **env):
     folder = Path(PLACE.path(name))
     folder.mkdir()
     shutil.copy(Path(PLACE.name, play["folder"], "script.json"), folder)
-    command = [sys.executable, "-B", "-m", "fencepost.rehearse", "play", "--virtual", *options, folder]
-    env = {**PLACE.env, "PYTHONPATH": str(ROOT / "python"), **env}
+    command = [sys.executable, "-B", "-m", "fencepost_player", "play", "--virtual", *options, folder]
+    env = {**PLACE.env, "PYTHONPATH": str(ROOT / "kafka/player"), **env}
     return subprocess.run(command, env=env, capture_output=True, check=False).returncode, folder
 
 

@@ -13,7 +13,7 @@ from kafka_edits import CONTROLLER, KRAFT_DEFECTS, RAFT, write_classes
 from on_kafka import PLACE, first_play
 
 import tap
-from fencepost.rehearse.search.known_bugs import SIGNATURES
+from fencepost_player.search.known_bugs import SIGNATURES
 from place import source
 from tap import has, same
 

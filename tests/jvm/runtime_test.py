@@ -13,14 +13,14 @@ import tempfile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
+sys.path[:0] = [str(ROOT / "kafka/player"), str(ROOT / "tests" / "cli")]
 
 import tap  # noqa: E402
-from fencepost.rehearse.errors import RehearsalError  # noqa: E402
-from fencepost.rehearse.machines.virtual.driver import PATIENCE, Driver  # noqa: E402
-from fencepost.rehearse.machines.virtual.jdk import find_jdk, installed_homes  # noqa: E402
-from fencepost.rehearse.machines.virtual.machine import VirtualMachine  # noqa: E402
-from fencepost.rehearse.machines.virtual.runtime import (  # noqa: E402
+from fencepost_player.errors import RehearsalError  # noqa: E402
+from fencepost_player.machines.virtual.driver import PATIENCE, Driver  # noqa: E402
+from fencepost_player.machines.virtual.jdk import find_jdk, installed_homes  # noqa: E402
+from fencepost_player.machines.virtual.machine import VirtualMachine  # noqa: E402
+from fencepost_player.machines.virtual.runtime import (  # noqa: E402
     class_path_of,
     compiled,
     overlays_of,

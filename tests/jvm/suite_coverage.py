@@ -14,9 +14,9 @@ from pathlib import Path
 from typing import Any
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "python"))
+sys.path.insert(0, str(ROOT / "kafka/player"))
 
-from fencepost.rehearse.invariants.judge import names_for  # noqa: E402
+from fencepost_player.invariants.judge import names_for  # noqa: E402
 
 
 def answer(program: str, *arguments: str) -> Any:

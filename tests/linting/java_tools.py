@@ -7,7 +7,7 @@ from pathlib import Path
 
 from linting.project import CONFIGURATION, Project
 
-RUNTIME = "jvm/runtime"  # this source root is compiled into java.base
+RUNTIME = "kafka/jvm/runtime"  # this source root is compiled into java.base
 ASM_PACKAGES = ("jdk.internal.org.objectweb.asm", "jdk.internal.org.objectweb.asm.tree")
 
 

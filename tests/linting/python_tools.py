@@ -40,6 +40,6 @@ def mypy(project: Project, files: list[str]) -> str:
         group = [path for path in files if Path(path).parent == folder]
         # A script imports the modules beside it. A package's modules import each other by their full names.
         own = [] if (project.root / folder / "__init__.py").exists() else [str(folder)]
-        search_path = ":".join([*own, "python", "tests/cli"])
+        search_path = ":".join([*own, "python", "kafka/player", "tests/cli"])
         findings += project.findings(*command, *options, *group, variables={"MYPYPATH": search_path})
     return findings

@@ -104,10 +104,10 @@ JAVA_MISTAKES = {
 }
 # The first file compiles only inside java.base, and each other file needs the file before it.
 JAVA_ROOTS = {
-    "jvm/runtime/fencepost/time/Clock.java": (
+    "kafka/jvm/runtime/fencepost/time/Clock.java": (
         "package fencepost.time;\npublic class Clock { jdk.internal.misc.VM machine; java.util.List<String> names; }\n"
     ),
-    "jvm/launcher/Launcher.java": (
+    "kafka/jvm/launcher/Launcher.java": (
         "class Launcher extends fencepost.time.Clock {\n"
         "  jdk.internal.org.objectweb.asm.ClassVisitor visitor = new jdk.internal.org.objectweb.asm.tree.ClassNode();\n"
         "  java.util.List<String> names;\n"

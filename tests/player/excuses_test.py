@@ -7,10 +7,10 @@ from dataclasses import replace
 from saved_looks import GROUP, KRAFT, ZOOKEEPER, broken, conditions, judge_after, judged, last, log, saved, state
 
 import tap
-from fencepost.rehearse import facts
-from fencepost.rehearse.inspection.log_watch import logged_facts
-from fencepost.rehearse.invariants import looks
-from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
+from fencepost_player import facts
+from fencepost_player.inspection.log_watch import logged_facts
+from fencepost_player.invariants import looks
+from fencepost_player.kafka_files.metadata_log import METADATA_LOG
 from tap import has, same
 
 LAST = OFFSET, EPOCH, CONTENT = last(KRAFT, looks.LogChanged, log="t-0", node="b1").appended[-1]

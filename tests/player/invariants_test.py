@@ -7,13 +7,13 @@ from dataclasses import replace
 from saved_looks import GROUP, KRAFT, ZOOKEEPER, broken, conditions, judge_after, judged, last, log, saved, state
 
 import tap
-from fencepost.rehearse import facts
-from fencepost.rehearse.inspection.log_watch import logged_resets
-from fencepost.rehearse.invariants import deadlines, looks
-from fencepost.rehearse.invariants.duties import Duty, DutyClock
-from fencepost.rehearse.invariants.judge import names_for
-from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG
-from fencepost.rehearse.kafka_files.offsets_topic import partition_of_group
+from fencepost_player import facts
+from fencepost_player.inspection.log_watch import logged_resets
+from fencepost_player.invariants import deadlines, looks
+from fencepost_player.invariants.duties import Duty, DutyClock
+from fencepost_player.invariants.judge import names_for
+from fencepost_player.kafka_files.metadata_log import METADATA_LOG
+from fencepost_player.kafka_files.offsets_topic import partition_of_group
 from tap import has, same
 
 

@@ -8,14 +8,14 @@ import tempfile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
+sys.path[:0] = [str(ROOT / "kafka/player"), str(ROOT / "tests" / "cli")]
 
 from parts_test import error_of  # noqa: E402
 
 import tap  # noqa: E402
-from fencepost.rehearse.facts import TopicDeleted, UnknownRecord  # noqa: E402
-from fencepost.rehearse.kafka_files.metadata_log import METADATA_LOG, MetadataDecoder, MetadataFollower  # noqa: E402
-from fencepost.rehearse.kafka_files.record_batches import batches_of  # noqa: E402
+from fencepost_player.facts import TopicDeleted, UnknownRecord  # noqa: E402
+from fencepost_player.kafka_files.metadata_log import METADATA_LOG, MetadataDecoder, MetadataFollower  # noqa: E402
+from fencepost_player.kafka_files.record_batches import batches_of  # noqa: E402
 from tap import has, same  # noqa: E402
 
 

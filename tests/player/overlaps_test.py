@@ -9,16 +9,16 @@ from pathlib import Path
 from unittest import mock
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
+sys.path[:0] = [str(ROOT / "kafka/player"), str(ROOT / "tests" / "cli")]
 
 from parts_test import SCRIPT  # noqa: E402
 
 import drawn  # noqa: E402
 import tap  # noqa: E402
-from fencepost.rehearse import player  # noqa: E402
-from fencepost.rehearse.facts import Timed, TopicCreated  # noqa: E402
-from fencepost.rehearse.refusals import refusals_of  # noqa: E402
-from fencepost.rehearse.script import FactPattern, Step, Target  # noqa: E402
+from fencepost_player import player  # noqa: E402
+from fencepost_player.facts import Timed, TopicCreated  # noqa: E402
+from fencepost_player.refusals import refusals_of  # noqa: E402
+from fencepost_player.script import FactPattern, Step, Target  # noqa: E402
 from place import Place  # noqa: E402
 from tap import has, same  # noqa: E402
 

@@ -12,32 +12,32 @@ from pathlib import Path
 from unittest import mock
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
+sys.path[:0] = [str(ROOT / "kafka/player"), str(ROOT / "tests" / "cli")]
 
 import tap  # noqa: E402
-from fencepost.rehearse.cluster.settings import server_settings  # noqa: E402
-from fencepost.rehearse.cluster.state import State  # noqa: E402
-from fencepost.rehearse.errors import RehearsalError  # noqa: E402
-from fencepost.rehearse.facts import AssignmentChanged, PartitionState, QuorumRole, Timed  # noqa: E402
-from fencepost.rehearse.faults.cuts import Cuts, directions_of  # noqa: E402
-from fencepost.rehearse.faults.triggers import Trigger  # noqa: E402
-from fencepost.rehearse.kafka_files.metadata_log import committed_batches  # noqa: E402
-from fencepost.rehearse.kafka_files.record_batches import Batch, LogTail, batches_of  # noqa: E402
-from fencepost.rehearse.machines import tools  # noqa: E402
-from fencepost.rehearse.machines.real import disks  # noqa: E402
-from fencepost.rehearse.machines.real.delay_line import PacketQueue  # noqa: E402
-from fencepost.rehearse.machines.real.network import addresses_of  # noqa: E402
-from fencepost.rehearse.recordings.overload import signs_of_overload  # noqa: E402
-from fencepost.rehearse.refusals import refusals_of  # noqa: E402
-from fencepost.rehearse.releases import distribution  # noqa: E402
-from fencepost.rehearse.releases.java import java_command, properties_text  # noqa: E402
-from fencepost.rehearse.releases.own_classes import replaced_classes  # noqa: E402
-from fencepost.rehearse.script import Condition, FactPattern, Producer, Script, Server, Step, Target, Topic  # noqa: E402
-from fencepost.rehearse.workloads.client_log import Event  # noqa: E402
-from fencepost.rehearse.workloads.clients import hosts_of_clients  # noqa: E402
-from fencepost.rehearse.workloads.consumer import consumer_result  # noqa: E402
-from fencepost.rehearse.workloads.deliveries import check_reads, checked_reads, checked_writes  # noqa: E402
-from fencepost.rehearse.workloads.producer import count_reordered, producer_result  # noqa: E402
+from fencepost_player.cluster.settings import server_settings  # noqa: E402
+from fencepost_player.cluster.state import State  # noqa: E402
+from fencepost_player.errors import RehearsalError  # noqa: E402
+from fencepost_player.facts import AssignmentChanged, PartitionState, QuorumRole, Timed  # noqa: E402
+from fencepost_player.faults.cuts import Cuts, directions_of  # noqa: E402
+from fencepost_player.faults.triggers import Trigger  # noqa: E402
+from fencepost_player.kafka_files.metadata_log import committed_batches  # noqa: E402
+from fencepost_player.kafka_files.record_batches import Batch, LogTail, batches_of  # noqa: E402
+from fencepost_player.machines import tools  # noqa: E402
+from fencepost_player.machines.real import disks  # noqa: E402
+from fencepost_player.machines.real.delay_line import PacketQueue  # noqa: E402
+from fencepost_player.machines.real.network import addresses_of  # noqa: E402
+from fencepost_player.recordings.overload import signs_of_overload  # noqa: E402
+from fencepost_player.refusals import refusals_of  # noqa: E402
+from fencepost_player.releases import distribution  # noqa: E402
+from fencepost_player.releases.java import java_command, properties_text  # noqa: E402
+from fencepost_player.releases.own_classes import replaced_classes  # noqa: E402
+from fencepost_player.script import Condition, FactPattern, Producer, Script, Server, Step, Target, Topic  # noqa: E402
+from fencepost_player.workloads.client_log import Event  # noqa: E402
+from fencepost_player.workloads.clients import hosts_of_clients  # noqa: E402
+from fencepost_player.workloads.consumer import consumer_result  # noqa: E402
+from fencepost_player.workloads.deliveries import check_reads, checked_reads, checked_writes  # noqa: E402
+from fencepost_player.workloads.producer import count_reordered, producer_result  # noqa: E402
 from tap import has, same  # noqa: E402
 
 P1 = Producer("p1", "t", None, 1000, 100_000, 1, 100, 0, [], {})

@@ -10,14 +10,14 @@ from unittest import mock
 from parts_test import error_of
 
 import tap
-from fencepost.rehearse import facts
-from fencepost.rehearse.application import source_file
-from fencepost.rehearse.application.command import Command, parse_command
-from fencepost.rehearse.application.last_error import last_error
-from fencepost.rehearse.application.programs import program_of
-from fencepost.rehearse.errors import RehearsalError
-from fencepost.rehearse.inspection.application_topics import ApplicationTopics
-from fencepost.rehearse.invariants.looks import TopicCompacted
+from fencepost_player import facts
+from fencepost_player.application import source_file
+from fencepost_player.application.command import Command, parse_command
+from fencepost_player.application.last_error import last_error
+from fencepost_player.application.programs import program_of
+from fencepost_player.errors import RehearsalError
+from fencepost_player.inspection.application_topics import ApplicationTopics
+from fencepost_player.invariants.looks import TopicCompacted
 from tap import has, same
 
 
@@ -84,7 +84,7 @@ def compilation_of(file_name, text):
 
     with tempfile.TemporaryDirectory() as name, mock.patch.object(source_file, "compiled", compiled):
         Path(name, file_name).write_text(text)
-        with mock.patch("fencepost.rehearse.application.programs._check_main"):
+        with mock.patch("fencepost_player.application.programs._check_main"):
             program = program_of(parse_command("--client", f"java {file_name}"), Path(name), "4.4", mock.Mock())
     same({copy.count("\n") for copy in files.values()}, {text.count("\n")})
     return program.main, {name: " ".join(copy.split()) for name, copy in files.items()}

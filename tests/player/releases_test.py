@@ -12,14 +12,14 @@ from pathlib import Path
 from unittest import mock
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
+sys.path[:0] = [str(ROOT / "kafka/player"), str(ROOT / "tests" / "cli")]
 
 from parts_test import error_of  # noqa: E402
 
 import tap  # noqa: E402
-from fencepost.rehearse.machines.virtual.jdk import Jdk  # noqa: E402
-from fencepost.rehearse.machines.virtual.runtime import runtime_for  # noqa: E402
-from fencepost.rehearse.releases import distribution  # noqa: E402
+from fencepost_player.machines.virtual.jdk import Jdk  # noqa: E402
+from fencepost_player.machines.virtual.runtime import runtime_for  # noqa: E402
+from fencepost_player.releases import distribution  # noqa: E402
 from tap import has, same  # noqa: E402
 
 JARS = ["kafka_2.13", "kafka-clients", "kafka-raft", "scala-library", "metrics-core", "slf4j-api", "reload4j"]

@@ -13,14 +13,14 @@ from itertools import zip_longest
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
+sys.path[:0] = [str(ROOT / "kafka/player"), str(ROOT / "tests" / "cli")]
 
 import tap  # noqa: E402
-from fencepost.rehearse.errors import RehearsalError  # noqa: E402
-from fencepost.rehearse.kafka_files.node_log import node_facts  # noqa: E402
-from fencepost.rehearse.player import Play  # noqa: E402
-from fencepost.rehearse.recordings.recording import make_recording, text_of  # noqa: E402
-from fencepost.rehearse.script import read_script  # noqa: E402
+from fencepost_player.errors import RehearsalError  # noqa: E402
+from fencepost_player.kafka_files.node_log import node_facts  # noqa: E402
+from fencepost_player.player import Play  # noqa: E402
+from fencepost_player.recordings.recording import make_recording, text_of  # noqa: E402
+from fencepost_player.script import read_script  # noqa: E402
 from tap import has, same  # noqa: E402
 
 SAVED = Path(__file__).with_name("saved")

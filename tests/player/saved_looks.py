@@ -14,13 +14,13 @@ from pathlib import Path
 from typing import Any, TypeVar
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
+sys.path[:0] = [str(ROOT / "kafka/player"), str(ROOT / "tests" / "cli")]
 
-from fencepost.rehearse.facts import Fact, PartitionState  # noqa: E402
-from fencepost.rehearse.invariants import looks  # noqa: E402
-from fencepost.rehearse.invariants.findings import Findings  # noqa: E402
-from fencepost.rehearse.invariants.judge import Judge  # noqa: E402
-from fencepost.rehearse.script import Script, read_script  # noqa: E402
+from fencepost_player.facts import Fact, PartitionState  # noqa: E402
+from fencepost_player.invariants import looks  # noqa: E402
+from fencepost_player.invariants.findings import Findings  # noqa: E402
+from fencepost_player.invariants.judge import Judge  # noqa: E402
+from fencepost_player.script import Script, read_script  # noqa: E402
 
 KRAFT, ZOOKEEPER, GROUP = "leader-fails-over", "zk-leader-fails-over", "group-outlives-coordinator"
 Kind = TypeVar("Kind", bound=Fact)

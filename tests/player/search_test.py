@@ -11,14 +11,14 @@ from unittest import mock
 import saved_looks  # noqa: F401  (it extends the path)
 
 import tap
-from fencepost.rehearse.cluster.state import Partition, State
-from fencepost.rehearse.faults.holds import Hold, Holds
-from fencepost.rehearse.faults.table import KINDS
-from fencepost.rehearse.invariants.stored import Stored
-from fencepost.rehearse.refusals import refusals_of
-from fencepost.rehearse.script import read_script
-from fencepost.rehearse.search.drawn_faults import DRAWN, FaultDraw
-from fencepost.rehearse.search.saved_faults import fault_of
+from fencepost_player.cluster.state import Partition, State
+from fencepost_player.faults.holds import Hold, Holds
+from fencepost_player.faults.table import KINDS
+from fencepost_player.invariants.stored import Stored
+from fencepost_player.refusals import refusals_of
+from fencepost_player.script import read_script
+from fencepost_player.search.drawn_faults import DRAWN, FaultDraw
+from fencepost_player.search.saved_faults import fault_of
 from kafka_search_test import PLACE, find
 from tap import has, same
 

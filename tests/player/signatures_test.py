@@ -6,11 +6,11 @@ import sys
 from saved_looks import KRAFT, ZOOKEEPER, judge_after, state
 
 import tap
-from fencepost.rehearse import facts
-from fencepost.rehearse.inspection.log_watch import logged_facts
-from fencepost.rehearse.invariants import looks
-from fencepost.rehearse.invariants.findings import Breach
-from fencepost.rehearse.search.known_bugs import KnownBugs
+from fencepost_player import facts
+from fencepost_player.inspection.log_watch import logged_facts
+from fencepost_player.invariants import looks
+from fencepost_player.invariants.findings import Breach
+from fencepost_player.search.known_bugs import KnownBugs
 from tap import same
 
 

@@ -16,11 +16,11 @@ from unittest import mock
 from parts_test import SCRIPT, error_of
 
 import tap
-from fencepost.rehearse.cluster.cluster import Cluster, hosts_of
-from fencepost.rehearse.errors import ToolError
-from fencepost.rehearse.kafka_files.logged_errors import cause_of_exit
-from fencepost.rehearse.machines.real.network import addresses_of
-from fencepost.rehearse.releases.distribution import Kafka
+from fencepost_player.cluster.cluster import Cluster, hosts_of
+from fencepost_player.errors import ToolError
+from fencepost_player.kafka_files.logged_errors import cause_of_exit
+from fencepost_player.machines.real.network import addresses_of
+from fencepost_player.releases.distribution import Kafka
 from tap import has, same
 
 NOISE = """SLF4J: Class path contains multiple SLF4J bindings.

@@ -11,17 +11,17 @@ from pathlib import Path
 from unittest import mock
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "python"), str(ROOT / "tests" / "cli")]
+sys.path[:0] = [str(ROOT / "kafka/player"), str(ROOT / "tests" / "cli")]
 
 from parts_test import error_of  # noqa: E402
 
 import tap  # noqa: E402
-from fencepost.rehearse.errors import RehearsalError  # noqa: E402
-from fencepost.rehearse.machines.virtual.cache import cached, cached_parts, key_of  # noqa: E402
-from fencepost.rehearse.machines.virtual.jdk import find_jdk  # noqa: E402
-from fencepost.rehearse.machines.virtual.kept_disks import keep_disks  # noqa: E402
-from fencepost.rehearse.machines.virtual.runtime import Runtime, archive_classes, program_for  # noqa: E402
-from fencepost.rehearse.releases.log_levels import levels_with, parse_log_level  # noqa: E402
+from fencepost_player.errors import RehearsalError  # noqa: E402
+from fencepost_player.machines.virtual.cache import cached, cached_parts, key_of  # noqa: E402
+from fencepost_player.machines.virtual.jdk import find_jdk  # noqa: E402
+from fencepost_player.machines.virtual.kept_disks import keep_disks  # noqa: E402
+from fencepost_player.machines.virtual.runtime import Runtime, archive_classes, program_for  # noqa: E402
+from fencepost_player.releases.log_levels import levels_with, parse_log_level  # noqa: E402
 from tap import has, same  # noqa: E402
 
 
@@ -125,7 +125,7 @@ def test_damaged_archive():
         for _ in range(2):
             program = program_for(runtime, "kafka", str(loaded))
             same((program.folder / "classes.jsa").exists(), False)
-            with mock.patch("fencepost.rehearse.machines.virtual.runtime.run", dump):
+            with mock.patch("fencepost_player.machines.virtual.runtime.run", dump):
                 archive_classes(program, loaded)
                 archive_classes(program, loaded)
             same((program_for(runtime, "kafka", str(loaded)).folder / "classes.jsa").read_text(), "archive")

@@ -13,10 +13,10 @@ import sys
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "tests" / "cli"), str(ROOT / "python")]
+sys.path[:0] = [str(ROOT / "tests" / "cli"), str(ROOT / "kafka/player")]
 tap = importlib.import_module("tap")
 PLACE = importlib.import_module("place").Place(sys.argv[1])
-sys.path.insert(0, str(importlib.import_module("fencepost.rehearse.releases.distribution").confluent_kafka_folder()))
+sys.path.insert(0, str(importlib.import_module("fencepost_player.releases.distribution").confluent_kafka_folder()))
 KAFKA = importlib.import_module("confluent_kafka")
 LIBRARY = ctypes.CDLL(KAFKA.cimpl.__file__)
 

@@ -19,8 +19,8 @@ from pathlib import Path
 
 import real_kafka
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "python"))
-DISTRIBUTION = importlib.import_module("fencepost.rehearse.releases.distribution")
+sys.path.insert(0, str(Path(__file__).resolve().parents[2] / "kafka/player"))
+DISTRIBUTION = importlib.import_module("fencepost_player.releases.distribution")
 sys.path.insert(0, str(DISTRIBUTION.confluent_kafka_folder()))
 KAFKA = importlib.import_module("confluent_kafka")
 

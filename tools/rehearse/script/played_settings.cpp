@@ -49,7 +49,7 @@ void give_to_owners(const FileSetting& setting, const model::ClusterConfig& conf
   }
 }
 
-// See server_settings() in python/fencepost/rehearse/cluster/settings.py.
+// See server_settings() in kafka/player/fencepost_player/cluster/settings.py.
 bool is_replaced_by_player(const sim::IgnoredSetting& setting, const sim::Plan& plan) {
   if (setting.key == kAutoCreate) return setting.value != "false" && !plan.needs_application;
   const auto offsets = std::ranges::find(plan.config.topics, model::kOffsetsTopic, &model::TopicConfig::name);

@@ -1,5 +1,5 @@
 // The script of a rehearsal: a scenario with every name, id and time resolved, so that the player needs no parser for
-// scenarios. python/fencepost/rehearse/script.py reads it, and describes its members.
+// scenarios. kafka/player/fencepost_player/script.py reads it, and describes its members.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
 // What the program and the player exchange about one play of a search. The player's side is in
-// python/fencepost/rehearse/search.
+// kafka/player/fencepost_player/search.
 #pragma once
 
 #include <cstdint>

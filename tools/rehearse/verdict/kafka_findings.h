@@ -1,4 +1,4 @@
-// What the player has found while it watched a play of Kafka's code. python/fencepost/rehearse/inspection writes
+// What the player has found while it watched a play of Kafka's code. kafka/player/fencepost_player/inspection writes
 // these values to findings.json.
 #pragma once
 

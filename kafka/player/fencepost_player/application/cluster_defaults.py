@@ -1,0 +1,35 @@
+"""Prepares a script's cluster for a program that makes its own topics, groups and transactions."""
+
+from __future__ import annotations
+
+import dataclasses
+
+from fencepost_player.script import OFFSETS_TOPIC, Script, Topic
+
+
+def _first_brokers(script: Script) -> list[int]:
+    return sorted(server.id for server in script.servers if server.is_broker and not server.down)[:3]
+
+
+def with_offsets_topic(script: Script) -> Script:
+    """Kafka would create the topic only while three brokers are up, so an early fault could prevent every group."""
+    if any(topic.name == OFFSETS_TOPIC for topic in script.topics):
+        return script
+    count = int(script.servers[-1].config.get("offsets.topic.num.partitions", 1))
+    brokers = _first_brokers(script)
+    rows = [brokers[n % len(brokers) :] + brokers[: n % len(brokers)] for n in range(count)]
+    offsets = Topic(OFFSETS_TOPIC, rows, {"cleanup.policy": "compact"}, at_boot=True)
+    return dataclasses.replace(script, topics=[*script.topics, offsets])
+
+
+def with_topic_defaults(script: Script) -> Script:
+    """A scenario's own settings win. One partition of transactions is cheap, and gives the faults one coordinator."""
+    replicas = len(_first_brokers(script))
+    defaults = {
+        "default.replication.factor": str(replicas),
+        "transaction.state.log.num.partitions": "1",
+        "transaction.state.log.replication.factor": str(replicas),
+        "transaction.state.log.min.isr": str(min(replicas, 2)),
+    }
+    servers = [dataclasses.replace(each, config=defaults | each.config) for each in script.servers]
+    return with_offsets_topic(dataclasses.replace(script, servers=servers))

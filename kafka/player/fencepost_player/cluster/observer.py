@@ -1,0 +1,61 @@
+"""Follows the files that the cluster writes, and keeps its State up to date."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from pathlib import Path
+
+from fencepost_player.cluster.servers import Exit, Servers
+from fencepost_player.cluster.settings import data_folder
+from fencepost_player.cluster.state import State
+from fencepost_player.facts import Halted, Stopped, Timed
+from fencepost_player.kafka_files.metadata_log import MetadataFollower
+from fencepost_player.kafka_files.node_log import node_facts
+from fencepost_player.kafka_files.record_batches import Batch
+from fencepost_player.kafka_files.text_log import GrowingFile
+from fencepost_player.kafka_files.zookeeper_log import TransactionFollower
+from fencepost_player.machines.contract import Machine
+from fencepost_player.script import ZOOKEEPER, Script
+
+SAVED_METADATA = "metadata.bin"  # what the quorum or ZooKeeper has committed, in its own format
+
+
+class Observer:
+    def __init__(self, script: Script, servers: Servers, machine: Machine, logs: Path) -> None:
+        self.state = State(script)
+        self.facts: list[Timed] = []  # all so far
+        self.new_lines: list[tuple[str, list[str]]] = []  # of each server's log, at the last poll
+        self.exits: list[Exit] = []
+        self.on_poll: Callable[[list[Timed]], None] | None = None  # gets the new facts, and wants to see every write
+        self.changed_paths: set[str] | None = None  # before the last poll, as Machine.changed_paths returns them
+        self._servers, self._machine = servers, machine
+        self._nodes = {name: GrowingFile(logs / f"{name}.log") for name in script.processes}
+        self._metadata: MetadataFollower | TransactionFollower
+        if script.is_kraft:
+            folders = {server.id: data_folder(server.name) for server in script.servers if server.is_controller}
+            voters = [server.id for server in script.servers if server.voter]
+            self._metadata = MetadataFollower(
+                folders, voters, lambda node_id: servers.directory_of(script.name_of(node_id)), logs / SAVED_METADATA
+            )
+        else:
+            self._metadata = TransactionFollower(data_folder(ZOOKEEPER), logs / SAVED_METADATA)
+
+    @property
+    def committed_batches(self) -> list[Batch]:
+        return self._metadata.batches if isinstance(self._metadata, MetadataFollower) else []
+
+    def poll(self) -> None:
+        exits, now = self._servers.exits(), self._machine.clock.time()
+        self.changed_paths = self._machine.changed_paths()
+        facts = self._metadata.poll(self.changed_paths)
+        self.new_lines = [(name, lines) for name, log in self._nodes.items() if (lines := log.new_lines())]
+        facts += (fact for name, lines in self.new_lines if name != ZOOKEEPER for fact in node_facts(name, lines))
+        facts += [Timed(now, Stopped(each.name)) for each in exits if each.was_told_to]
+        facts += [Timed(now, Halted(each.name)) for each in exits if each.has_halted]
+        for each in facts:
+            self.state.apply(each.fact)
+        self.state.set_running(set(filter(self._servers.is_running, self._nodes)) - {ZOOKEEPER})
+        self.facts += facts
+        self.exits += exits
+        if self.on_poll is not None:
+            self.on_poll(facts)

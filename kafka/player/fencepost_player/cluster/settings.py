@@ -1,0 +1,76 @@
+"""The configuration files of the servers. Paths in them are relative to the working directory."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from pathlib import Path
+
+from fencepost_player.script import OFFSETS_TOPIC, ZOOKEEPER, Script, Server
+
+BROKER_PORT, CONTROLLER_PORT, ZOOKEEPER_PORT = 9092, 9093, 2181
+CONTROLLER_LISTENER = "CONTROLLER"
+METADATA_VERSION = "metadata.version"  # is stored when a disk is formatted, so no configuration file has it
+PROTOCOL_VERSION = "inter.broker.protocol.version"
+
+# Keeps a small machine quiet. None of these settings affects replication, and a scenario may override them.
+_SMALL = {
+    "num.network.threads": 2,
+    "num.io.threads": 2,
+    "background.threads": 2,
+    "log.cleaner.dedupe.buffer.size": 2 << 20,
+}
+# These would point a server at files or addresses outside the rehearsal.
+_FOREIGN = {"log.dir", "metadata.log.dir", "advertised.listeners", "control.plane.listener.name"}
+
+
+def data_folder(name: str) -> Path:
+    return Path(name, "data")
+
+
+def bootstrap_servers(script: Script, addresses: Mapping[str, str]) -> str:
+    return ",".join(f"{addresses[each.name]}:{BROKER_PORT}" for each in script.servers if each.is_broker)
+
+
+def zookeeper_settings(script: Script) -> dict[str, object]:
+    return {
+        "tickTime": script.zookeeper_tick_ms,
+        "dataDir": f"./{data_folder(ZOOKEEPER)}",
+        "clientPort": ZOOKEEPER_PORT,
+        "maxClientCnxns": 0,
+        "admin.enableServer": "false",
+    }
+
+
+def _quorum_settings(script: Script, server: Server, addresses: Mapping[str, str]) -> dict[str, object]:
+    settings: dict[str, object] = {
+        "node.id": server.id,
+        "process.roles": ",".join(server.roles),
+        "controller.listener.names": CONTROLLER_LISTENER,
+        "listener.security.protocol.map": f"{CONTROLLER_LISTENER}:PLAINTEXT,PLAINTEXT:PLAINTEXT",
+    }
+    if script.has_dynamic_quorum:
+        asked = (f"{addresses[each.name]}:{CONTROLLER_PORT}" for each in script.servers if each.bootstrap)
+        return {**settings, "controller.quorum.bootstrap.servers": ",".join(asked)}
+    voters = (f"{each.id}@{addresses[each.name]}:{CONTROLLER_PORT}" for each in script.servers if each.voter)
+    return {**settings, "controller.quorum.voters": ",".join(voters)}
+
+
+def server_settings(script: Script, server: Server, addresses: Mapping[str, str]) -> dict[str, object]:
+    address = addresses[server.name]
+    listeners = [f"PLAINTEXT://{address}:{BROKER_PORT}"] if server.is_broker else []
+    if server.is_controller:
+        listeners.append(f"{CONTROLLER_LISTENER}://{address}:{CONTROLLER_PORT}")
+    settings: dict[str, object] = {
+        **_SMALL,
+        **{key: value for key, value in server.config.items() if key not in _FOREIGN and key != METADATA_VERSION},
+        "listeners": ",".join(listeners),
+        "log.dirs": data_folder(server.name),
+    }
+    if not script.needs_application:
+        settings["auto.create.topics.enable"] = "false"  # the model creates no topic that the scenario does not list
+    for topic in script.topics:
+        if topic.name == OFFSETS_TOPIC:  # a coordinator counts the partitions before the topic exists
+            settings["offsets.topic.num.partitions"] = len(topic.assignment)
+    if script.is_kraft:
+        return {**settings, **_quorum_settings(script, server, addresses)}
+    return {**settings, "broker.id": server.id, "zookeeper.connect": f"{addresses[ZOOKEEPER]}:{ZOOKEEPER_PORT}"}

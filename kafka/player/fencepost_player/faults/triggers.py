@@ -1,0 +1,102 @@
+"""Decides when a step with "when" is due. The meaning of each word is that of sim/kernel/triggers.h."""
+
+from __future__ import annotations
+
+import math
+from dataclasses import dataclass
+
+from fencepost_player.cluster.state import Partition, State
+from fencepost_player.facts import Fact, QuorumRole, Timed
+from fencepost_player.script import Condition, FactPattern, Script, Step
+
+# The facts that a real cluster shows while it runs, with the fields that it shows.
+OBSERVABLE_FACTS = {
+    "assignment_changed": {"partition", "replicas"},
+    "became_follower": {"node", "partition", "leader_epoch"},
+    "became_leader": {"node", "partition", "leader_epoch"},
+    "believes_controller": {"node", "epoch"},
+    "broker_changed": {"broker", "fenced", "in_controlled_shutdown"},
+    "broker_registered": {"broker"},
+    "broker_unregistered": {"broker"},
+    "controller_elected": {"broker", "epoch"},
+    "controller_epoch": {"broker", "epoch"},
+    "controller_resigned": {"node"},
+    "controller_vacated": {"broker"},
+    "isr_check_starts": {"node"},
+    "isr_shrink_proposed": {"node", "partition", "isr", "to"},
+    "leader_change": {"leader"},
+    "partition_state": {"partition", "leader", "leader_epoch", "isr"},
+    "quorum_role": {"node", "role", "epoch"},
+    "start_failed": {"node"},
+    "stopped": {"node"},
+    "topic_created": {"topic"},
+    "truncates": {"node", "partition", "to"},
+    "voters_changed": {"voters"},
+}
+UNOBSERVABLE_STATES = {"high_watermark"}
+
+
+def _agrees(script: Script, key: str, value: object, wanted: str) -> bool:
+    if isinstance(value, list):
+        return {script.name_of(node_id) for node_id in value} == set(wanted.split())
+    if key in ("broker", "leader") and isinstance(value, int):
+        return script.name_of(value) == wanted
+    return (str(value).lower() if isinstance(value, bool) else str(value)) == wanted
+
+
+def matches(script: Script, pattern: FactPattern, fact: Fact) -> bool:
+    kind = "quorum_role" if isinstance(fact, QuorumRole) else fact.kind
+    return kind == pattern.fact and all(
+        _agrees(script, key, getattr(fact, key, None), text) for key, text in pattern.fields.items()
+    )
+
+
+def _is_in_sync(state: State, broker: str) -> bool:
+    own = [partition for name, partition in state.partitions.items() if broker in state.assignments.get(name, [])]
+    return all(broker in each.isr and (each.leader is not None or broker in state.registered) for each in own)
+
+
+def holds(condition: Condition, state: State) -> bool:
+    word, broker = condition.word, condition.broker
+    partition = state.partitions.get(condition.partition, Partition(None, []))
+    if word == "isr":
+        return set(partition.isr) == set(condition.nodes)
+    if word in ("leader", "controller"):
+        return (partition.leader if word == "leader" else state.controller) == next(iter(condition.nodes), None)
+    if word == "role":
+        return state.roles.get((broker, condition.partition), "none") == condition.role
+    if word == "log_end_offset":
+        offset = state.log_end_offset(broker, condition.partition)
+        # A log can grow past the whole range between two looks, so having reached the range is enough.
+        return offset >= condition.least if condition.least > 0 else condition.most is None or offset <= condition.most
+    answers = {
+        "running": broker in state.running,
+        "registered": broker in state.registered,
+        "in_sync": _is_in_sync(state, broker),
+        "believes_controller": broker in state.controllers,
+    }
+    return answers[word] == condition.yes
+
+
+@dataclass
+class Trigger:
+    step: Step
+    fired: int = 0
+    held_before: bool = True  # a state that holds at 0 must become false before it can come true
+
+    def firings(self, facts: list[Timed], state: State, zero: float, now: float) -> list[float]:
+        """When the step has become due, in seconds from `zero`. `facts` are those since the last call."""
+        step = self.step
+        if self.fired >= step.times:
+            return []
+        if step.when is not None:
+            times = [each.t - zero for each in facts if matches(state.script, step.when, each.fact)]
+        else:
+            assert step.when_state is not None
+            holds_now = holds(step.when_state, state)
+            times = [now] if holds_now and not self.held_before else []
+            self.held_before = holds_now
+        earliest = -math.inf if step.waits_from_ms is None else step.waits_from_ms / 1000
+        times = [time for time in times if time >= earliest][: step.times - self.fired]
+        self.fired += len(times)
+        return [time + step.after_ms / 1000 for time in times]

@@ -1,0 +1,78 @@
+"""Writes the members of findings.json. tools/rehearse/verdict/kafka_findings.h describes them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from datetime import datetime, timezone
+
+from fencepost_player.cluster.error_names import error_name
+from fencepost_player.facts import Row
+from fencepost_player.invariants.findings import Breach
+from fencepost_player.invariants.judge import Judge
+from fencepost_player.player import Player, Strike
+from fencepost_player.script import APPLICATION
+
+# The faults of a search take the cluster as they find it, so these departures from the script leave no doubt there.
+_OF_EXACT_TIMING = ("late-step", "not-halted")
+
+
+def _clock(t: float) -> str:
+    return datetime.fromtimestamp(t, timezone.utc).time().isoformat("milliseconds").replace(".", ",")
+
+
+def _place(t: float, zero: float) -> Row:
+    return {"at_ms": round((t - zero) * 1000), "clock": _clock(t)}
+
+
+def sentence_of(breach: Breach, zero: float) -> str:
+    """Quotes the node's first error too."""
+    error = breach.error
+    if error is None or (not error.exception and error.message in breach.what):
+        return breach.what
+    kind = "exception" if error.exception else "error"
+    return f"{breach.what}; the first {kind}, at {error.t - zero:.1f} s: {error.exception or error.message}"
+
+
+def _breach_row(breach: Breach, zero: float, hosts: Mapping[str, str]) -> Row:
+    host = hosts.get(breach.node, breach.node if breach.node.startswith(APPLICATION) else None)
+    what = sentence_of(breach, zero)
+    row = {**_place(breach.t, zero), "what": what, "file": f"{host}.log" if host else "looks.jsonl"}
+    if breach.error is not None and what != breach.what and not breach.log:
+        row["clock"] = _clock(breach.error.t)
+    return row
+
+
+def _strike_row(strike: Strike | None, hidden: set[str]) -> Row | None:
+    if strike is None:
+        return None
+    nodes = {"who": strike.effect.who, "from": strike.effect.sources, "to": strike.effect.to}
+    return {
+        "at_ms": strike.at_ms,
+        "controller": strike.controller,
+        **{k: [n for n in v if n not in hidden] for k, v in nodes.items()},
+    }
+
+
+def findings_of(judge: Judge, player: Player | None, zero: float, hosts: Mapping[str, str]) -> Row:
+    """There is no player if the boot has failed. `zero` is in wall-clock seconds."""
+    found = judge.findings
+    harmless = _OF_EXACT_TIMING if judge.stored.script.checks_each_recovery else ()
+    hidden = {APPLICATION} if judge.stored.script.needs_application else set()  # the program has no such node
+    refusals = [
+        (each.sent_at or 0, f'Kafka refuses "{each.text}" with {error_name(each.error_code)}')
+        for each in (player.faults.operator.requests if player else [])
+        if each.error_code
+    ]
+    invariants = [
+        {"name": name, "state": state, **(_breach_row(found.breaches[name], zero, hosts) if state == "broken" else {})}
+        for name, state in found.states.items()
+    ]
+    return {
+        "invariants": invariants,
+        "reports": [{**_place(t, zero), "what": what} for t, what in [*refusals, *found.reports.values()]],
+        "undecided": [vars(each) for each in player.agenda.deviations if each.code not in harmless] if player else [],
+        "strikes": [_strike_row(each, hidden) for each in player.strikes()] if player else [],
+        "story": player.agenda.story if player else [],
+        "writes_wait": bool(judge.clients.waiting_producers()),
+        "reads_wait": bool(judge.clients.waiting_consumers()),
+    }

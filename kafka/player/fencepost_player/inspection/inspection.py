@@ -1,0 +1,225 @@
+"""Watches a virtual play for `--on-kafka`: saves each look, has it judged, and waits for the recovery."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable, Iterator
+from functools import partial
+from pathlib import Path
+
+from fencepost_player.cluster.cluster import Cluster
+from fencepost_player.errors import RehearsalError
+from fencepost_player.facts import Fact, Row, Timed
+from fencepost_player.faults.table import KINDS
+from fencepost_player.inspection import ending, survey
+from fencepost_player.inspection.append_times import AppendTimes
+from fencepost_player.inspection.application_topics import ApplicationTopics
+from fencepost_player.inspection.disk_watch import DiskWatch, entries_of
+from fencepost_player.inspection.findings_file import findings_of
+from fencepost_player.inspection.log_watch import LogWatch
+from fencepost_player.inspection.recovery_watch import RecoveryWatch
+from fencepost_player.invariants import deadlines, looks
+from fencepost_player.invariants.duties import DutyClock
+from fencepost_player.invariants.judge import Judge
+from fencepost_player.kafka_files.metadata_log import METADATA_LOG
+from fencepost_player.kafka_files.text_log import GrowingFile
+from fencepost_player.player import Play, Player
+from fencepost_player.workloads.client_log import events_of
+from fencepost_player.workloads.clients import output_of, workloads_of
+
+_CHECK_INTERVAL = 1.0  # seconds between two checks of the recovery
+
+
+class Inspection:
+    def __init__(
+        self, cluster: Cluster, logs: Path, judge: Judge, after_look: Callable[[list[Fact]], None] | None = None
+    ) -> None:
+        """The cluster has not booted yet. `after_look` gets each judged look, which is then not saved."""
+        self._cluster, self._script, self._logs = cluster, cluster.script, logs
+        self._judge, self._disks = judge, DiskWatch(cluster.script)
+        self._after_look = after_look
+        self._appends = AppendTimes(cluster.script)
+        self._unread_lines: list[tuple[str, list[str]]] = []
+        self._errors = LogWatch(cluster.script, logs)
+        self._survey = survey.Survey(cluster, self._judge.stored)
+        self.recovery = RecoveryWatch(judge, self._survey, self._save_and_judge)
+        self._workloads = workloads_of(cluster.script)
+        self._outputs = {name: GrowingFile(output_of(logs, name)) for name in self._workloads}
+        self._player: Player | None = None
+        self._faults_seen = self._requests_seen = self._exits_seen = self._batches_seen = 0
+        self._conditions = looks.Conditions()
+        self._reading = {each.name for each in cluster.script.consumers}
+        self._duty_clock = DutyClock()
+        self._overdue: list[str] = []
+        self._next_check = self._next_survey = -math.inf
+        self._has_waited = False
+        self._until = cluster.script.until
+        self._topics = ApplicationTopics(cluster.script) if cluster.script.needs_application else None
+        cluster.observer.on_poll = self._look
+
+    def play_steps(self, player: Player, ends_early: Callable[[], bool]) -> float:
+        """Returns the time at which the play has ended. A failed recovery ends it too."""
+        self._player = player
+        return player.play_steps(partial(self._ends, player, ends_early))
+
+    def play_on(self, player: Player, until: float, ends_early: Callable[[], bool]) -> float:
+        return player.play_on(until, partial(self._ends, player, ends_early))
+
+    def _ends(self, player: Player, ends_early: Callable[[], bool]) -> bool:
+        has_failed = self._advance(player)
+        return ends_early() or has_failed
+
+    def _advance(self, player: Player) -> bool:
+        """Returns whether a recovery or an upgrade has failed."""
+        upgrades = player.faults.upgrades
+        if self._script.checks_each_recovery:
+            self.recovery.check(player)
+        upgrades.advance(self.recovery.has_recovered, self._judge.stored.is_impaired())
+        if ended := upgrades.take_facts():
+            self._save_and_judge(ended)
+        return self.recovery.has_failed or upgrades.has_stalled
+
+    def play(self, player: Player) -> Play:
+        end = self.complete(player, self.play_steps(player, lambda: False), self._script.until)
+        return player.finish(round(end + 0.0005, 3) if end > self._script.end else end)
+
+    def complete(self, player: Player, end: float, until: float) -> float:
+        """Goes on after the steps, until the cluster has recovered and the clients have finished. Returns the end."""
+        self._until, application, before = until, self._cluster.application, player.agenda.now()
+        if not self.recovery.has_failed:
+            ending.await_upgrade(player, self._judge, until, lambda: self._advance(player))
+        self.recovery.stop_waiting()
+        self._cluster.observer.poll()
+        if application is not None:
+            ending.await_application(player, self._judge, application)
+        if not self.recovery.has_failed and not player.faults.upgrades.has_stalled and not self._is_over():
+            player.play_on(math.inf, self._is_over)
+        if self._has_waited:
+            self._judge.findings.now = player.zero + player.agenda.now()
+            self._judge.findings.report(
+                "the end", 'the play ends; it went on past "until" while nodes or records waited'
+            )
+        self._save_and_judge([looks.End(self._overdue)])
+        if application is not None:
+            ending.check_application(player, self._judge, application)
+        self._cluster.observer.on_poll = None
+        return player.agenda.now() if player.agenda.now() > before else end
+
+    def findings(self) -> Row:
+        """A failed boot has no time 0, so its times count back from its end."""
+        zero = self._player.zero if self._player else self._cluster.machine.clock.time()
+        return findings_of(self._judge, self._player, zero, self._cluster.hosts) | {
+            "appends": self._appends.by_partition
+        }
+
+    def _is_over(self) -> bool:
+        assert self._player is not None
+        judge, now = self._judge, self._player.agenda.now()
+        if now < self._next_check or self._survey.is_running:
+            return False
+        self._next_check = now + _CHECK_INTERVAL
+        is_early = now < self._until + deadlines.LEAST
+        if not judge.requires_recovery():  # after a breach, the verdict is certain, and the nodes may spin
+            is_waiting = is_early and bool(judge.clients.busy_topics()) and not judge.findings.breaches
+            self._has_waited |= is_waiting
+            return not is_waiting
+        if not is_early and now + _CHECK_INTERVAL >= deadlines.shortest_retention(self._script):
+            what = "the cluster had not recovered when retention began to delete records"
+            self._player.agenda.deviate("retention", what, "raise the retention")
+            return True
+        duties = list(judge.duties())
+        undone = {duty.invariant for duty in duties if not duty.is_done}
+        self._overdue = self._duty_clock.overdue(now, duties)
+        if self._overdue:
+            return True
+        if undone & survey.INVARIANTS and now >= self._next_survey:
+            self._survey.start()
+            self._next_check, self._next_survey = now, now + _CHECK_INTERVAL
+        # Once the nodes have done all that they can, more time does not help the client of an unavailable topic.
+        can_finish = is_early and any(map(judge.recovery.is_available, judge.clients.busy_topics()))
+        self._has_waited |= can_finish or bool(undone - survey.INVARIANTS)
+        return not undone and not can_finish
+
+    def _look(self, facts: list[Timed]) -> None:
+        committed = self._cluster.observer.committed_batches[self._batches_seen :]
+        self._batches_seen += len(committed)
+        entries = [entry for batch in committed for entry in entries_of(METADATA_LOG, batch)]
+        compacted: list[Fact] = []
+        if self._topics is not None and facts:
+            compacted = self._topics.note(each.fact for each in facts)
+            self._disks.watch_only(self._topics.read_partitions())
+        of_disks = [
+            *compacted,
+            *self._disks.changes(self._cluster.observer.changed_paths),
+            *([looks.MetadataCommitted(entries)] if entries else []),
+        ]
+        self._unread_lines += self._cluster.observer.new_lines
+        errors: list[Fact] = []
+        if self._player:  # a failed boot explains itself, and decides nothing
+            errors, self._unread_lines = list(self._errors.changes(self._unread_lines)), []
+            self._appends.note(of_disks, self._player.agenda.now())
+        of_servers = [*self._faults(), *of_disks, *(each.fact for each in facts), *errors]
+        look = [*of_servers, *self._answers(), *self._processes(), *self._survey.take_answers()]
+        self._save_and_judge(look if self._topics is None else list(self._topics.visible(look)))
+        if self._judge.blindness:
+            raise RehearsalError(f"{self._judge.blindness}, so the rest of the play cannot be judged")
+
+    def _save_and_judge(self, facts: list[Fact]) -> None:
+        # Timeouts and the quiet time of a group also pass while nothing happens.
+        if facts or (
+            self._script.checks_each_recovery and self._cluster.machine.clock.time() > self._judge.findings.now + 0.5
+        ):
+            look = looks.Look(round(self._cluster.machine.clock.time(), 4), facts)
+            if self._after_look is None:
+                with (self._logs / "looks.jsonl").open("a", encoding="utf-8") as file:
+                    file.write(look.line())
+            self._judge.look(look)
+            if self._after_look is not None:
+                self._after_look(facts)
+
+    def _faults(self) -> Iterator[Fact]:
+        requests = self._player.faults.operator.requests[self._requests_seen :] if self._player else []
+        self._requests_seen += len(requests)
+        yield from (looks.OperatorAsked(each.row) for each in requests)
+        rows = self._player.agenda.rows[self._faults_seen :] if self._player else []
+        self._faults_seen += len(rows)
+        for row in rows:
+            what, who = row["what"], row.get("who", [])
+            yield looks.FaultStruck(what, who, row.get("from", []), row.get("to", []))
+            for node in who:
+                is_emptied = what == "start" and any(s.name == node and s.ephemeral for s in self._script.servers)
+                if is_emptied or what == "wipe":
+                    yield looks.DiskDamaged(node, KINDS["wipe"].damage, True, self._cluster.servers.directory_of(node))
+                elif KINDS[what].damage:
+                    yield looks.DiskDamaged(node, KINDS[what].damage)
+                if what == "start":
+                    yield looks.ProcessStarted(node)
+                if node in self._outputs:
+                    (self._reading.add if what in ("start", "resume") else self._reading.discard)(node)
+
+    def _answers(self) -> Iterator[Fact]:
+        for name, workload in self._workloads.items():
+            lines = self._outputs[name].new_lines()
+            for event in events_of(lines, 0) if lines else []:
+                if event.kind == "died":
+                    raise RehearsalError(f"{name} failed: {' '.join(event.words)}")
+                if event.kind == "fatal":
+                    yield looks.ClientFailed(name, event.words[0], " ".join(event.words[1:]))
+                else:
+                    yield from workload.facts(event)
+
+    def _processes(self) -> Iterator[Fact]:
+        exits = self._cluster.observer.exits[self._exits_seen :]
+        self._exits_seen += len(exits)
+        yield from (looks.Exited(each.name, each.code) for each in exits if self._player and not each.was_told_to)
+        yield from self._cluster.application.poll() if self._cluster.application else []
+        servers, faults = self._cluster.servers, self._player.faults if self._player else None
+        conditions = looks.Conditions(
+            awake=sorted({*filter(servers.is_awake, self._script.processes), *self._reading}),
+            links=sorted(faults.links.impaired()) if faults else [],
+            slow_disks=faults.disks.slow_servers() if faults else [],
+            failed_disks=list(filter(servers.has_failed_disk, self._script.processes)),
+        )
+        if conditions != self._conditions:
+            self._conditions = conditions
+            yield conditions

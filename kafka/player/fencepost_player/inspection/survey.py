@@ -1,0 +1,89 @@
+"""Asks the running servers what they know. The questions run in the background, so the looks go on meanwhile."""
+
+from __future__ import annotations
+
+import contextlib
+import re
+from collections.abc import Callable
+from functools import partial
+
+from fencepost_player.cluster import wire
+from fencepost_player.cluster.cluster import Cluster
+from fencepost_player.cluster.error_names import error_name
+from fencepost_player.cluster.settings import BROKER_PORT, data_folder
+from fencepost_player.facts import Fact
+from fencepost_player.invariants.client_duties import commits_automatically
+from fencepost_player.invariants.looks import BrokerView, ControllerView, ReplicaFolders, StoredCommits
+from fencepost_player.invariants.stored import Stored
+from fencepost_player.kafka_files.metadata_log import METADATA_LOG
+from fencepost_player.kafka_files.offsets_topic import partition_of_group
+from fencepost_player.machines.contract import Connection
+
+# The duties of these invariants need the answers.
+INVARIANTS = {"metadata-arrives", "controller-knows-cluster", "only-assigned-replicas", "commits-progress"}
+_TIMEOUT = 10  # seconds; an unanswered question is asked again
+_REPLICA = re.compile(r".+-\d+")  # a folder that Kafka has given up ends with -delete or -stray
+
+
+class Survey:
+    def __init__(self, cluster: Cluster, stored: Stored) -> None:
+        self._cluster, self._stored = cluster, stored
+        self._answers: list[Fact] = []
+        self._open = 0
+
+    @property
+    def is_running(self) -> bool:
+        return self._open > 0
+
+    def take_answers(self) -> list[Fact]:
+        answers, self._answers = self._answers, []
+        return answers
+
+    def start(self) -> None:
+        """The stored metadata has a controller, and every awake broker is active."""
+        stored = self._stored
+        questions: list[Callable[[], Fact]] = [partial(self._ask_controller, stored.controller or "")]
+        for broker in stored.awake_brokers():
+            questions.append(partial(self._ask_broker, broker))
+            folders = sorted(each.name for each in data_folder(broker).glob("*") if each.is_dir())
+            replicas = [name for name in folders if _REPLICA.fullmatch(name) and not name.startswith(METADATA_LOG)]
+            self._answers.append(ReplicaFolders(broker, replicas))
+        groups = {each.config["group.id"] for each in stored.script.consumers if commits_automatically(each)}
+        for group in sorted(groups):
+            partition = partition_of_group(stored.script, group)
+            if partition in stored.partitions and stored.leader_of(partition) in stored.awake:
+                questions.append(partial(self._ask_coordinator, stored.leader_of(partition), group))
+        self._open += len(questions)
+        for question in questions:
+            self._cluster.machine.clock.in_background(partial(self._ask, question))
+
+    def _ask(self, question: Callable[[], Fact]) -> None:
+        with contextlib.suppress(OSError):
+            answer = question()
+            self._answers.append(answer)
+        self._open -= 1
+
+    def _broker_port(self, name: str) -> wire.Connect:
+        return lambda _: self._cluster.machine.connect((self._cluster.network.addresses[name], BROKER_PORT), _TIMEOUT)
+
+    def _ask_broker(self, name: str) -> Fact:
+        return BrokerView(name, *wire.metadata(self._broker_port(name)))
+
+    def _ask_coordinator(self, name: str, group: str) -> Fact:
+        return StoredCommits(name, group, wire.committed_offsets(self._broker_port(name), group))
+
+    def _ask_controller(self, name: str) -> Fact:
+        """The heartbeat says what the broker's own would say, so it only renews a session that is due anyway."""
+        stored, heartbeats = self._stored, {}
+
+        def connect(_: float) -> Connection:
+            return self._cluster.admin_port(name)(_TIMEOUT)
+
+        for broker in stored.awake_brokers() if stored.script.is_kraft else []:
+            _, offset = stored.logs[broker, METADATA_LOG].last_before(2**31) or (0, 0)
+            # A process that is still starting waits for the end of its old session, which a heartbeat would prolong.
+            if broker in stored.active & self._cluster.state.started:
+                code = wire.heartbeat(connect, stored.script.server(broker).id, stored.broker_epochs[broker], offset)
+                heartbeats[broker] = error_name(code)
+        codes = {topic: wire.validate_change(connect, topic) for topic in sorted(stored.topics)}
+        return ControllerView(name, heartbeats, {topic: error_name(code) for topic, code in codes.items()})

@@ -1,0 +1,52 @@
+"""Collects the result of each invariant."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from fencepost_player.invariants.looks import ErrorLogged
+
+
+@dataclass(frozen=True)
+class Breach:
+    t: float
+    node: str  # its log is the place to begin reading
+    what: str
+    error: ErrorLogged | None  # the first one of the node's latest process
+    log: str = ""  # the partition whose records or leaders can no longer be trusted
+    content: str = ""  # the committed record that the node lacks, or has twice
+
+
+class Findings:
+    def __init__(self, names: Iterable[str]) -> None:
+        self.now = 0.0  # of the current look, in wall-clock seconds
+        self.states = dict.fromkeys(names, "unobserved")  # or "held", "excused" or "broken"
+        self.breaches: dict[str, Breach] = {}  # the first of each invariant
+        self.broken_logs: set[str] = set()
+        self.first_errors: dict[str, ErrorLogged] = {}
+        self.reports: dict[str, tuple[float, str]] = {}  # what is only reported: the first for each subject
+
+    def observe(self, name: str) -> None:
+        """The play has shown a situation in which the invariant could have broken."""
+        if self.states[name] == "unobserved":
+            self.states[name] = "held"
+
+    def breach(self, name: str, node: str, what: str, log: str = "", content: str = "") -> None:
+        self.states[name] = "broken"
+        self.breaches.setdefault(name, Breach(self.now, node, what, self.first_errors.get(node), log, content))
+        if log:
+            self.broken_logs.add(log)
+
+    def report(self, subject: str, what: str) -> None:
+        self.reports.setdefault(subject, (self.now, what))
+
+    def loss(self, name: str, log: str, node: str, what: str, excuse: str | None, content: str = "") -> None:
+        """Notes a loss or a divergence of records. `excuse` names the fault that took these very records."""
+        if excuse is None:
+            self.breach(name, node, what, log, content)
+            return
+        # An earlier, harmless fault must not stand in for the one that has lost an acknowledged record.
+        self.report(f"{log} {excuse}" if name == "acked-record-not-lost" else log, f"{what}, after {excuse}")
+        if self.states[name] != "broken":
+            self.states[name] = "excused"

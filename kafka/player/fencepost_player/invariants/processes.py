@@ -1,0 +1,155 @@
+"""Checks that no server and no client gives up, unless Kafka intends that."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from fencepost_player.facts import Fact, Started
+from fencepost_player.invariants import deadlines
+from fencepost_player.invariants.excuses import Excuses
+from fencepost_player.invariants.findings import Findings
+from fencepost_player.invariants.looks import ClientFailed, ErrorLogged, Exited, FaultStruck, ProcessStarted
+from fencepost_player.invariants.stored import Stored
+from fencepost_player.kafka_files.offsets_topic import partition_of_group
+from fencepost_player.script import ZOOKEEPER
+
+NAMES = ["nothing-impossible", "no-fatal-fault", "clients-survive"]
+
+
+class _Timeout(NamedTuple):
+    key: str
+    logged: str  # a part of the error with which the server gives up
+
+
+_TIMEOUTS = [
+    _Timeout("initial.broker.registration.timeout.ms", "unable to register with the controller quorum"),
+    _Timeout("server.max.startup.time.ms", "Timed out while waiting for"),
+    _Timeout("zookeeper.connection.timeout.ms", "ZooKeeperClientTimeoutException"),
+    _Timeout("zookeeper.connection.timeout.ms", "for FeatureCache to be updated"),
+    _Timeout("zookeeper.session.timeout.ms", "SessionExpiredException"),
+]
+
+# The Javadoc of KafkaProducer, of KafkaConsumer and of these exceptions foresees them, for a wrong configuration or for
+# a position that no longer exists.
+_FORESEEN = {
+    "BufferExhaustedException",
+    "ClusterAuthorizationException",
+    "FencedInstanceIdException",
+    "GroupAuthorizationException",
+    "GroupMaxSizeReachedException",
+    "InconsistentGroupProtocolException",
+    "InvalidGroupIdException",
+    "InvalidSessionTimeoutException",
+    "LogTruncationException",
+    "NoOffsetForPartitionException",
+    "OffsetOutOfRangeException",
+    "TopicAuthorizationException",
+    "UnreleasedInstanceIdException",
+    "UnsupportedAssignorException",
+    "UnsupportedVersionException",
+}
+_FORESEEN_AFTER_LOSS = {"OutOfOrderSequenceException", "UnknownProducerIdException"}
+_INVALID_SESSION_TIMEOUT = "session timeout is not within the range"  # a consumer throws it as a plain KafkaException
+
+
+@dataclass
+class _Life:
+    """Of one process of a server."""
+
+    start: float
+    is_in_old_session: bool = False
+    was_obstructed: bool = False  # a fault has stood between the process and the controller or ZooKeeper
+    has_started: bool = False
+    is_stopping: bool = False
+    errors: set[str] = field(default_factory=set)
+
+    def has_logged(self, words: str) -> bool:
+        return any(words in text for text in self.errors)
+
+
+class ProcessCheck:
+    def __init__(self, stored: Stored, excuses: Excuses, findings: Findings) -> None:
+        self._stored, self._script, self._excuses, self._findings = stored, stored.script, excuses, findings
+        self._lives = {name: _Life(0) for name in stored.script.processes}
+
+    def check(self, facts: list[Fact]) -> None:
+        for fact in facts:
+            self._note(fact)
+        is_obstructed = self._stored.is_impaired() or not self._stored.can_have_controller()
+        for name, life in self._lives.items():
+            life.was_obstructed |= is_obstructed and name in self._stored.awake
+        for fact in facts:
+            if isinstance(fact, ErrorLogged) and fact.is_fatal:
+                self._check_fatal(fact)
+            elif isinstance(fact, Exited):
+                self._judge("nothing-impossible", fact.node, f"{fact.node} exits by itself with code {fact.code}")
+            elif isinstance(fact, ClientFailed):
+                self._check_client(fact)
+
+    def finish(self) -> None:
+        for name in NAMES if self._script.clients else NAMES[:-1]:
+            self._findings.observe(name)
+
+    def _note(self, fact: Fact) -> None:
+        if isinstance(fact, ProcessStarted):
+            self._findings.first_errors.pop(fact.node, None)
+            if fact.node in self._lives:
+                self._lives[fact.node] = _Life(self._findings.now, is_in_old_session=fact.node in self._stored.active)
+        elif isinstance(fact, Started):
+            self._lives[fact.node].has_started = True
+        elif isinstance(fact, FaultStruck):
+            for life in (self._lives[name] for name in fact.who if name in self._lives):
+                life.is_stopping |= fact.what == "stop"
+                life.was_obstructed |= fact.what == "pause"
+        elif isinstance(fact, ErrorLogged):
+            self._lives[fact.node].errors.add(f"{fact.message} {fact.exception}")
+            first = self._findings.first_errors.get(fact.node)
+            if first is None or (fact.exception and not first.exception):
+                self._findings.first_errors[fact.node] = fact
+
+    def _check_fatal(self, error: ErrorLogged) -> None:
+        life = self._lives[error.node]
+        # Kafka calls it a fatal error if SIGTERM cancels its start.
+        if not (life.is_stopping and not life.has_started and "fatal fault" not in error.message):
+            self._judge("no-fatal-fault", error.node, f'{error.node} logs "{error.message}"', is_reported=False)
+
+    def _judge(self, invariant: str, node: str, what: str, is_reported: bool = True) -> None:
+        excuse = self._excuse(node)
+        if excuse is None:
+            self._findings.breach(invariant, node, what)
+        elif is_reported:
+            self._findings.report(node, f"{what}, {excuse}")
+
+    def _excuse(self, node: str) -> str | None:
+        life = self._lives[node]
+        if node in self._stored.conditions.failed_disks:
+            return "because its disk has failed"
+        if life.has_started or node == ZOOKEEPER:
+            return None
+        if life.is_in_old_session and life.has_logged("NodeExistsException"):
+            return "because it was started during its old ZooKeeper session"
+        server = self._script.server(node)
+        for timeout in _TIMEOUTS:
+            seconds = deadlines.of_server(server, timeout.key)
+            # The controller refuses a new process until the session of the old one has expired.
+            is_refused = life.is_in_old_session and deadlines.of_session(self._script) >= seconds
+            has_waited = self._findings.now - life.start >= seconds and (life.was_obstructed or is_refused)
+            if has_waited and life.has_logged(timeout.logged):
+                return f"because it could not start within {timeout.key}"
+        return None
+
+    def _has_lost_records(self, *partitions: str) -> bool:
+        return any(self._excuses.last_abandoned_offset(each) >= 0 for each in partitions)
+
+    def _check_client(self, failure: ClientFailed) -> None:
+        client, foreseen = next(each for each in self._script.clients if each.name == failure.node), set(_FORESEEN)
+        if self._has_lost_records(*self._stored.partitions_of(client.topic)):
+            foreseen |= _FORESEEN_AFTER_LOSS
+        if self._has_lost_records(partition_of_group(self._script, client.config.get("group.id", ""))):
+            foreseen.add("GroupIdNotFoundException")  # with KIP-848, a member does not create its group again
+        if failure.exception in foreseen or _INVALID_SESSION_TIMEOUT in failure.message:
+            self._findings.report(failure.node, f"{failure.node} ends with a {failure.exception}")
+        else:
+            what = f"{failure.node} is in a fatal state: {failure.exception}: {failure.message}"
+            self._findings.breach("clients-survive", failure.node, what)

@@ -1,0 +1,127 @@
+"""Says what the running servers still have to store after the faults: a controller, registrations, leaders and ISRs."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from fencepost_player import facts
+from fencepost_player.invariants import deadlines
+from fencepost_player.invariants.duties import Duty
+from fencepost_player.invariants.findings import Findings
+from fencepost_player.invariants.looks import MetadataCommitted, ProcessStarted, QuorumState, RecoveryAwaited
+from fencepost_player.invariants.stored import Stored
+from fencepost_player.kafka_files.metadata_log import METADATA_LOG
+
+NAMES = ["partition-led", "isr-recovers"]
+KRAFT_NAMES = ["quorum-led", "fencing-follows-life"]
+ZOOKEEPER_NAMES = ["one-controller"]
+
+
+class Recovery:
+    def __init__(self, stored: Stored, findings: Findings) -> None:
+        self._stored, self._script, self._findings = stored, stored.script, findings
+        self._leading: set[tuple[str, str]] = set()  # by broker and partition, as the brokers have logged it
+        self._believers: set[str] = set()
+        self._committed_epoch = self._committed_end = 0
+        self._awaited_end = 0  # in the middle of a play, each metadata log must also reach this offset
+        self._starting: set[str] = set()
+        self._outside_quorum: set[str] = set()
+
+    def check(self, new: list[facts.Fact]) -> None:
+        for fact in new:
+            if isinstance(fact, facts.BecameLeader):
+                self._leading.add((fact.node, fact.partition))
+            elif isinstance(fact, facts.BecameFollower):
+                self._leading.discard((fact.node, fact.partition))
+            elif isinstance(fact, facts.BelievesController):
+                self._believers.add(fact.node)
+            elif isinstance(fact, facts.QuorumRole):  # a resignation leaves no trace on the disk
+                self._outside_quorum.discard(fact.node)
+                (self._believers.add if fact.role == "leader" else self._believers.discard)(fact.node)
+            elif isinstance(fact, facts.Started):
+                self._starting.discard(fact.node)
+            elif isinstance(fact, facts.ControllerResigned):
+                self._believers.discard(fact.node)
+            elif isinstance(fact, ProcessStarted):
+                self._starting.add(fact.node)
+                self._outside_quorum.add(fact.node)
+                self._believers.discard(fact.node)
+                self._leading = {pair for pair in self._leading if pair[0] != fact.node}
+            elif isinstance(fact, facts.LeaderChange):
+                self._committed_epoch = fact.raft_epoch
+            elif isinstance(fact, MetadataCommitted):
+                self._committed_end = fact.entries[-1][0] + 1
+            elif isinstance(fact, RecoveryAwaited):
+                self._awaited_end = 0 if fact.since is None else self._committed_end
+
+    def of_controller(self) -> Iterator[Duty]:
+        """There is no duty if no controller can be elected."""
+        if self._stored.can_have_controller():
+            yield from self._of_quorum() if self._script.is_kraft else self._of_zookeeper()
+
+    def _suspect(self, nodes: list[str]) -> str:
+        """The log of a node with an exception is the better place to begin reading."""
+        return min(nodes, key=lambda name: name not in self._findings.first_errors)
+
+    def _of_quorum(self) -> Iterator[Duty]:
+        stored, running, deadline = self._stored, self._stored.awake_voters(), deadlines.for_controller(self._script)
+        views = (stored.quorum_states.get(name, QuorumState(name, 0)) for name in running)
+        newest = max(views, key=lambda view: (view.epoch, view.leader))
+        leader = self._script.name_of(newest.leader)
+        has_leader = leader in stored.awake and newest.epoch == self._committed_epoch and leader in self._believers
+        complaint = f"the quorum has no leader, although {len(running)} of {len(stored.voters)} voters run"
+        yield Duty("quorum-led", has_leader, self._suspect(running), complaint, deadline)
+        for name in (each.name for each in self._script.servers if has_leader and each.name in stored.awake):
+            epoch, offset = stored.logs[name, METADATA_LOG].last_before(newest.epoch + 1) or (0, 0)
+            is_behind = self._awaited_end > 0 and (offset + 1 < self._awaited_end or name in self._outside_quorum)
+            yield Duty(
+                "quorum-led",
+                epoch == newest.epoch and not is_behind,
+                name,
+                f"{name} does not follow the leader {leader}",
+                deadline,
+            )
+
+    def _of_zookeeper(self) -> Iterator[Duty]:
+        brokers, holder = self._stored.awake_brokers(), self._stored.controller
+        if brokers:
+            acting = sorted(self._believers.intersection(brokers))
+            complaint = f"/controller names {holder or 'nobody'}, and {' and '.join(acting) or 'nobody'} acts"
+            deadline = deadlines.for_controller(self._script)
+            yield Duty("one-controller", acting == [holder], self._suspect(acting or brokers), complaint, deadline)
+
+    def of_brokers(self) -> Iterator[Duty]:
+        invariant = "fencing-follows-life" if self._script.is_kraft else "one-controller"
+        deadline = deadlines.for_brokers(self._script)
+        for name in (each.name for each in self._script.servers if each.is_broker):
+            is_awake = name in self._stored.awake
+            problem = "runs, but is fenced or unregistered" if is_awake else "is down, but counts as live"
+            yield Duty(invariant, is_awake == (name in self._stored.active), name, f"{name} {problem}", deadline)
+            if is_awake and name in self._starting and self._stored.awaited_since is not None:
+                yield Duty(invariant, False, name, f"{name} has not finished its start", deadline)
+
+    def _is_led(self, partition: str) -> bool:
+        leader = self._stored.leader_of(partition)
+        return leader in self._stored.awake and (leader, partition) in self._leading
+
+    def of_partitions(self) -> Iterator[Duty]:
+        stored, deadline = self._stored, deadlines.for_partitions(self._script)
+        for partition, state in stored.partitions.items():
+            candidates = stored.names(state.isr or state.eligible or state.last_known)
+            for name in sorted(stored.awake.intersection(candidates))[:1]:
+                complaint = f"{partition} has no leader, although {name} runs and may lead"
+                yield Duty("partition-led", self._is_led(partition), name, complaint, deadline)
+            # A replica that has diverged through a breach may be unable to follow.
+            can_follow = self._is_led(partition) and partition not in self._findings.broken_logs
+            for name in sorted(stored.awake.intersection(stored.assignments.get(partition, []))) if can_follow else []:
+                complaint = f"{name} runs, but is not in the ISR of {partition}"
+                backlog = stored.logs[stored.leader_of(partition), partition].end - stored.logs[name, partition].end
+                yield Duty("isr-recovers", name in stored.names(state.isr), name, complaint, deadline, backlog)
+
+    def takes_writes(self, partition: str) -> bool:
+        least = max(map(int, self._stored.values_of(partition, "min.insync.replicas", "1")))
+        return self._is_led(partition) and len(self._stored.partitions[partition].isr) >= least
+
+    def is_available(self, topic: str) -> bool:
+        partitions = self._stored.partitions_of(topic)
+        return bool(partitions) and all(map(self.takes_writes, partitions))

@@ -1,0 +1,182 @@
+"""What the disks hold and which processes run, at the current look."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from fencepost_player import facts
+from fencepost_player.invariants.looks import (
+    Conditions,
+    DiskDamaged,
+    LogChanged,
+    OperatorAsked,
+    QuorumState,
+    RecoveryAwaited,
+    TopicCompacted,
+)
+from fencepost_player.kafka_files.metadata_log import ANY_DIRECTORY
+from fencepost_player.script import ZOOKEEPER, Script, split_partition
+
+
+class Entry(NamedTuple):
+    epoch: int
+    content: str
+
+
+@dataclass
+class Log:
+    start: int = 0
+    entries: dict[int, Entry] = field(default_factory=dict)  # by offset, in the order of the appends
+    contents: Counter[str] = field(default_factory=Counter)
+    removed: dict[int, Entry] = field(default_factory=dict)  # by the last change
+    snapshot: tuple[int, int] | None = None
+
+    def apply(self, change: LogChanged) -> None:
+        self.start, self.snapshot = change.start, change.snapshot
+        self.removed = {offset: self.entries.pop(offset) for offset in change.removed if offset in self.entries}
+        self.contents.subtract(entry.content for entry in self.removed.values())
+        for offset, epoch, content in change.appended:
+            self.entries[offset] = Entry(epoch, content)
+            self.contents[content] += 1
+
+    @property
+    def end(self) -> int:
+        return next(reversed(self.entries), self.start - 1) + 1
+
+    def last_before(self, epoch: int) -> tuple[int, int] | None:
+        """The epoch and offset of the last record of an earlier epoch. A snapshot may have replaced that record."""
+        earlier = ((each.epoch, offset) for offset, each in reversed(self.entries.items()) if each.epoch < epoch)
+        if self.snapshot is None or self.snapshot[1] >= epoch:
+            return next(earlier, None)
+        in_snapshot = self.snapshot[1], self.snapshot[0] - 1
+        return max(next(earlier, in_snapshot), in_snapshot)
+
+
+@dataclass
+class Stored:
+    """Nodes appear by name, except within facts."""
+
+    script: Script
+    now: float = 0  # of the current look, in wall-clock seconds
+    logs: defaultdict[tuple[str, str], Log] = field(default_factory=lambda: defaultdict(Log))  # by node and name
+    quorum_states: dict[str, QuorumState] = field(default_factory=dict)
+    topics: set[str] = field(default_factory=set)
+    partitions: dict[str, facts.PartitionState] = field(default_factory=dict)  # the last committed ones
+    assignments: dict[str, list[str]] = field(default_factory=dict)
+    active: set[str] = field(default_factory=set)  # registered, and neither fenced nor shutting down
+    broker_epochs: dict[str, int] = field(default_factory=dict)  # in KRaft mode
+    controller: str | None = None  # holds /controller, or leads the last committed epoch of the quorum
+    conditions: Conditions = field(default_factory=Conditions)
+    awake: set[str] = field(default_factory=set)
+    voters: list[str] = field(default_factory=list)
+    requests: list[facts.Row] = field(default_factory=list)  # of the operator, so far
+    awaited_since: float | None = None  # as in RecoveryAwaited
+    unread_topics: set[str] = field(default_factory=set)  # of the application; they are compacted or deleted
+    _settings: defaultdict[tuple[str, str], list[str]] = field(default_factory=lambda: defaultdict(list))
+    _voter_directories: dict[str, str] = field(default_factory=dict)
+    _new_directories: dict[str, str] = field(default_factory=dict)
+
+    def __post_init__(self) -> None:
+        self.voters = [server.name for server in self.script.servers if server.voter]
+        for topic in self.script.topics:
+            self.assignments.update({f"{topic.name}-{n}": self.names(row) for n, row in enumerate(topic.assignment)})
+
+    def names(self, node_ids: list[int] | None) -> list[str]:
+        return [self.script.name_of(node_id) for node_id in node_ids or []]
+
+    def leader_of(self, partition: str) -> str:
+        return self.script.name_of(self.partitions[partition].leader)
+
+    def partitions_of(self, topic: str) -> list[str]:
+        return [each for each in self.partitions if split_partition(each)[0] == topic]
+
+    def awake_brokers(self) -> list[str]:
+        return [each.name for each in self.script.servers if each.is_broker and each.name in self.awake]
+
+    def awake_voters(self) -> list[str]:
+        """With KIP-853, a voter is an id and a directory id, so a node with a new disk is not the voter that it was."""
+
+        def has_its_disk(name: str) -> bool:
+            listed = self._voter_directories.get(name, ANY_DIRECTORY)
+            return listed in (ANY_DIRECTORY, self._new_directories.get(name, listed))
+
+        return [name for name in self.voters if name in self.awake and has_its_disk(name)]
+
+    def can_have_controller(self) -> bool:
+        """Whether ZooKeeper runs, or a majority of the voters."""
+        return 2 * len(self.awake_voters()) > len(self.voters) if self.script.is_kraft else ZOOKEEPER in self.awake
+
+    def is_impaired(self) -> bool:
+        """Whether a fault of a link, or of the disk of a server that is awake, lasts."""
+        now = self.conditions
+        return bool(now.links or self.awake.intersection([*now.slow_disks, *now.failed_disks]))
+
+    def values_of(self, partition: str, key: str, default: str) -> set[str]:
+        """Every value that a topic's setting may have had so far, on some server."""
+        name = split_partition(partition)[0]
+        own = [topic.config[key] for topic in self.script.topics if topic.name == name and key in topic.config]
+        values = own or [*(server.config.get(key, default) for server in self.script.servers), *self._settings["", key]]
+        values += self._settings[name, key]
+        changes = (pair for row in self.requests if row.get("topic") == name for pair in row.get("set", "").split(","))
+        values += [pair.partition("=")[2] for pair in changes if pair.startswith(f"{key}=")]
+        return {value.strip().lower() for value in values}
+
+    def apply(self, fact: facts.Fact) -> None:
+        if isinstance(fact, LogChanged):
+            self.logs[fact.node, fact.log].apply(fact)
+        elif isinstance(fact, QuorumState):
+            self.quorum_states[fact.node] = fact
+        elif isinstance(fact, DiskDamaged) and fact.is_replaced:
+            self.quorum_states.pop(fact.node, None)
+            self._new_directories[fact.node] = fact.directory
+        elif isinstance(fact, Conditions):
+            self.conditions, self.awake = fact, set(fact.awake)
+        elif isinstance(fact, OperatorAsked):
+            self.requests.append(fact.request)
+        elif isinstance(fact, RecoveryAwaited):
+            self.awaited_since = fact.since
+        elif isinstance(fact, facts.ConfigChanged) and self.script.needs_application:  # or else only `requests` count
+            self._settings[fact.topic, fact.key].append(fact.value)
+        elif isinstance(fact, (TopicCompacted, facts.TopicDeleted)):
+            self._forget(fact.topic, is_deleted=isinstance(fact, facts.TopicDeleted))
+        elif not isinstance(fact, facts.NodeFact):
+            self._apply_metadata(fact)
+
+    def _forget(self, topic: str, is_deleted: bool) -> None:
+        self.unread_topics.add(topic)
+        if is_deleted:
+            self.topics.discard(topic)
+            for partition in self.partitions_of(topic):
+                del self.partitions[partition]
+
+    def _apply_metadata(self, fact: facts.Fact) -> None:
+        name_of = self.script.name_of
+        if isinstance(fact, facts.TopicCreated):
+            self.topics.add(fact.topic)
+            self.assignments.update(
+                {f"{fact.topic}-{n}": self.names(row) for n, row in (fact.assignment or {}).items()}
+            )
+        elif isinstance(fact, facts.PartitionState):
+            self.partitions[fact.partition] = fact
+            if fact.replicas is not None:
+                self.assignments[fact.partition] = self.names(fact.replicas)
+        elif isinstance(fact, facts.AssignmentChanged):
+            self.assignments[fact.partition] = self.names(fact.replicas)
+        elif isinstance(fact, facts.VotersChanged):
+            self.voters = self.names(fact.voters)
+            self._voter_directories = dict(zip(self.voters, fact.directories or []))
+        elif isinstance(fact, facts.LeaderChange):
+            self.controller = name_of(fact.leader)
+        elif isinstance(fact, (facts.ControllerElected, facts.ControllerVacated)):
+            self.controller = name_of(fact.broker) if isinstance(fact, facts.ControllerElected) else None
+        elif isinstance(fact, facts.BrokerRegistered):
+            self.broker_epochs[name_of(fact.broker)] = fact.broker_epoch or 0
+            (self.active.discard if fact.fenced else self.active.add)(name_of(fact.broker))
+        elif isinstance(fact, facts.BrokerUnregistered) or (
+            isinstance(fact, facts.BrokerChanged) and (fact.fenced or fact.in_controlled_shutdown)
+        ):
+            self.active.discard(name_of(fact.broker))
+        elif isinstance(fact, facts.BrokerChanged) and fact.fenced is not None:
+            self.active.add(name_of(fact.broker))

@@ -1,0 +1,120 @@
+"""Compares what the running servers answer, and which replicas they keep, with the committed metadata."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from fencepost_player import facts
+from fencepost_player.invariants import deadlines, looks
+from fencepost_player.invariants.duties import Duty
+from fencepost_player.invariants.findings import Findings
+from fencepost_player.invariants.stored import Stored
+from fencepost_player.script import ZOOKEEPER
+
+NAMES = ["metadata-arrives", "controller-knows-cluster", "only-assigned-replicas"]
+_NOTICE_OF_REGISTRATION = 1.0  # seconds, within which the controller may still take a returned broker for dead
+
+
+class ViewCheck:
+    def __init__(self, stored: Stored, findings: Findings) -> None:
+        self._stored, self._script, self._findings = stored, stored.script, findings
+        self._brokers: dict[str, looks.BrokerView] = {}
+        self._controllers: dict[str, looks.ControllerView] = {}
+        self._folders: dict[str, list[str]] = {}
+        self._refusals: dict[str, tuple[float, str]] = {}  # the last one of each broker's own heartbeats
+        # In ZooKeeper mode, the controller tells a broker only once to delete a replica. By broker and partition:
+        self._assigned = {(name, partition) for partition, names in stored.assignments.items() for name in names}
+        self._removals: dict[tuple[str, str], tuple[float, str | None]] = {}  # the time, and the controller
+        self._registered_at: dict[str, float] = {}
+        self._untold: set[tuple[str, str]] = set()
+
+    def check(self, new: list[facts.Fact]) -> None:
+        for fact in new:
+            if isinstance(fact, looks.BrokerView):
+                self._brokers[fact.node] = fact
+            elif isinstance(fact, looks.ControllerView):
+                self._controllers[fact.node] = fact
+            elif isinstance(fact, looks.ReplicaFolders):
+                self._folders[fact.node] = fact.partitions
+            elif isinstance(fact, looks.RecoveryAwaited):
+                self._brokers, self._controllers, self._folders = {}, {}, {}
+            elif isinstance(fact, looks.HeartbeatRefused):
+                self._refusals[fact.node] = self._findings.now, fact.error
+            elif isinstance(fact, facts.BrokerRegistered):
+                self._registered_at[self._script.name_of(fact.broker)] = self._findings.now
+            elif isinstance(fact, facts.TopicCreated):
+                for number, replicas in (fact.assignment or {}).items():
+                    self._note_assignment(f"{fact.topic}-{number}", self._stored.names(replicas))
+            elif isinstance(fact, facts.AssignmentChanged) and not self._script.is_kraft:
+                self._note_assignment(fact.partition, self._stored.names(fact.replicas))
+        for (broker, partition), (t, controller) in list(self._removals.items()):
+            if self._findings.now - t > deadlines.of_controller_request(self._script):
+                del self._removals[broker, partition]
+            elif not self._can_tell(controller, broker, new):
+                self._untold.add((broker, partition))
+
+    def _note_assignment(self, partition: str, replicas: list[str]) -> None:
+        for pair in {each for each in self._assigned if each[1] == partition and each[0] not in replicas}:
+            self._assigned.remove(pair)
+            self._untold.discard(pair)
+            self._removals[pair] = self._findings.now, self._stored.controller
+        self._assigned.update((name, partition) for name in replicas)
+
+    def _can_tell(self, controller: str | None, broker: str, new: list[facts.Fact]) -> bool:
+        stored, ends = self._stored, {broker, controller}
+        if controller != stored.controller or not ends <= stored.awake & stored.active:
+            return False
+        is_cut = any({*link} <= {*ends, ZOOKEEPER} for link in stored.conditions.links)
+        is_slow = bool(ends.intersection([*stored.conditions.slow_disks, *stored.conditions.failed_disks]))
+        is_hit = any(isinstance(each, looks.FaultStruck) and ends.intersection(each.who) for each in new)
+        is_new = self._findings.now - self._registered_at.get(broker, 0) < _NOTICE_OF_REGISTRATION
+        return not (is_cut or is_slow or is_hit or is_new)
+
+    def duties(self) -> Iterator[Duty]:
+        """The stored metadata is complete, and the faults have ended."""
+        deadline, controller = deadlines.for_metadata(self._script), self._stored.controller or ""
+        complaint = next(self._refused_by(controller), "")
+        yield Duty("controller-knows-cluster", not complaint, controller, complaint, deadline)
+        for name in self._stored.awake_brokers():
+            complaint = next(self._errors_of(name), "")
+            yield Duty("metadata-arrives", not complaint, name, complaint, deadline)
+            complaint = next(self._strays_of(name), "")
+            yield Duty("only-assigned-replicas", not complaint, name, complaint, deadline)
+
+    def _refused_by(self, controller: str) -> Iterator[str]:
+        view = self._controllers.get(controller, looks.ControllerView(controller, {}, {}))
+        for broker in self._stored.awake_brokers() if self._script.is_kraft else []:
+            t, error = self._refusals.get(broker, (0.0, ""))
+            is_refused = self._findings.now - t <= 2 * deadlines.of_heartbeat(self._script)
+            if (answer := error if is_refused else view.heartbeats.get(broker, "nothing")) != "NONE":
+                yield f"the controller {controller} answers a heartbeat of {broker} with {answer}"
+        for topic in sorted(self._stored.topics):
+            if (answer := view.topics.get(topic, "nothing")) != "NONE":
+                yield f"the controller {controller} answers a valid change of the topic {topic} with {answer}"
+
+    def _errors_of(self, broker: str) -> Iterator[str]:
+        stored, view = self._stored, self._brokers.get(broker)
+        if view is None:
+            yield f"{broker} does not answer a request for metadata"
+            return
+        comparisons = [
+            ("the brokers", stored.names(view.brokers), [*stored.active]),
+            ("the topics", view.topics, [*stored.topics]),
+        ]
+        for partition, state in stored.partitions.items():
+            leaders = stored.names([view.leaders.get(partition, -1)]), stored.names([state.leader])
+            comparisons.append((f"the leader of {partition}", *leaders))
+            comparisons.append(
+                (f"the ISR of {partition}", stored.names(view.isrs.get(partition)), stored.names(state.isr))
+            )
+        for subject, reported, committed in comparisons:
+            if set(reported) != set(committed):
+                found, wanted = (" ".join(sorted(each)) or "none" for each in (reported, committed))
+                yield f"{broker} reports {subject} as {found}, but the committed metadata has {wanted}"
+
+    def _strays_of(self, broker: str) -> Iterator[str]:
+        if broker not in self._folders:
+            yield f"the replicas of {broker} are not known"
+        for partition in self._folders.get(broker, []):
+            if broker not in self._stored.assignments.get(partition, []) and (broker, partition) not in self._untold:
+                yield f"{broker} keeps a replica of {partition}, which is not assigned to it"

@@ -1,0 +1,256 @@
+"""Provides the player's machine through the commands of the JVM."""
+
+from __future__ import annotations
+
+import random
+import signal
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from fencepost_player.errors import RehearsalError, ToolError
+from fencepost_player.machines.contract import Address, Machine
+from fencepost_player.machines.real.delay_line import Delays
+from fencepost_player.machines.real.network import Direction, addresses_of
+from fencepost_player.machines.virtual.clock import VirtualClock
+from fencepost_player.machines.virtual.driver import Driver
+from fencepost_player.releases.distribution import Kafka
+
+# Computing takes no virtual time, so a process first waits as long as a JVM needs to load a server on an idle machine.
+_START_NS = (1_000_000_000, 2_000_000_000)
+_EXIT_PATIENCE = 600  # seconds
+_TOOLS_HOST = "(tools)"
+_ANY_CHANGE = ("any-change", "")  # the player's own notice that it has changed files
+_OF_SERVERS = ["log4j.configuration", "log4j2.configurationFile", "log4j2.shutdownHookEnabled"]  # properties
+
+
+@dataclass(frozen=True)
+class JavaCall:
+    class_path: str  # rewritten
+    main: str
+    arguments: Sequence[str] = ()
+    properties: Mapping[str, str] = field(default_factory=dict)
+    variables: Mapping[str, str] = field(default_factory=dict)  # are added to the JVM's environment
+
+
+class VirtualProcess:
+    def __init__(self, driver: Driver, clock: VirtualClock, *start: object) -> None:
+        self.has_input = False
+        self._driver, self._clock, self._id = driver, clock, driver.new_id()
+        driver.send("process", self._id, *start)
+
+    def poll(self) -> int | None:
+        code = self._driver.notices.get(("exit", self._id))
+        return None if code is None else int(code)
+
+    def take_deaths(self) -> list[str]:
+        """A sentence about each thread of an application that an exception has ended since the last call."""
+        text = bytes.fromhex(self._driver.notices.pop(("death", self._id), "")).decode(errors="replace")
+        return text.split("\0")[:-1]
+
+    def wait(self) -> int:
+        self._clock.wait(_EXIT_PATIENCE, lambda: self.poll() is not None)
+        code = self.poll()
+        if code is None:
+            raise RehearsalError(f"a process did not end within {_EXIT_PATIENCE} s of virtual time")
+        return code
+
+    def send_signal(self, number: signal.Signals) -> None:
+        self._driver.send("process", self._id, number.name)
+
+    def give_input(self, data: bytes) -> None:
+        self._driver.send("process", self._id, "input", data.hex())
+        self.has_input = True
+
+
+class VirtualConnection:
+    def __init__(self, driver: Driver, clock: VirtualClock, server: Address, timeout: float) -> None:
+        self._driver, self._clock, self._timeout, self._id = driver, clock, timeout, driver.new_id()
+        self._data = ("data", self._id)  # the key of the unread bytes, in hexadecimal
+        driver.send("socket", self._id, "connect", *server)
+        try:
+            self._await(lambda: self._data in driver.notices, ConnectionRefusedError)
+        except OSError:
+            self.close()
+            raise
+
+    def sendall(self, data: bytes) -> None:
+        if self._has_ended():
+            raise ConnectionResetError
+        self._driver.send("socket", self._id, "send", data.hex())
+
+    def recv(self, most: int) -> bytes:
+        notices = self._driver.notices
+        self._await(lambda: bool(notices[self._data]), ConnectionResetError)
+        unread = bytes.fromhex(notices[self._data])
+        notices[self._data] = unread[most:].hex()
+        return unread[:most]
+
+    def close(self) -> None:
+        self._driver.send("socket", self._id, "close")
+
+    def _has_ended(self) -> bool:
+        return ("closed", self._id) in self._driver.notices
+
+    def _await(self, is_done: Callable[[], bool], error: type[OSError]) -> None:
+        self._clock.wait(self._timeout, lambda: is_done() or self._has_ended())
+        if not is_done():
+            raise error if self._has_ended() else TimeoutError
+
+
+class VirtualNetwork:
+    """Sorts each set before it sends commands, because the order of a set differs between Python processes."""
+
+    def __init__(self, driver: Driver, hosts: Sequence[str]) -> None:
+        self.addresses = addresses_of(hosts)
+        self._driver = driver
+        self._powered = set(hosts)
+        self._flagged: dict[str, set[Direction]] = {}
+        self._delays: Mapping[Direction, Delays] = {}
+
+    def has_power(self, host: str) -> bool:
+        return host in self._powered
+
+    def power_on(self, host: str) -> None:
+        self._powered.add(host)
+        self._driver.send("host", self.addresses[host], "power-on")
+
+    def power_off(self, hosts: Sequence[str]) -> None:
+        for host in hosts:
+            self._powered.remove(host)
+            self._driver.send("host", self.addresses[host], "power-off")
+
+    def block_only(self, directions: set[Direction]) -> None:
+        self.flag_only("cut", directions)
+
+    def flag_only(self, flag: str, directions: set[Direction]) -> None:
+        for direction in sorted(directions ^ self._flagged.get(flag, set())):
+            self._change_link(direction, flag, direction in directions)
+        self._flagged[flag] = set(directions)
+
+    def delay_only(self, delays: Mapping[Direction, Delays]) -> None:
+        for direction in sorted({*delays, *self._delays}):
+            self._change_link(direction, "delay", *(us * 1000 for delay in delays.get(direction, []) for us in delay))
+        self._delays = dict(delays)
+
+    def _change_link(self, direction: Direction, *words: object) -> None:
+        self._driver.send("link", *(self.addresses[host] for host in direction), *words)
+
+
+class VirtualDisk:
+    def __init__(self, driver: Driver, address: str, folder: Path, tears_writes: bool) -> None:
+        self.has_failed = False
+        self._driver, self._address, self._tears_writes = driver, address, tears_writes
+        driver.send("host", address, "mount", folder)
+
+    def flush(self) -> None:
+        """The player calls this after it has put files on the disk."""
+        self._driver.send("disk", self._address, "flush")
+        self._driver.notices[_ANY_CHANGE] = ""
+
+    def write_back(self, _now: float) -> None:
+        """The JVM writes back on its own schedule."""
+
+    def lose_power(self) -> None:
+        self._driver.send("disk", self._address, "lose-power", self._tears_writes)
+        self._driver.notices[_ANY_CHANGE] = ""
+
+    def fail(self) -> None:
+        self.has_failed = True
+        self._driver.send("disk", self._address, "fail", True)
+
+    def recover(self) -> None:
+        self.has_failed = False
+        self._driver.send("disk", self._address, "fail", False)
+
+
+class VirtualMachine(Machine):
+    clock: VirtualClock
+    network: VirtualNetwork
+    is_virtual = True
+
+    def __init__(
+        self,
+        driver: Driver,
+        seed: int,
+        hosts: Sequence[str],
+        class_path_of: Callable[[Kafka], str],
+        tears_writes: bool = True,
+    ) -> None:
+        """`class_path_of` gives the rewritten class path of a release, or "" for the JVM's own.
+
+        With `tears_writes`, a power loss may keep all or a prefix of a file's unsynced writes."""
+        self.clock = VirtualClock(driver)
+        self.network = VirtualNetwork(driver, [*hosts, _TOOLS_HOST])
+        self.random = random.Random(seed)
+        self._driver, self._class_path_of, self._tears_writes = driver, class_path_of, tears_writes
+
+    def mount(self, hosts: Sequence[str]) -> Mapping[str, VirtualDisk]:
+        addresses = self.network.addresses
+        return {host: VirtualDisk(self._driver, addresses[host], Path(host), self._tears_writes) for host in hosts}
+
+    def start_java(self, host: str, kafka: Kafka, main: str, arguments: Sequence[str], log: Path) -> VirtualProcess:
+        delay = self.random.randrange(*_START_NS)
+        where = host, self.network.addresses[host], log
+        return VirtualProcess(
+            self._driver, self.clock, "start", *where, delay, self._class_path_of(kafka), main, *arguments
+        )
+
+    def start_application(self, host: str, call: JavaCall, log: Path) -> VirtualProcess:
+        """The process has its own classes, properties and environment, and an empty standard input."""
+        where = host, self.network.addresses[host], log, self.random.randrange(*_START_NS)
+        pairs = ([f"{key}={value}" for key, value in each.items()] for each in (call.properties, call.variables))
+        lists = [word for each in (_OF_SERVERS, *pairs) for word in (len(each), *each)]
+        start = "start-application", *where, call.class_path, *lists, call.main, *call.arguments
+        process = VirtualProcess(self._driver, self.clock, *start)
+        process.give_input(b"")
+        return process
+
+    def run_tool(self, kafka: Kafka, main: str, calls: Sequence[Sequence[str]]) -> None:
+        log = Path("tool.log")
+        for arguments in calls:
+            log.unlink(missing_ok=True)
+            exit_code = self.start_java(_TOOLS_HOST, kafka, main, arguments, log).wait()
+            if exit_code != 0:
+                raise ToolError(main, log.read_text(errors="replace"))
+
+    def connect(self, server: Address, timeout: float) -> VirtualConnection:
+        return VirtualConnection(self._driver, self.clock, server, timeout)
+
+    def hold_connections(self, directions: set[Direction]) -> None:
+        self.network.flag_only("hold", directions)
+
+    def reset_connections(self, directions: set[Direction]) -> None:
+        for host, peer in sorted(directions):
+            self._driver.send("host", self.network.addresses[host], "reset", self.network.addresses[peer])
+
+    def slow_down_disk(self, host: str, hangs: bool, delays: Delays) -> None:
+        by_us, jitter_us = sum(by for by, _ in delays), sum(jitter for _, jitter in delays)
+        self._driver.send("disk", self.network.addresses[host], "delay", by_us * 1000, jitter_us * 1000)
+        self._driver.send("disk", self.network.addresses[host], "hang", hangs)
+
+    def changed_paths(self) -> set[str] | None:
+        paths = self._driver.notices.pop(("changed", ""), "").split(":")[:-1]
+        if self._driver.notices.pop(_ANY_CHANGE, None) is not None:
+            return None
+        return {*paths, *(path.rpartition("/")[0] for path in paths)}
+
+    def watch_locks(self, packages: Sequence[str]) -> None:
+        """Must precede `delay_threads`, which then delays only the code whose classes have one of these prefixes."""
+        self._driver.send("locks", "watch", *packages)
+
+    def delay_threads(self) -> None:
+        self._driver.send("locks", "delay")
+
+    def thread_switches(self) -> int:
+        self._driver.send("count")
+        return int(self._driver.notices.pop(("switches", "")))
+
+    def identity(self) -> dict[str, object]:
+        """Returns the fingerprint so far, and how slow the seed has made the threads."""
+        self._driver.send("describe")
+        notices = self._driver.notices
+        return {
+            "fingerprint": notices.pop(("fingerprint", "")),
+            "slowness_us": int(notices.pop(("slowness", ""))) // 1000,
+        }

@@ -1,0 +1,301 @@
+"""The script of a rehearsal: a scenario as the program has resolved it. Times are milliseconds from the scenario's 0.
+
+The program has already validated the scenario, so this module does not check the values again.
+"""
+
+from __future__ import annotations
+
+import json
+import math
+from dataclasses import dataclass, field
+from functools import cached_property
+from pathlib import Path
+from typing import Any
+
+from fencepost_player.errors import UnavailableError
+
+FORMAT = 1
+OFFSETS_TOPIC = "__consumer_offsets"
+TRANSACTIONS_TOPIC = "__transaction_state"
+ZOOKEEPER = "zk"
+APPLICATION = "application"  # the program of --client on the virtual clock
+
+
+@dataclass(frozen=True)
+class Server:
+    """A broker, a KRaft controller, or a process with both roles."""
+
+    name: str
+    id: int  # node.id
+    roles: list[str]
+    voter: bool  # at the start
+    bootstrap: bool  # is in controller.quorum.bootstrap.servers
+    down: bool  # does not run until a step starts it
+    ephemeral: bool  # starts with an empty disk every time
+    config: dict[str, str]
+
+    @property
+    def is_broker(self) -> bool:
+        return "broker" in self.roles
+
+    @property
+    def is_controller(self) -> bool:
+        return "controller" in self.roles
+
+
+@dataclass(frozen=True)
+class Topic:
+    name: str
+    assignment: list[list[int]]
+    config: dict[str, str]
+    at_boot: bool  # False: a step creates the topic
+
+
+@dataclass(frozen=True)
+class Producer:
+    name: str
+    topic: str
+    version: str | None  # None: the brokers' version
+    start_ms: int
+    interval_us: int  # between two bursts
+    burst: int
+    count: int
+    value_bytes: int
+    partitions: list[int]  # bursts go to these in turn; empty: the partitioner chooses
+    config: dict[str, str]
+    library: str = "java"
+
+    def due(self, value: int) -> float:
+        """When the application is to send that record, in seconds."""
+        return self.start_ms / 1000 + value // self.burst * self.interval_us / 1e6
+
+
+@dataclass(frozen=True)
+class Consumer:
+    name: str
+    topic: str
+    version: str | None
+    start_ms: int
+    seek: int | None
+    config: dict[str, str]
+    library: str = "java"
+    subscribes: bool = False
+
+
+@dataclass(frozen=True)
+class Target:
+    """A node by name, or the nodes that have a role when the step is played."""
+
+    node: str | None = None
+    role: str | None = None  # controller, leader, follower, isr, replica, coordinator or transaction_coordinator
+    partition: str = ""
+    rank: int = 0
+    key: str = ""  # the group or the transactional.id of a coordinator; empty: there is only one coordinator
+
+
+@dataclass(frozen=True)
+class FactPattern:
+    fact: str
+    fields: dict[str, str]
+
+
+@dataclass(frozen=True)
+class Condition:
+    """A state of the cluster; sim/kernel/condition.h defines the words."""
+
+    word: str
+    partition: str = ""
+    broker: str = ""
+    client: str = ""
+    nodes: list[str] = field(default_factory=list)
+    least: int = 0
+    most: int | None = None
+    role: str = "none"
+    yes: bool = True
+
+
+@dataclass(frozen=True)
+class Step:
+    """A fault or an operator's action. It has a time (`at_ms`) or a trigger (`when` or `when_state`)."""
+
+    do: str
+    text: str
+    at_ms: int | None = None
+    at_us: int | None = None  # only if the time lies between two milliseconds, as that of a race does
+    when: FactPattern | None = None
+    when_state: Condition | None = None
+    waits_from_ms: int | None = None
+    after_ms: int = 0
+    times: int = 1
+    for_ms: int | None = None
+    who: list[Target] = field(default_factory=list)
+    sources: list[Target] = field(default_factory=list)  # "from" in the file
+    to: list[Target] = field(default_factory=list)
+    one_way: bool = False
+    by_us: int = 0
+    jitter_us: int = 0
+    partition: str = ""
+    unclean: bool = False
+    replicas: list[int] = field(default_factory=list)
+    topic: str = ""
+    config: dict[str, str] = field(default_factory=dict)
+    release: str = ""  # of an upgrade; without `who`, the upgrade is of the whole cluster
+
+
+@dataclass(frozen=True)
+class Latency:
+    """Each packet from one node to another takes `by_us` longer, give or take `jitter_us`."""
+
+    source: str
+    destination: str
+    by_us: int
+    jitter_us: int
+
+
+@dataclass(frozen=True)
+class Application:
+    """The user's own client program, with real processes."""
+
+    command: str  # for the shell
+    folder: str  # its working directory
+    has_end: bool  # False: the play ignores `until_ms`, and lasts until the command exits
+
+
+@dataclass(frozen=True)
+class Search:
+    """Makes the play a part of a search. PlayOrder in tools/rehearse/search/searched_play.h describes the members."""
+
+    goal: str
+    own_end_ms: int  # the scenario's "until"
+    draws_for_ms: int
+    failures: int
+    fixed_keys: list[str]
+
+
+@dataclass(frozen=True)
+class Script:
+    name: str
+    mode: str
+    version: str
+    zookeeper_tick_ms: int
+    features: dict[str, int]
+    servers: list[Server]  # in the order in which they boot
+    controller_at_0: str | None
+    topics: list[Topic]
+    producers: list[Producer]
+    consumers: list[Consumer]
+    steps: list[Step]
+    until_ms: int
+    scenario: dict[str, Any]  # is copied into the recording
+    settling_ms: int = 0  # the play goes on for this long after `until_ms`, without steps and without new records
+    latencies: list[Latency] = field(default_factory=list)
+    application: Application | None = None
+    on_kafka: dict[str, Any] = field(default_factory=dict)  # the scenario's keys that the model does not have
+    search: Search | None = None
+
+    @property
+    def checks_each_recovery(self) -> bool:
+        return bool(self.on_kafka.get("check_each_recovery") or self.upgrades)
+
+    @cached_property
+    def upgrades(self) -> list[Step]:
+        """In the order of their times."""
+        steps = (step for step in self.steps if step.do == "upgrade")
+        return sorted(steps, key=lambda step: math.inf if step.at_ms is None else step.at_ms)
+
+    @property
+    def needs_application(self) -> bool:
+        """Only the command line names that program."""
+        return bool(self.on_kafka.get("application"))
+
+    @property
+    def own_topics(self) -> list[Topic]:
+        """Without the topic of the groups, if the player has added that for an application."""
+        written = self.scenario.get("cluster", {}).get("topics", {})
+        return [each for each in self.topics if not self.needs_application or each.name in written]
+
+    @property
+    def delays_threads(self) -> bool:
+        return bool(self.on_kafka.get("delayed_threads"))
+
+    @property
+    def until(self) -> float:
+        """The latest time of a step, in seconds."""
+        return math.inf if self.application and not self.application.has_end else self.until_ms / 1000
+
+    @property
+    def end(self) -> float:
+        """The latest end of the play, in seconds. The cluster settles only for a recording."""
+        return self.until if self.application else (self.until_ms + self.settling_ms) / 1000
+
+    @property
+    def delays_packets(self) -> bool:
+        return bool(self.latencies) or any(step.do == "delay" for step in self.steps)
+
+    @property
+    def is_kraft(self) -> bool:
+        return self.mode == "kraft"
+
+    @property
+    def has_dynamic_quorum(self) -> bool:
+        """Whether the metadata log names the voters (KIP-853)."""
+        return self.is_kraft and self.features.get("kraft.version", 0) > 0
+
+    @property
+    def clients(self) -> list[Producer | Consumer]:
+        return [*self.producers, *self.consumers]
+
+    @property
+    def processes(self) -> list[str]:
+        """The names of all processes that are not clients."""
+        return [*([] if self.is_kraft else [ZOOKEEPER]), *(server.name for server in self.servers)]
+
+    def server(self, name: str) -> Server:
+        return next(server for server in self.servers if server.name == name)
+
+    def name_of(self, node_id: int) -> str:
+        """The server with that node.id. Kafka's -1 gives "none"."""
+        return next((server.name for server in self.servers if server.id == node_id), "none")
+
+
+def split_partition(partition: str) -> tuple[str, int]:
+    """Splits "orders-3" into the topic and the number."""
+    topic, _, number = partition.rpartition("-")
+    return topic, int(number)
+
+
+def _step_of(row: dict[str, Any]) -> Step:
+    members = {key: value for key, value in row.items() if key in Step.__dataclass_fields__}
+    for member, key in (("who", "who"), ("sources", "from"), ("to", "to")):
+        members[member] = [Target(**target) for target in row.get(key, [])]
+    if "when" in row:
+        members["when"] = FactPattern(**row["when"])
+    if "when_state" in row:
+        members["when_state"] = Condition(**row["when_state"])
+    return Step(**members)
+
+
+def read_script(path: Path) -> Script:
+    text = json.loads(path.read_text(encoding="utf-8"))
+    if text.get("format") != FORMAT:
+        raise UnavailableError("the program and its Python package have different versions; install Fencepost again")
+    return Script(
+        name=text["name"],
+        mode=text["mode"],
+        version=text["version"],
+        zookeeper_tick_ms=text.get("zookeeper_tick_ms", 2000),
+        features=text.get("features", {}),
+        servers=[Server(**row) for row in text["servers"]],
+        controller_at_0=text["controller_at_0"],
+        topics=[Topic(**row) for row in text["topics"]],
+        producers=[Producer(**row) for row in text["producers"]],
+        consumers=[Consumer(**row) for row in text["consumers"]],
+        steps=[_step_of(row) for row in text["steps"]],
+        until_ms=text["until_ms"],
+        scenario=text["scenario"],
+        settling_ms=text.get("settling_ms", 0),
+        latencies=[Latency(**row) for row in text.get("latencies", [])],
+        application=Application(**text["application"]) if "application" in text else None,
+        on_kafka=text.get("on_kafka", {}),
+        search=Search(**text["search"]) if "search" in text else None,
+    )

@@ -1,0 +1,170 @@
+"""Decides when the faults of a play strike, and restarts what a supervisor would restart.
+
+This module affects the play only by adding steps for a later, whole millisecond. It must not even make the player look,
+or the saved scenario would not repeat the play.
+"""
+
+from __future__ import annotations
+
+import math
+import random
+from dataclasses import replace
+
+from fencepost_player import facts
+from fencepost_player.cluster.cluster import Cluster
+from fencepost_player.invariants.stored import Stored
+from fencepost_player.player import Player
+from fencepost_player.script import Search, Step, Target
+from fencepost_player.search.drawn_faults import DRAWN, FaultDraw, keeps_records
+from fencepost_player.search.saved_faults import fault_of, note_of_episode
+
+# A fault may wait for an election, a change of an ISR or of the replicas, or a restart.
+_EVENTS: list[tuple[type[facts.Fact], ...]] = [
+    (facts.QuorumRole, facts.BelievesController),
+    (facts.LeaderChange, facts.ControllerElected, facts.ControllerVacated, facts.VotersChanged),
+    (facts.BecameLeader,),
+    (facts.PartitionState,),
+    (facts.IsrShrinkProposed, facts.Truncates, facts.BecameFollower),
+    (facts.BrokerRegistered, facts.BrokerChanged, facts.BrokerUnregistered, facts.Started),
+]
+_DRAWS = 20  # for a fault that has something to change
+_LATEST_FIRST_EPISODE_MS = 10_000
+_WRITE_PATIENCE_MS = 5_000  # an application that does not write then gets the usual faults
+_SHUTDOWN_GRACE_MS = 30_000  # as in Kubernetes; SIGKILL follows
+
+
+class Episodes:
+    def __init__(self, cluster: Cluster, player: Player, stored: Stored, search: Search, seed: int) -> None:
+        self.count = 0  # that have begun
+        self.faults: list[facts.Row] = []  # of the scenario
+        self._cluster, self._player, self._stored, self._search = cluster, player, stored, search
+        self._rng = rng = random.Random(f"episodes {seed}")
+        self.draw = FaultDraw(cluster, player.faults, stored, search, rng)
+        self._weights = {kind: row.weight for kind, row in DRAWN.items() if rng.randrange(100) < row.percent}
+        if cluster.application is not None:
+            self._weights = {kind: weight for kind, weight in self._weights.items() if keeps_records(kind)}
+        if not self._weights.keys() & {"crash", "stop", "pause", "cut"}:
+            self._weights["cut"] = DRAWN["cut"].weight
+        self._remaining = self._next_ms = self._events_to_skip = 0
+        self._awaited: tuple[type[facts.Fact], ...] = ()
+        self._follows_writes = False
+        self._note: facts.Row = {}
+        self._returns_ms: dict[str, int] = {}  # of the nodes that have stayed down
+        self._stopping_since_ms: dict[str, int] = {}
+
+    @property
+    def is_under_way(self) -> bool:
+        return self._remaining > 0 or bool(self._returns_ms) or self._player.planned_steps > 0
+
+    def end_own_faults(self) -> None:
+        """Ends the cuts and pauses that the scenario's own faults have left. The first episode starts its nodes."""
+        script, faults = self._cluster.script, self._player.faults
+        names = [*script.processes, *(each.name for each in script.consumers)]
+        paused = [name for name in names if "pause" in faults.processes.holds.kinds_on(name)]
+        self._add([Step("heal", "")] if faults.links.impaired() else [])
+        self._add([Step("resume", "", who=[Target(name)]) for name in paused])
+
+    def begin(self) -> None:
+        self.count += 1
+        self._note = note_of_episode(self.count, self._stored, self._player.faults.upgrades.restarted)
+        self._remaining = self._rng.randint(min(2, self._search.failures), self._search.failures)
+        self._next_ms, self._awaited = 0, ()
+        if self._cluster.application is not None and self.count == 1:  # or every play would hit only its start
+            self._next_ms = self._now_ms() + self._rng.randint(1_000, _LATEST_FIRST_EPISODE_MS)
+        self._follows_writes = self._cluster.application is not None and self._rng.randrange(100) < 40
+        self._next_ms = max(self._next_ms, self._now_ms()) if self._follows_writes else self._next_ms
+        self.draw.begin_episode()
+        for name in self._cluster.script.processes:
+            if not self._cluster.servers.is_running(name) and self._rng.randrange(3) > 0:
+                self._returns_ms[name] = self._now_ms() + self._pause_ms()
+
+    def end(self) -> None:
+        """Draws no further fault, and starts the servers that have stayed down."""
+        self._remaining = 0
+        for name in (each for each in self._cluster.script.processes if not self._cluster.servers.is_running(each)):
+            if self._player.faults.processes.holds.kinds_on(name) and not self._player.is_busy():
+                self._returns_ms.setdefault(name, self._now_ms())
+
+    def advance(self, new: list[facts.Fact]) -> None:
+        """`new` has the facts since the last call."""
+        if self._player.planned_steps > 0 or self._supervise() or self._remaining == 0:
+            return
+        if self._follows_writes:
+            self._await_write()
+            return
+        events = [each for each in new if isinstance(each, self._awaited)]
+        self._events_to_skip -= bool(events)
+        if events and self._events_to_skip < 0:
+            self._strike(self._subjects_of(self._rng.choice(events)))
+        elif self._now_ms() >= self._next_ms or (self._awaited and self._has_nothing_to_await()):
+            self._strike([])
+
+    def _await_write(self) -> None:
+        """The faults of such an episode do not overlap, because a blocked application writes nothing."""
+        if self._now_ms() < self._next_ms:
+            return
+        if steps := self.draw.interrupt_write(self._cluster.observer.changed_paths or set()):
+            self._add(steps)
+            self._remaining -= 1
+            self._next_ms = self._now_ms() + (steps[0].for_ms or 0) + self._rng.randint(500, 2000)
+        elif self._now_ms() > self._next_ms + _WRITE_PATIENCE_MS:
+            self._follows_writes = False
+
+    def _has_nothing_to_await(self) -> bool:
+        """The faults have been over for a moment, and every server has started."""
+        since, state = self._stored.awaited_since, self._cluster.state
+        return since is not None and self._now_ms() > since * 1000 + 300 and state.running <= state.started
+
+    def _now_ms(self) -> int:
+        return math.ceil(self._player.agenda.now() * 1000)
+
+    def _pause_ms(self) -> int:
+        most = self.draw.timeout_ms()
+        return self._rng.randint(0, most)
+
+    def _subjects_of(self, event: facts.Fact) -> list[str]:
+        if isinstance(event, facts.NodeFact):
+            return [event.node]
+        ids = [*getattr(event, "isr", []), getattr(event, "leader", -1), getattr(event, "broker", -1)]
+        return [name for name in self._stored.names(ids) if name != "none"]
+
+    def _strike(self, subjects: list[str]) -> None:
+        if self._cluster.application is not None and self._note:  # it may have made its topics meanwhile
+            self.draw.begin_episode()
+        kinds = self._rng.choices([*self._weights], [*self._weights.values()], k=_DRAWS)
+        steps: list[Step] = next(filter(None, (self.draw.draw(kind, subjects) for kind in kinds)), [])
+        most_ms = self._rng.choice([1, 10, 100] if subjects else [1, 10, 300])
+        self._add(steps[: self._search.failures], self._rng.randint(1, most_ms))
+        self._remaining = max(self._remaining - max(len(steps), 1), 0)
+        manner = self._rng.choice(["at once", "later", "later", "after an event", "after an event"])
+        self._next_ms, self._awaited = self._now_ms(), ()
+        if manner == "later":
+            self._next_ms += min(self._pause_ms(), max((step.for_ms or 500 for step in steps), default=0))
+        elif manner == "after an event":
+            self._awaited = tuple(kind for row in self._rng.sample(_EVENTS, 2) for kind in row)
+            self._events_to_skip = self._rng.choice([0, 0, 0, 1, 2, 3])
+            self._next_ms += max((step.for_ms or 0 for step in steps), default=0) + self.draw.timeout_ms()
+
+    def _supervise(self) -> bool:
+        """Returns whether it has added a step."""
+        servers, processes, now_ms = self._cluster.servers, self._player.faults.processes, self._now_ms()
+        names = self._cluster.script.processes
+        self._stopping_since_ms = {
+            n: self._stopping_since_ms.get(n, now_ms) for n in filter(servers.is_stopping, names)
+        }
+        stuck = [name for name, since in self._stopping_since_ms.items() if now_ms - since > _SHUTDOWN_GRACE_MS]
+        steps = [Step("crash", "", who=[Target(name)], for_ms=1000) for name in stuck]
+        for name in (each for each in names if not servers.is_running(each) and not servers.has_failed_disk(each)):
+            if not processes.holds.kinds_on(name):  # it has exited by itself
+                self._returns_ms.setdefault(name, now_ms + 1000)
+            if now_ms >= self._returns_ms.get(name, math.inf):
+                steps.append(Step("start", "", who=[Target(name)]))
+        self._returns_ms = {n: due for n, due in self._returns_ms.items() if due > now_ms and not servers.is_running(n)}
+        self._add(steps)
+        return bool(steps)
+
+    def _add(self, steps: list[Step], delay_ms: int = 1) -> None:
+        for step in (replace(each, at_ms=self._now_ms() + delay_ms, text=each.do) for each in steps):
+            self.faults.append({**fault_of(step), **({"note": self._note} if self._note else {})})
+            self._note = {}
+            self._player.plan(step, (step.at_ms or 0) / 1000)

@@ -1,0 +1,114 @@
+"""Finds the code that a play runs: the releases of Kafka, the user's changed classes, and the user's programs."""
+
+from __future__ import annotations
+
+import dataclasses
+from dataclasses import dataclass
+from pathlib import Path
+
+from fencepost_player.application.cluster_defaults import with_topic_defaults
+from fencepost_player.application.command import Command
+from fencepost_player.application.processes import Application
+from fencepost_player.application.programs import Program, prepare, program_of
+from fencepost_player.cluster.cluster import Cluster
+from fencepost_player.cluster.settings import bootstrap_servers
+from fencepost_player.machines.contract import Machine
+from fencepost_player.machines.virtual.jdk import find_jdk, installed_homes
+from fencepost_player.machines.virtual.machine import VirtualMachine
+from fencepost_player.machines.virtual.runtime import runtime_for
+from fencepost_player.progress import Progress
+from fencepost_player.releases import distribution
+from fencepost_player.releases.distribution import Kafka
+from fencepost_player.releases.own_classes import replaced_classes
+from fencepost_player.script import Script, read_script
+
+
+@dataclass(frozen=True)
+class Code:
+    """What the command line names. A scenario never names code."""
+
+    home: Path | None  # --kafka-home
+    own_classes: list[Path]  # --classpath
+    commands: list[Command]  # of --client and --check
+    folder: Path  # to which the commands' paths are relative
+
+    def tested_kafka(self, version: str) -> Kafka:
+        kafka = distribution.from_home(self.home) if self.home else distribution.from_maven(version)
+        return dataclasses.replace(kafka, own_classes=tuple(self.own_classes))
+
+    def fetched_versions(self, script: Script) -> set[str]:
+        """The versions that must come from Maven."""
+        tested, *others = dict.fromkeys(step.release for step in script.upgrades) or [script.version]
+        first = [script.version] if script.upgrades else []
+        return {*client_versions(script), *first, *others, *([] if self.home else [tested])}
+
+    def programs(self, script: Script) -> list[Program]:
+        runtime = runtime_for(find_jdk(installed_homes())) if self.commands else None
+        return [program_of(each, self.folder, script.version, runtime) for each in self.commands if runtime]
+
+
+def client_versions(script: Script) -> set[str]:
+    return {client.version for client in script.clients if client.version is not None}
+
+
+def releases_of(script: Script, code: Code) -> dict[str | None, Kafka]:
+    """Has the first release of the servers under None, and those of clients under their versions."""
+    servers = distribution.from_maven(script.version) if script.upgrades else code.tested_kafka(script.version)
+    if any(client.library == "librdkafka" for client in script.clients):
+        distribution.confluent_kafka_folder()
+    return {None: servers, **{version: distribution.from_maven(version) for version in client_versions(script)}}
+
+
+def _targets_of(script: Script, code: Code) -> dict[str, Kafka]:
+    """--kafka-home and --classpath belong to the release of the first upgrade."""
+    names = list(dict.fromkeys(step.release for step in script.upgrades))
+    return {name: code.tested_kafka(name) if name == names[0] else distribution.from_maven(name) for name in names}
+
+
+@dataclass(frozen=True)
+class Stage:
+    """What every play needs before its machine starts."""
+
+    folder: Path
+    script: Script
+    releases: dict[str | None, Kafka]
+    targets: dict[str, Kafka]
+    programs: list[Program]
+    replaced: dict[str, str]
+    progress: Progress
+
+    @property
+    def kafka(self) -> Kafka:
+        return self.releases[None]
+
+    @property
+    def logs(self) -> Path:
+        return self.folder / "logs"
+
+    def start_cluster(self, script: Script, machine: Machine, how: str = "") -> Cluster:
+        self.progress.say(f"starting Kafka {self.kafka.release}{how}: {' '.join(script.processes)}")
+        cluster = Cluster(script, self.releases, machine, self.logs)
+        cluster.targets = self.targets
+        if self.programs:
+            assert isinstance(machine, VirtualMachine)
+            runtime, servers = (
+                runtime_for(find_jdk(installed_homes())),
+                bootstrap_servers(script, machine.network.addresses),
+            )
+            client, *check = (prepare(program, runtime, servers) for program in self.programs)
+            cluster.application = Application(machine, self.logs, client, next(iter(check), None))
+        return cluster
+
+
+def read_played_script(path: Path) -> Script:
+    script = read_script(path)
+    return with_topic_defaults(script) if script.needs_application else script
+
+
+def prepare_stage(folder: Path, code: Code) -> Stage:
+    script = read_played_script(folder / "script.json")
+    releases, targets = releases_of(script, code), _targets_of(script, code)
+    replaced = replaced_classes(next(iter(targets.values()), releases[None]))
+    stage = Stage(folder, script, releases, targets, code.programs(script), replaced, Progress(script.end))
+    stage.logs.mkdir()
+    return stage

@@ -1,0 +1,48 @@
+"""Reads the output of the clients, and identifies their records in the brokers' logs.
+
+Each line of Clients.java begins with the wall-clock time in milliseconds, and goes on with one of these:
+
+ack PARTITION VALUE
+error EXCEPTION PARTITION VALUE               the partition is -1 if the producer does not know it
+read COUNT PARTITION:OFFSET:PRODUCER:VALUE...
+owns PARTITION...                             after each step of a rebalance
+fatal EXCEPTION MESSAGE                       Kafka's client can do no more work
+died TEXT                                     the client could not be made
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+
+from fencepost_player.kafka_files.record_batches import Batch
+
+# This limit is part of the format of recordings; the simulator applies the same one to its own runs.
+_SILENCE = 1.0  # a longer gap is a silent window
+
+
+@dataclass(frozen=True)
+class Event:
+    t: float  # seconds from the scenario's 0
+    kind: str
+    words: list[str]
+
+
+def events_of(lines: Iterable[str], zero: float) -> list[Event]:
+    rows = (line.split() for line in lines)
+    return [Event(round(int(time) / 1000 - zero, 3), kind, words) for time, kind, *words in rows]
+
+
+def silent_windows(times: Sequence[float]) -> list[list[float]]:
+    return [[before, after] for before, after in zip(times, times[1:]) if after - before > _SILENCE]
+
+
+Identity = tuple[int, int]  # of a record: the number of its producer, and its value
+
+
+def identities_in(log: Iterable[Batch]) -> dict[int, Identity]:
+    """By offset, ascending. Clients.java writes each record as "PRODUCER:VALUE"."""
+    rows = (
+        (record.offset, record.value.split(b":")) for batch in log if not batch.is_control for record in batch.records()
+    )
+    return {offset: (int(number), int(value)) for offset, (number, value) in rows}

@@ -1,0 +1,141 @@
+"""Runs the producers and consumers. Clients that no fault separates share one host and one process."""
+
+from __future__ import annotations
+
+import json
+import signal
+import sys
+from collections.abc import Callable, Mapping
+from functools import partial
+from pathlib import Path
+
+from fencepost_player.cluster.settings import bootstrap_servers
+from fencepost_player.machines.contract import Machine, Process
+from fencepost_player.releases.distribution import Kafka, confluent_kafka_folder
+from fencepost_player.releases.java import properties_text
+from fencepost_player.script import Consumer, Producer, Script, Target
+from fencepost_player.workloads.consumer import Consuming
+from fencepost_player.workloads.producer import Producing
+from fencepost_player.workloads.workload import Workload
+
+
+def output_of(logs: Path, client: str) -> Path:
+    return logs / f"{client}.txt"
+
+
+def _host_name(clients: list[str]) -> str:
+    """It also names the host's log."""
+    return "+".join(clients if len(clients) <= 3 else [*clients[:2], f"{len(clients) - 2}-more"])
+
+
+def hosts_of_clients(script: Script) -> dict[str, str]:
+    """The host of each client, by the client's name."""
+    if script.checks_each_recovery:  # a search does not know its faults in advance
+        return {client.name: client.name for client in script.clients}
+    sides = [side for step in script.steps for side in (step.sources, step.to)]
+
+    def traits_of(client: Producer | Consumer) -> object:
+        distances = (
+            (row.destination, row.by_us, row.jitter_us) for row in script.latencies if row.source == client.name
+        )
+        is_hit = any(Target(node=client.name) in step.who for step in script.steps)
+        return (
+            is_hit and client.name,
+            client.library,
+            client.version,
+            *(Target(node=client.name) in side for side in sides),
+            *distances,
+        )
+
+    groups: dict[object, list[str]] = {}
+    for client in script.clients:
+        groups.setdefault(traits_of(client), []).append(client.name)
+    hosts = {name: _host_name(names) for names in groups.values() for name in names}
+    return {client.name: hosts[client.name] for client in script.clients}
+
+
+def workloads_of(script: Script) -> dict[str, Workload]:
+    """By the client's name."""
+    return {
+        **{each.name: Producing(script, each) for each in script.producers},
+        **{each.name: Consuming(script, each) for each in script.consumers},
+    }
+
+
+class Clients:
+    def __init__(self, script: Script, releases: Mapping[str | None, Kafka], machine: Machine, logs: Path) -> None:
+        """Starts the JVMs, which then wait for `begin`. `releases` has the jars by a client's version."""
+        self._processes: dict[str, Process] = {}  # by host
+        self._hosts, self._logs, self._zero = hosts_of_clients(script), logs, 0.0
+        self._starts: dict[str, Callable[[Path], Process]] = {}
+        self._outputs = [output_of(logs, client.name) for client in script.clients]
+        brokers = bootstrap_servers(script, machine.network.addresses)
+        workloads = workloads_of(script)
+        for client, output in zip(script.clients, self._outputs):
+            name = f"client-{client.name}"
+            settings = {**client.config, "bootstrap.servers": brokers, "client.id": client.name}
+            task = {
+                "topic": client.topic,
+                "start_ms": client.start_ms,
+                "output": str(output),
+                **workloads[client.name].task(),
+            }
+            if client.library == "java":
+                Path(f"{name}.properties").write_text(properties_text(settings))
+                Path(f"{name}.task").write_text(properties_text(task))
+            else:
+                Path(f"{name}.json").write_text(json.dumps({"settings": settings, **task}))
+        for host in dict.fromkeys(self._hosts.values()):
+            there = [client for client in script.clients if self._hosts[client.name] == host]
+            names = [f"client-{client.name}" for client in there]
+            if there[0].library == "java":
+                self._starts[host] = partial(machine.start_java, host, releases[there[0].version], "Clients", names)
+            else:
+                program = str(Path(__file__).absolute().with_name("librdkafka_clients.py"))
+                command = [sys.executable, "-I", "-B", program, str(confluent_kafka_folder()), *names]
+                self._starts[host] = partial(machine.start_program, host, command)
+            self._launch(host)
+
+    def _launch(self, host: str) -> None:
+        self._processes[host] = self._starts[host](self._logs / f"{host}.log")
+
+    def _release(self, process: Process) -> None:
+        process.give_input(f"{round(self._zero * 1000)}\n".encode())
+
+    def are_ready(self) -> bool:
+        return all(output.exists() for output in self._outputs)
+
+    def have_failed(self) -> bool:
+        return bool(self.failed_hosts())
+
+    def failed_hosts(self) -> list[str]:
+        return [host for host, process in self._processes.items() if process.poll() not in (None, 0)]
+
+    def begin(self, zero: float) -> None:
+        """`zero` is the wall-clock time of the scenario's 0, in seconds."""
+        self._zero = zero
+        for process in self._processes.values():
+            self._release(process)
+
+    def inject(self, what: str, consumers: list[str]) -> list[str]:
+        """Crashes, starts, pauses or resumes consumers, and returns those that it has changed."""
+        hit = []
+        for name in consumers:
+            process = self._processes[self._hosts[name]]
+            is_running = process.has_input
+            if what == "crash" and is_running:
+                process.send_signal(signal.SIGKILL)
+                process.wait()
+                self._launch(self._hosts[name])  # the next process waits, so that its start takes no time
+                hit.append(name)
+            elif what == "start" and not is_running:
+                self._release(process)
+                hit.append(name)
+            elif what in ("pause", "resume") and is_running:
+                process.send_signal(signal.SIGSTOP if what == "pause" else signal.SIGCONT)
+                hit.append(name)
+        return hit
+
+    def end(self) -> None:
+        for process in self._processes.values():
+            process.send_signal(signal.SIGKILL)
