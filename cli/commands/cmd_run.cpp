@@ -8,11 +8,11 @@
 
 #include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
+#include "cli/kafka/kafka_options.h"
+#include "cli/kafka/kafka_run.h"
 #include "cli/meter.h"
 #include "cli/output.h"
 #include "cli/question.h"
-#include "cli/rehearse/kafka_options.h"
-#include "cli/rehearse/kafka_run.h"
 #include "cli/targets.h"
 #include "model/rules/defect.h"
 #include "reports/export/trace_jsonl.h"

@@ -54,6 +54,15 @@ ROOMS = {
     "playground/file": ["reports/text", "reports/page", "playground"],
     "playground/wasm": ["playground"],
 
+    "kafka/script": ["sim/kernel", "sim/run", "sim/replay", "scenarios/json", "scenarios/plan", "scenarios/write"],
+    "kafka/recording": ["model", "sim/kernel", "sim/run", "sim/replay"],
+    "kafka/verdict": ["model", "sim/kernel", "sim/run", "sim/replay", "scenarios/json", "kafka/script",
+                      "kafka/recording"],
+    "kafka/search": ["model", "sim/kernel", "sim/search", "scenarios/json", "scenarios/plan", "scenarios/write",
+                     "kafka/script", "kafka/verdict"],
+    "kafka/report": ["sim/run", "sim/replay", "reports/text", "reports/story", "reports/run", "reports/test",
+                     "reports/conform", "kafka/recording", "kafka/verdict"],
+
     "tools/audit/search": ["model", "sim/kernel", "sim/run", "sim/search", "tools/remedies"],
     "tools/audit": ["tools/audit/search"],
     "tools/audit/findings": ["model", "sim/kernel", "sim/run", "sim/search", "scenarios/json", "scenarios/plan",
@@ -63,16 +72,10 @@ ROOMS = {
     "tools/cluster_files": ["model", "scenarios", "scenarios/json", "scenarios/plan", "tools/audit",
                             "scenarios/write", "sim/kernel", "sim/run", "tools/audit/findings",
                             "tools/cluster_files/yaml"],
-    "tools/rehearse/compare": ["model", "sim/kernel", "sim/run", "sim/replay"],
-    "tools/rehearse/script": ["model", "sim/kernel", "sim/run", "sim/replay", "scenarios/json", "scenarios/plan",
-                              "scenarios/write", "tools/rehearse/compare"],
-    "tools/rehearse/report": ["model", "sim/kernel", "sim/run", "sim/replay", "reports/text", "reports/story",
-                              "reports/run", "reports/test", "reports/conform", "tools/rehearse/compare",
-                              "tools/rehearse/verdict"],
-    "tools/rehearse/verdict": ["model", "sim/kernel", "sim/run", "sim/replay", "scenarios/json",
-                               "tools/rehearse/compare", "tools/rehearse/script"],
-    "tools/rehearse/search": ["model", "sim/kernel", "sim/search", "scenarios/json", "scenarios/plan", "scenarios/write",
-                              "tools/rehearse/compare", "tools/rehearse/script", "tools/rehearse/verdict"],
+    "tools/rehearse/compare": ["model", "sim/kernel", "sim/run", "sim/replay", "scenarios/json", "scenarios/write",
+                               "kafka/script", "kafka/recording"],
+    "tools/rehearse/report": ["model", "sim/kernel", "reports/text", "reports/run", "reports/conform", "kafka/report",
+                              "tools/rehearse/compare"],
     "tools/wire/protocol": ["model"],
     "tools/wire": ["model", "sim/kernel", "sim/run", "scenarios/json", "scenarios/plan", "scenarios", "scenarios/write",
                    "tools/wire/protocol"],
@@ -86,13 +89,11 @@ ROOMS = {
     "cli/process": ["model", "scenarios/json"],
     "cli/collect": ["model", "scenarios/json", "scenarios/plan", "tools/cluster_files", "tools/audit/report", "cli",
                     "cli/arguments", "cli/process"],
-    "cli/rehearse": ["model", "sim/kernel", "sim/replay", "tools/rehearse/compare", "scenarios/json", "scenarios",
-                     "scenarios/recording", "tools/rehearse/script", "reports/text", "reports/conform",
-                     "tools/rehearse/report", "tools/rehearse/verdict", "scenarios/plan", "reports/test", "cli",
-                     "reports/run", "cli/arguments", "cli/process"],
-    "cli/kafka_search": ["model", "sim/kernel", "sim/search", "scenarios/json", "scenarios/plan", "scenarios/write",
-                         "reports/text", "reports/search", "tools/rehearse/script", "tools/rehearse/verdict",
-                         "tools/rehearse/search", "cli", "cli/rehearse"],
+    "cli/kafka": ["model", "sim/kernel", "sim/run", "sim/replay", "sim/search", "scenarios", "scenarios/json",
+                  "scenarios/plan", "scenarios/recording", "scenarios/write", "reports/text", "reports/conform",
+                  "reports/run", "reports/search", "reports/test", "kafka/script", "kafka/verdict", "kafka/search",
+                  "kafka/report", "tools/rehearse/compare", "tools/rehearse/report", "cli", "cli/arguments",
+                  "cli/process"],
     "cli/serve": ["model", "scenarios/json", "scenarios/plan", "scenarios", "scenarios/write",
                   "reports/text", "reports/run", "tools/wire", "cli", "cli/process"],
     "cli/commands": ...,
@@ -103,7 +104,7 @@ ROOMS = {
 MAY_INCLUDE = {room: list(ROOMS)[:list(ROOMS).index(room)] if below is ... else below for room, below in ROOMS.items()}
 # Third-party headers, by their first folder or their name: the folders or files that may include them.
 LIBRARIES = {
-    "fmt": ["model", "sim", "scenarios", "reports", "playground", "tools", "cli", "tests"],
+    "fmt": ["model", "sim", "scenarios", "reports", "playground", "kafka", "tools", "cli", "tests"],
     "nlohmann": ["scenarios", "tests"],
     "CLI": ["cli/arguments/parser.cpp"],
     "doctest": ["tests"],
@@ -134,7 +135,8 @@ BANNED = {
     "tools": {"chrono", "ctime", "random", "regex", "thread"},
     "tests": set(),
 }
-BANNED["tools/audit/search"] = BANNED["tools/rehearse/compare"] = BANNED["sim"]
+BANNED["tools/audit/search"] = BANNED["tools/rehearse/compare"] = BANNED["kafka/recording"] = BANNED["sim"]
+BANNED["kafka"] = BANNED["tools"]
 # Slow to compile or to instantiate: not in a header, where everybody pays.
 BANNED_IN_HEADERS = {"iostream", "regex", "random", "chrono", "filesystem", "ranges"}
 
@@ -166,7 +168,8 @@ def problem(root, path, folder, quoted, header):
         if target is None:
             return f'"{header}" lies in no known folder'
         gives_advice = (folder, target) == ("playground", "tools/remedies")  # the page has the remedies of `why`
-        if target.startswith("tools/") and not folder.startswith(("tools/", "cli", "tests")) and not gives_advice:
+        above_core = ("kafka/", "tools/", "cli", "tests")
+        if target.startswith(("kafka/", "tools/")) and not folder.startswith(above_core) and not gives_advice:
             return f"the core may not include {target}, whatever ROOMS says"
         if target != folder and target not in MAY_INCLUDE[folder]:
             return f"{folder} may not include {target}"

@@ -29,7 +29,7 @@ LEFTOVERS = re.compile(r"\b(" + "|".join(a + b for a, b in [("TO", "DO"), ("FIX"
                        r")\b")
 MACHINE_PATHS = re.compile(r"(?<![\w.])/(" + "|".join(["wo" + "rk", "ho" + "me", "ro" + "ot", "tm" + "p"]) + r")/")
 
-SIMULATING = ("model/", "sim/", "tools/audit/search/", "tools/rehearse/compare/")
+SIMULATING = ("model/", "sim/", "tools/audit/search/", "tools/rehearse/compare/", "kafka/recording/")
 
 # The one file in which copies share memory, without anybody seeing it.
 SHARED_VALUE = "model/base/shared.h"

@@ -17,7 +17,7 @@ from place import ROOT, Place, source
 from tap import has, same
 
 PLACE = Place(sys.argv[1])
-FOLDERS = ["cli", "model", "playground", "reports", "scenarios", "sim", "tools"]
+FOLDERS = ["cli", "kafka", "model", "playground", "reports", "scenarios", "sim", "tools"]
 READ_AT_RUN_TIME = ("scenarios/history/", "scenarios/lessons/", "scenarios/library/")
 
 

@@ -163,7 +163,7 @@ class Application:
 
 @dataclass(frozen=True)
 class Search:
-    """Makes the play a part of a search. PlayOrder in tools/rehearse/search/searched_play.h describes the members."""
+    """Makes the play a part of a search. PlayOrder in kafka/search/searched_play.h describes the members."""
 
     goal: str
     own_end_ms: int  # the scenario's "until"

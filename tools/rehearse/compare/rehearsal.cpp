@@ -4,11 +4,11 @@
 #include <cstddef>
 #include <functional>
 
+#include "kafka/recording/recorded_episodes.h"
 #include "model/data/sizes.h"
 #include "sim/replay/replay.h"
 #include "sim/replay/scripted_faults.h"
 #include "sim/run/run.h"
-#include "tools/rehearse/compare/recorded_episodes.h"
 
 namespace sim {
 namespace {

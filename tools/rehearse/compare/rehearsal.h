@@ -6,14 +6,14 @@
 #include <string>
 #include <vector>
 
+#include "kafka/recording/shown.h"
+#include "kafka/script/timing.h"
 #include "sim/kernel/plan.h"
 #include "sim/replay/conform.h"
 #include "sim/replay/outcome.h"
 #include "sim/replay/outcome_judge.h"
 #include "sim/replay/prediction.h"
 #include "sim/replay/recording.h"
-#include "tools/rehearse/compare/shown.h"
-#include "tools/rehearse/compare/timing.h"
 
 namespace sim {
 

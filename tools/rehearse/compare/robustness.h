@@ -11,8 +11,8 @@
 #include <cstdint>
 #include <vector>
 
+#include "kafka/script/timing.h"
 #include "sim/kernel/plan.h"
-#include "tools/rehearse/compare/timing.h"
 
 namespace sim {
 

@@ -7,8 +7,8 @@
 #include <tuple>
 #include <vector>
 
+#include "kafka/script/timing.h"
 #include "sim/run/run.h"
-#include "tools/rehearse/compare/timing.h"
 
 namespace sim {
 

@@ -53,13 +53,6 @@ std::string conclusion_of(const Play& play);
 std::vector<std::string> outcome_lines(const sim::ObservedOutcome& outcome, const std::vector<sim::Episode>& episodes,
                                        const model::ClusterConfig& config, bool is_verbose);
 
-// The first of those lines: what became of the producers' records, and what each consumer or group read.
-std::vector<std::string> client_lines(const sim::ObservedOutcome& outcome, const model::ClusterConfig& config,
-                                      bool is_verbose);
-
-// The sentences about the harms. Reads that were skipped or repeated in unknown partitions are left to client_lines().
-std::vector<std::string> recorded_harm_lines(const model::ClusterConfig& config, std::vector<sim::Episode> episodes);
-
 // What the check of the timing has found, in one sentence.
 std::string timing_summary(const Preparation& preparation);
 // "stop b3: at 14.2 s instead of 13.2 s", for each fault, client and end that has moved.

@@ -1,4 +1,4 @@
-"""Writes the members of findings.json. tools/rehearse/verdict/kafka_findings.h describes them."""
+"""Writes the members of findings.json. kafka/verdict/kafka_findings.h describes them."""
 
 from __future__ import annotations
 

@@ -8,6 +8,6 @@ a row in sim/kernel/kafka_invariants.h, and such a scenario key needs one in sce
 tests/jvm/planted_defects.py tries defects in Kafka's bytecode, and tests/jvm/drawn_verdicts.py looks for false alarms.
 
 The suite in scenarios/kafka has at most 18 scenarios for each mode, besides the bugs; tests/jvm/suite_coverage.py shows
-which add least. List a known bug, or a scenario that needs a newer release, in tools/rehearse/verdict/kafka_suite.cpp.
+which add least. List a known bug, or a scenario that needs a newer release, in kafka/verdict/kafka_suite.cpp.
 A search also needs the bug's signature (search/known_bugs.py).
 """

@@ -35,7 +35,7 @@ def fault_of(step: Step) -> Row:
 
 
 def note_of_episode(number: int, stored: Stored, upgraded: list[str]) -> Row:
-    """With this state, tools/rehearse/search/smaller_plays.cpp plays an episode without the earlier ones."""
+    """With this state, kafka/search/smaller_plays.cpp plays an episode without the earlier ones."""
     script = stored.script
     topics = {t.name: [f"{t.name}-{n}" for n in range(len(t.assignment))] for t in script.own_topics if t.at_boot}
     topics = {name: partitions for name, partitions in topics.items() if name in stored.topics}

@@ -1,4 +1,4 @@
-"""Conducts one play of a search, and makes the result that tools/rehearse/search/searched_play.cpp reads."""
+"""Conducts one play of a search, and makes the result that kafka/search/searched_play.cpp reads."""
 
 from __future__ import annotations
 

@@ -1,0 +1,57 @@
+#include "cli/kafka/folders.h"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdlib>
+#include <cstring>
+#include <filesystem>
+#include <system_error>
+
+#include "cli/output.h"
+
+namespace cli {
+
+std::string release_in(const std::string& kafka_home) {
+  std::string newest;
+  for (const char* folder : {"libs", "core/build/libs"}) {
+    std::error_code error;
+    for (const auto& entry : std::filesystem::directory_iterator(std::filesystem::path(kafka_home) / folder, error)) {
+      const std::string name = entry.path().stem().string();
+      const std::size_t dash = name.find('-');
+      if (!name.starts_with("kafka_2.") || entry.path().extension() != ".jar" || dash == std::string::npos) continue;
+      // A suffix may follow, as in "-SNAPSHOT". The player refuses a folder with the jars of several releases.
+      newest = std::max(newest, name.substr(dash + 1, name.find('-', dash + 1) - dash - 1));
+    }
+  }
+  return newest;
+}
+
+std::optional<std::string> make_play_folder(const std::string& out, const std::string& name) {
+  std::error_code error;
+  std::filesystem::create_directories(out, error);
+  for (int number = 1; !error || (number > 1 && error == std::errc::file_exists); ++number) {
+    const std::filesystem::path folder = std::filesystem::path(out) / (name + "-" + std::to_string(number));
+    if (std::filesystem::create_directory(folder, error)) return folder.generic_string();
+  }
+  print_error("fencepost rehearse: cannot make a folder in " + out + ": " + error.message() + "\n");
+  return std::nullopt;
+}
+
+TemporaryFolder::TemporaryFolder() {
+  std::error_code error;
+  const std::filesystem::path parent = std::filesystem::temp_directory_path(error);
+  path_ = std::filesystem::absolute(parent / ("fencepost-" + std::string(6, 'X')), error).string();
+  if (mkdtemp(path_.data()) != nullptr) return;
+  const std::string reason = std::strerror(errno);
+  print_error("fencepost rehearse: cannot make a temporary folder: " + reason + "; set TMPDIR\n");
+  path_.clear();
+}
+
+TemporaryFolder::~TemporaryFolder() {
+  std::error_code error;
+  if (!path_.empty()) std::filesystem::remove_all(path_, error);
+}
+
+}  // namespace cli

@@ -1,0 +1,139 @@
+#include "cli/kafka/kafka_options.h"
+
+#include <algorithm>
+#include <array>
+#include <filesystem>
+#include <string_view>
+
+#include "cli/kafka/folders.h"
+#include "cli/load.h"
+#include "cli/paths.h"
+#include "reports/text/escape.h"
+#include "scenarios/json/json_edits.h"
+#include "scenarios/plan/release.h"
+#include "scenarios/plan/spoken_entries.h"
+#include "scenarios/plan/upgrade.h"
+
+namespace cli {
+namespace {
+
+// The prediction needs the version of the Kafka in --kafka-home. The player reports a folder without a Kafka.
+Wrong read_kafka_home(RehearseArguments& rehearse) {
+  const std::string release = rehearse.kafka_home.empty() ? "" : release_in(rehearse.kafka_home);
+  if (release.empty() || rehearse.has_upgrade) return std::nullopt;
+  std::string& version = rehearse.run.version;
+  if (scenarios::is_known_version(release)) {
+    const bool fits = version.empty() || (release + ".").starts_with(version + ".");
+    if (!fits)
+      return "--kafka-home has Kafka " + release + ", not " + version +
+             (rehearse.run.is_on_kafka ? "" : "; --model-version names other rules to judge by");
+    version = release;
+    return std::nullopt;
+  }
+  // --on-kafka needs the model only to read the scenario.
+  if (rehearse.run.is_on_kafka && version.empty()) version = scenarios::known_versions().back();
+  if (rehearse.model_version.empty()) rehearse.model_version = version;
+  if (version.empty()) version = rehearse.model_version;
+  if (!version.empty()) return std::nullopt;
+  return "--kafka-home has Kafka " + release +
+         ", for which the model has no rules; name the nearest version with --model-version";
+}
+
+bool has_upgrade(const std::string& path, const RunArguments& run) {
+  const std::string text = path.empty() ? "{}" : base_text(path, run).value.value_or("");
+  const scenarios::Source source("", text);
+  scenarios::Problems ignored(source);
+  scenarios::Value root = scenarios::parse_json(ignored).value_or(scenarios::Value{});
+  if (!root.is_object()) return false;
+  scenarios::add_typed_faults(run.edits, root, ignored);
+  scenarios::expand_words(root);
+  return std::ranges::any_of(part_or_null(root, "faults").items,
+                             [](const scenarios::Value& fault) { return fault.find(scenarios::kUpgrade) != nullptr; });
+}
+
+// Without an upgrade, --kafka-home sets the version of every scenario.
+Wrong note_upgrades(RehearseArguments& kafka) {
+  const std::vector<std::string> paths =
+      kafka.run.files.empty() ? std::vector{std::string()} : find_scenarios(kafka.run.files).files;
+  const auto upgrades = std::ranges::count_if(paths, [&](const auto& path) { return has_upgrade(path, kafka.run); });
+  kafka.has_upgrade |= upgrades > 0;
+  if (upgrades == 0 || upgrades == std::ssize(paths)) return std::nullopt;
+  return "--kafka-home is the target of an upgrade, but some of these scenarios have none; test those separately";
+}
+
+Wrong read_classpath(RehearseArguments& rehearse) {
+  const std::string& text = rehearse.classpath_text;
+  for (std::size_t from = 0; !text.empty() && from <= text.size();) {
+    const std::string entry = text.substr(from, text.find(':', from) - from);
+    from += entry.size() + 1;
+    std::error_code error;
+    if (!std::filesystem::exists(entry, error))
+      return "--classpath: \"" + entry + "\" does not exist; name each jar or folder of classes, joined by ':'";
+    rehearse.classpath.push_back(entry);
+  }
+  return std::nullopt;
+}
+
+Wrong check_log(const std::string& log) {
+  constexpr auto kLevels = std::to_array<std::string_view>({"TRACE", "DEBUG", "INFO", "WARN", "ERROR"});
+  constexpr std::string_view kOfLogger = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.$-";
+  const std::size_t equals = log.find_first_not_of(kOfLogger);
+  if (equals == 0 || equals == std::string::npos || log[equals] != '=' || log.starts_with('-')) {
+    return "--log takes LOGGER=LEVEL, such as org.apache.kafka.controller=DEBUG, not \"" + reports::one_line(log) +
+           "\"";
+  }
+  const std::string level = log.substr(equals + 1);
+  if (model::is_among(kLevels, level)) return std::nullopt;
+  return "--log: \"" + reports::one_line(level) + "\" is not a level; write TRACE, DEBUG, INFO, WARN or ERROR";
+}
+
+}  // namespace
+
+void add_kafka_options(Options& options, RehearseArguments& rehearse) {
+  options.add({"--kafka-home", &rehearse.kafka_home, "DIR",
+               "run the Kafka in this folder: a download or your own build", FileKind::any});
+  options.add({"--classpath", &rehearse.classpath_text, "PATH",
+               "put these folders or jars, joined by ':', before Kafka's jars", FileKind::any});
+}
+
+Wrong read_kafka_options(RehearseArguments& rehearse) {
+  if (auto wrong = read_kafka_home(rehearse)) return wrong;
+  if (!rehearse.run.without.empty()) return "Kafka's own code cannot undo a change; use an older --kafka-version";
+  return read_classpath(rehearse);
+}
+
+void add_application_options(Options& options, RunArguments& run) {
+  options.add({"--client", &run.client, "COMMAND", "run your program: 'java -cp app.jar Main {bootstrap}'"});
+  options.add({"--check", &run.check, "COMMAND", "run this Java program after the recovery; its exit code decides"});
+}
+
+void add_on_kafka(Options& options, RunArguments& run, RehearseArguments& kafka, const char* about) {
+  options.add({"--on-kafka", &run.is_on_kafka, "", about});
+  add_kafka_options(options, kafka);
+  add_application_options(options, run);
+  options.add({"--log", &kafka.logs, "LOGGER=LEVEL", "add this logger's lines to Kafka's logs; can be repeated"});
+}
+
+Wrong read_on_kafka(RunArguments& run, RehearseArguments& kafka) {
+  if (!run.is_on_kafka) {
+    if (!kafka.logs.empty()) return "--log needs --on-kafka";
+    if (!run.client.empty() || !run.check.empty())
+      return "--client and --check need --on-kafka; fencepost serve runs a program against the model";
+    const bool names_kafka = !kafka.kafka_home.empty() || !kafka.classpath_text.empty();
+    return names_kafka ? Wrong("--kafka-home and --classpath need --on-kafka") : Wrong();
+  }
+  if (!run.defects.empty()) return "--defect is about the model; with --on-kafka, put changed classes into --classpath";
+  for (const std::string& log : kafka.logs) {
+    if (auto wrong = check_log(log)) return wrong;
+  }
+  if (run.client.empty() && !run.check.empty()) return "--check judges the service of --client, which is missing";
+  run.edits.needs_application = !run.client.empty();
+  kafka.run = run;
+  kafka.is_virtual = true;
+  if (auto wrong = kafka.kafka_home.empty() ? Wrong() : note_upgrades(kafka)) return wrong;
+  if (auto wrong = read_kafka_options(kafka)) return wrong;
+  run.version = kafka.run.version;
+  return std::nullopt;
+}
+
+}  // namespace cli

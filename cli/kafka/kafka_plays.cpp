@@ -1,0 +1,153 @@
+#include "cli/kafka/kafka_plays.h"
+
+#include <deque>
+#include <filesystem>
+#include <utility>
+
+#include "cli/kafka/folders.h"
+#include "cli/kafka/play_queue.h"
+#include "cli/output.h"
+#include "cli/scenario_file.h"
+#include "reports/text/words.h"
+
+namespace cli {
+namespace {
+
+// Adds the player's refusals. Returns an exit code other than 0 if this machine can play nothing.
+int ask_about_cases(const Player& player, std::vector<KafkaCase>& cases) {
+  std::vector<KafkaCase*> playable;
+  std::vector<std::string> scripts;
+  for (KafkaCase& one : cases) {
+    if (one.plays == 0) continue;
+    playable.push_back(&one);
+    scripts.push_back(kafka_script(one, 0));
+  }
+  if (scripts.empty()) return kGood;
+  const PlayerRefusals refusals = check_scripts(player, scripts);
+  for (std::size_t i = 0; i < refusals.by_script.size(); ++i) refuse_case(*playable[i], refusals.by_script[i]);
+  return refusals.exit;
+}
+
+// A method that returns an exit code other than 0 ends the command.
+class KafkaPlays {
+ public:
+  KafkaPlays(const Player& player, const RehearseArguments& arguments, const PlayHandlers& handlers,
+             std::vector<KafkaCase>& cases)
+      : arguments_(arguments), handlers_(handlers), cases_(cases), queue_(player, arguments, arguments.run.jobs) {}
+
+  int play_all() {
+    for (KafkaCase& one : cases_) {
+      for (std::uint64_t nth = 0; nth < one.plays; ++nth) {
+        int exit = start(one, nth);
+        // The plays of one case stay together, and the last one may add a race.
+        const auto must_wait = [&] { return nth + 1 == one.plays && may_add_race(one) && !queue_.is_empty(); };
+        while (exit == kGood && (queue_.is_full() || must_wait())) exit = collect();
+        if (exit != kGood) return exit;
+      }
+    }
+    int exit = report_finished();
+    while (exit == kGood && !queue_.is_empty()) exit = collect();
+    return exit;
+  }
+
+ private:
+  int start(KafkaCase& one, std::uint64_t nth) {
+    reports::Play play;
+    play.virtual_seed = moment_of_play(one, nth).seed;
+    play.folder = make_play_folder(arguments_.out, play_name(one.path)).value_or("");
+    if (play.folder.empty() || !write_file(play.folder + "/script.json", kafka_script(one, nth))) return kUsage;
+    queue_.start(std::move(play));
+    playing_.push_back(&one);
+    return kGood;
+  }
+
+  int collect() {
+    std::optional<EndedPlay> ended = queue_.poll();
+    if (!ended) return kGood;
+    if (ended->exit == kInterrupted) return kInterrupted;
+    const std::string folder = ended->play.folder;
+    if (ended->exit == kUsage || ended->exit == sim::kMissingTool) {
+      print_error(ended->messages);
+      discard(folder);
+      return ended->exit;
+    }
+    KafkaCase& one = *playing_.front();
+    playing_.pop_front();
+    const bool keeps_folder = handlers_.on_play(one, evidence_of(one, *ended), folder);
+    if (!keeps_folder) discard(folder);
+    if (keeps_folder && !write_file(folder + "/timeline.txt", ended->messages)) return kUsage;
+    return report_finished();
+  }
+
+  scenarios::PlayEvidence evidence_of(const KafkaCase& one, EndedPlay& ended) const {
+    const std::string folder = ended.play.folder;
+    scenarios::PlayEvidence evidence;
+    evidence.findings =
+        scenarios::read_kafka_findings(text_of_file(folder + "/findings.json"), one.plan, folder + "/logs");
+    evidence.recording = load_played(ended.exit, arguments_, ended.play);
+    evidence.failure = ended.play.reasons.empty() ? "the player left no findings" : ended.play.reasons.front();
+    return evidence;
+  }
+
+  // make_play_folder() has made this folder for one play.
+  static void discard(const std::filesystem::path& folder) {
+    std::error_code error;
+    std::filesystem::remove_all(folder, error);
+  }
+
+  int report_finished() {
+    for (; reported_ < cases_.size() && cases_[reported_].summary.runs.size() == cases_[reported_].plays; ++reported_) {
+      if (!handlers_.on_case(cases_[reported_])) return kUsage;
+    }
+    return kGood;
+  }
+
+  const RehearseArguments& arguments_;
+  const PlayHandlers& handlers_;
+  std::vector<KafkaCase>& cases_;
+  PlayQueue queue_;
+  std::deque<KafkaCase*> playing_;  // in the order of the queue
+  std::size_t reported_ = 0;
+};
+
+void announce_plays(const std::vector<KafkaCase>& cases) {
+  std::int64_t plays = 0;
+  for (const KafkaCase& one : cases) plays += static_cast<std::int64_t>(one.plays);
+  if (plays == 0) return;
+  print_error("starting " + reports::counted(plays, "play") +
+              " on Kafka's code; the first play of a build also prepares its classes\n");
+}
+
+}  // namespace
+
+KafkaCases load_kafka_cases(const RehearseArguments& arguments, const std::vector<std::string>& paths) {
+  KafkaCases cases;
+  for (const std::string& path : paths) {
+    std::optional<KafkaCase> one = load_kafka_case(path, arguments.run, paths.size() == 1);
+    if (!one) return {.exit = kUsage};
+    cases.all.push_back(*std::move(one));
+  }
+  std::optional<Player> player = find_player(arguments.kafka_home, arguments.classpath, true);
+  if (!player) return {.exit = sim::kMissingTool};
+  cases.player = *std::move(player);
+  cases.player.inspects = true;
+  cases.player.logs = arguments.logs;
+  cases.player.client = arguments.run.client;
+  cases.player.check = arguments.run.check;
+  cases.exit = ask_about_cases(cases.player, cases.all);
+  return cases;
+}
+
+int play_kafka_cases(KafkaCases& cases, const RehearseArguments& arguments, const PlayHandlers& handlers) {
+  for (const KafkaCase& one : cases.all) {
+    if (one.plays > 0) warn_of_unobservable(one);
+  }
+  if (!arguments.run.quiet) announce_plays(cases.all);
+  std::error_code error;
+  const bool had_folder = std::filesystem::exists(arguments.out, error);
+  const int exit = KafkaPlays(cases.player, arguments, handlers, cases.all).play_all();
+  if (!had_folder) std::filesystem::remove(arguments.out, error);  // only an empty folder goes
+  return exit;
+}
+
+}  // namespace cli

@@ -1,0 +1,151 @@
+#include "cli/kafka/player.h"
+
+#include <unistd.h>
+
+#include <cerrno>
+#include <csignal>
+#include <cstdlib>
+#include <cstring>
+#include <filesystem>
+
+#include "cli/kafka/folders.h"
+#include "cli/output.h"
+#include "cli/paths.h"
+#include "cli/process/process.h"
+#include "scenarios/json/json_edits.h"
+#include "scenarios/json/json_value.h"
+#include "scenarios/json/source.h"
+
+namespace cli {
+namespace {
+
+std::string absolute_path(const std::string& path) {
+  std::error_code error;
+  return std::filesystem::absolute(path, error).string();
+}
+
+// Python looks for modules in its working directory first, so it runs where no file of the user can shadow a module.
+ProcessOptions python_call(const Player& player, std::vector<std::string> words, ProcessOutput out, ProcessOutput err) {
+  words.insert(words.begin(), player.python);
+  ProcessOptions options{.words = std::move(words),
+                         .variables = {{"PYTHONDONTWRITEBYTECODE", "1"}},
+                         .folder = "/",
+                         .out = out,
+                         .err = err,
+                         .has_own_group = false,
+                         .grace = std::nullopt};
+  if (!player.packages.empty()) {
+    const char* path = std::getenv("PYTHONPATH");
+    options.variables["PYTHONPATH"] = path == nullptr || *path == '\0' ? player.packages : player.packages + ":" + path;
+  }
+  return options;
+}
+
+ProcessResult run_python(ProcessOptions options) {
+  ProcessResult result = run_process(std::move(options));
+  if (result.end == ProcessEnd::interrupted && result.interruption != SIGINT) std::raise(result.interruption);
+  return result;
+}
+
+ProcessOptions player_call(const Player& player, const std::string& call, const std::vector<std::string>& rest,
+                           ProcessOutput out) {
+  std::vector<std::string> words{"-m", "fencepost_player", call};
+  if (player.is_virtual) words.emplace_back("--virtual");
+  if (player.inspects) words.emplace_back("--inspect");
+  if (!player.kafka_home.empty()) words.insert(words.end(), {"--kafka-home", player.kafka_home});
+  for (const std::string& entry : player.classpath) words.insert(words.end(), {"--classpath", absolute_path(entry)});
+  if (!player.client.empty())
+    words.insert(words.end(), {"--client=" + player.client, "--client-folder=" + absolute_path(".")});
+  if (!player.check.empty()) words.push_back("--check=" + player.check);
+  words.insert(words.end(), rest.begin(), rest.end());
+  return python_call(player, std::move(words), out, ProcessOutput::to_error);
+}
+
+// nullopt: the text is no such answer.
+std::optional<PlayerRefusals> refusals_in(const std::string& text, std::size_t scripts) {
+  const scenarios::Source source("", text);
+  scenarios::Problems problems(source);
+  const std::optional<scenarios::Value> answer = scenarios::parse_json(problems);
+  const scenarios::Value* refused = answer ? answer->find("refused") : nullptr;
+  if (refused == nullptr || refused->items.size() != scripts) return std::nullopt;
+  std::vector<std::vector<std::string>> all(scripts);
+  for (std::size_t i = 0; i < scripts; ++i) {
+    for (const scenarios::Value& sentence : refused->items[i].items) all[i].push_back(sentence.text);
+  }
+  return PlayerRefusals{kGood, std::move(all), part_or_null(*answer, "programs").text};
+}
+
+PlayerRefusals check_in_folder(const Player& player, const std::vector<std::string>& scripts,
+                               const std::string& folder) {
+  std::vector<std::string> paths;
+  for (const std::string& script : scripts) {
+    paths.push_back(folder + "/" + std::to_string(paths.size() + 1) + ".json");
+    if (!write_file(paths.back(), script)) return {kUsage, {}};
+  }
+  const ProcessResult answer = run_python(player_call(player, "check", paths, ProcessOutput::captured));
+  const int exit = exit_of(player, answer);
+  if (exit == sim::kMissingTool || exit == kUsage || exit == kInterrupted) return {exit, {}};
+  auto refusals = refusals_in(answer.out, scripts.size());
+  if (exit == kGood && refusals) return *std::move(refusals);
+  print_error("fencepost rehearse: the Python package gave no usable answer (exit code " + std::to_string(exit) +
+              "); install the package that belongs to this program\n");
+  return {sim::kMissingTool, {}};
+}
+
+}  // namespace
+
+std::optional<Player> find_player(const std::string& kafka_home, const std::vector<std::string>& classpath,
+                                  bool is_virtual) {
+#ifndef __linux__
+  if (!is_virtual) {
+    print_error(
+        "fencepost rehearse: this command needs Linux, because it runs each Kafka node in a network namespace; add "
+        "--virtual, which needs no namespaces\n");
+    return std::nullopt;
+  }
+#endif
+  Player player{"python3", python_folder(), kafka_home.empty() ? "" : absolute_path(kafka_home), classpath, is_virtual};
+  if (const char* named = std::getenv("FENCEPOST_PYTHON"); named != nullptr && *named != '\0') {
+    player.python = std::strchr(named, '/') == nullptr ? named : absolute_path(named);
+    return player;
+  }
+  if (!player.packages.empty()) return player;
+  if (const std::string beside = program_folder() + "/python3"; access(beside.c_str(), X_OK) == 0)
+    player.python = beside;
+  const ProcessResult imported = run_python(
+      python_call(player, {"-c", "import fencepost_player"}, ProcessOutput::captured, ProcessOutput::captured));
+  if (imported.end == ProcessEnd::succeeded) return player;
+  print_error(
+      "fencepost rehearse: this command needs Python 3 with Fencepost's Python package; install Fencepost's wheel with "
+      "pip (docs/guide/install.md), or run ./fencepost in a clone\n");
+  return std::nullopt;
+}
+
+PlayerRefusals check_scripts(const Player& player, const std::vector<std::string>& scripts) {
+  const TemporaryFolder folder;
+  return folder.path().empty() ? PlayerRefusals{kUsage, {}} : check_in_folder(player, scripts, folder.path());
+}
+
+int play_script(const Player& player, const std::string& folder) {
+  return exit_of(player, run_python(play_call(player, folder, std::nullopt)));
+}
+
+ProcessOptions play_call(const Player& player, const std::string& folder, std::optional<std::uint64_t> seed) {
+  std::vector<std::string> words;
+  if (seed) words = {"--seed", std::to_string(*seed)};
+  if (player.keeps_disks) words.emplace_back("--keep-disks");
+  for (const std::string& log : player.logs) words.insert(words.end(), {"--log", log});
+  words.push_back(absolute_path(folder));
+  return player_call(player, "play", words, ProcessOutput::to_error);
+}
+
+int exit_of(const Player& player, const ProcessResult& result) {
+  if (result.end == ProcessEnd::interrupted) return kInterrupted;
+  if (result.start_error == 0) return result.exit_code;
+  const std::string reason = std::strerror(result.start_error);
+  print_error("fencepost rehearse: cannot start " + player.python + ": " + reason +
+              "; install Python 3 (on Debian: apt-get install python3), or name an interpreter in FENCEPOST_PYTHON\n");
+  return sim::kMissingTool;
+}
+
+}  // namespace cli

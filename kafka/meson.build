@@ -1,0 +1,23 @@
+# tools/meson.build compiles these files. packaging/ and python/ install the player and the Java runtime.
+kafka_sources = files(
+  'recording/recorded_episodes.cpp',
+  'recording/shown_facts.cpp',
+  'recording/shown_states.cpp',
+  'report/played_run.cpp',
+  'report/played_timeline.cpp',
+  'report/played_words.cpp',
+  'script/played_scenario.cpp',
+  'script/played_settings.cpp',
+  'script/refusals.cpp',
+  'script/script.cpp',
+  'script/timing.cpp',
+  'search/searched_play.cpp',
+  'search/smaller_plays.cpp',
+  'search/worlds.cpp',
+  'verdict/kafka_checks.cpp',
+  'verdict/kafka_findings.cpp',
+  'verdict/kafka_settings.cpp',
+  'verdict/kafka_suite.cpp',
+  'verdict/played_races.cpp',
+  'verdict/recorded_harms.cpp',
+)

@@ -1,0 +1,210 @@
+#include "kafka/verdict/kafka_checks.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "kafka/recording/shown.h"
+#include "kafka/verdict/recorded_harms.h"
+#include "sim/run/blind_spots.h"
+#include "sim/run/checks.h"
+#include "sim/run/record_guards.h"
+
+namespace scenarios {
+namespace {
+
+constexpr std::string_view kUseModel = "remove the expectation, or test it without --on-kafka";
+
+sim::ExpectationResult decided_on_kafka(bool is_met, std::string found) { return {true, is_met, {}, std::move(found)}; }
+
+sim::ExpectationResult undecided_on_kafka(std::string_view reason, std::string_view cure) {
+  return {.at = {}, .found = std::string(reason), .cure = std::string(cure)};
+}
+
+sim::ExpectationResult limit_on_kafka(const sim::Expectation& row, const sim::Impact& impact) {
+  const sim::Doubt doubt = impact.harms[row.harm].doubt;
+  if (doubt != sim::Doubt::unseen_waits) return judge_limit(row, impact, words_of(doubt));
+  return judge_limit(row, impact, {"some records were served during the wait", "limit the slow time instead"});
+}
+
+sim::ExpectationResult violation_on_kafka(const sim::Expectation& row, const KafkaFindings& findings) {
+  const auto check = std::ranges::find(findings.invariants, static_cast<std::size_t>(row.invariant), &sim::Check::row);
+  if (check == findings.invariants.end() || check->state == sim::CheckState::undecided || check->is_suspended)
+    return undecided_on_kafka("the play does not show this invariant", kUseModel);
+  const bool is_broken = check->state == sim::CheckState::broken;
+  if (is_broken && (row.from > sim::Time{0} || row.to != sim::Expectation{}.to))
+    return undecided_on_kafka("a play does not compare the time of a violation", "remove the time");
+  return decided_on_kafka(is_broken, is_broken ? "" : "the invariant held");
+}
+
+sim::ExpectationResult shown_on_kafka(sim::Expectation row, const sim::Plan& plan, const sim::Recording& recording,
+                                      const sim::Harms& harms) {
+  sim::Expectation as_guard = row;
+  as_guard.form = sim::Expectation::Form::never;
+  const bool is_state = row.form == sim::Expectation::Form::state;
+  const std::optional<std::size_t> harm = is_state ? std::nullopt : limited_harm(as_guard);
+  // What happens while the cluster recovers after the end counts only for the fate of the records.
+  if (!harm) row.to = std::min(row.to, plan.until);
+  if (is_state) row.from = std::max(row.from, sim::Time{0});
+  const sim::CheckedExpectation shown = is_state ? check_state(row, recording) : check_fact(row, recording);
+  if (shown.result == sim::Shown::not_met || shown.result == sim::Shown::met_at_another_time)
+    return decided_on_kafka(false, shown.detail);
+  if (shown.result != sim::Shown::met || !shown.detail.empty()) return undecided_on_kafka(shown.detail, kUseModel);
+  const bool is_guard = harm && row.form == sim::Expectation::Form::never;
+  const sim::Doubt doubt = is_guard ? harms[*harm].doubt : sim::Doubt::none;
+  if (doubt == sim::Doubt::none || doubt == sim::Doubt::no_producer || doubt == sim::Doubt::sampled)
+    return decided_on_kafka(true, "");
+  return undecided_on_kafka(words_of(doubt).reason, words_of(doubt).cure);
+}
+
+sim::ExpectationResult judged_on_kafka(const sim::Expectation& row, const sim::Plan& plan,
+                                       const sim::Recording& recording, const KafkaFindings& findings,
+                                       const sim::Impact& impact) {
+  if (const std::optional<Unobservable> why = why_unobservable(plan, row))
+    return undecided_on_kafka(why->reason, why->cure);
+  if (row.form == sim::Expectation::Form::harm) return limit_on_kafka(row, impact);
+  if (row.form == sim::Expectation::Form::violates) return violation_on_kafka(row, findings);
+  return shown_on_kafka(row, plan, recording, impact.harms);
+}
+
+void add_played_expectations(const sim::Plan& plan, const sim::Recording& recording, const KafkaFindings& findings,
+                             sim::Outcome& outcome) {
+  using Form = sim::Expectation::Form;
+  for (const sim::Expectation& row : plan.expectations) {
+    outcome.expectations.push_back(judged_on_kafka(row, plan, recording, findings, outcome.impact));
+    outcome.losses_are_expected |= row.form == Form::fact && row.pattern.fact == model::kFactIndex<model::RecordLost>;
+  }
+  doubt_blind_limits(plan, outcome);
+  for (std::size_t i = 0; i < plan.expectations.size(); ++i)
+    outcome.checks.push_back(check_expectation(plan, outcome, i));
+}
+
+void add_played_faults(const sim::Plan& plan, sim::Outcome& outcome) {
+  for (std::size_t i = 0; i < plan.faults.size(); ++i) {
+    const sim::Fault& fault = plan.faults[i];
+    if (fault.is_old_topic) continue;
+    sim::Check check{sim::Check::Subject::fault, i, fault.text, sim::CheckState::held};
+    check.line = fault.line;
+    if (std::ranges::none_of(outcome.faults, [&](const sim::RecordedFault& one) { return one.applied.row == i; })) {
+      check.state = sim::CheckState::undecided;
+      check.reason = "never struck";
+      check.cure =
+          fault.when || fault.when_state ? "change its trigger or its target" : "change its time or its target";
+    }
+    outcome.checks.push_back(std::move(check));
+  }
+}
+
+void doubt_play(std::string name, std::string reason, std::string cure, sim::Outcome& outcome) {
+  outcome.checks.push_back(
+      {sim::Check::Subject::run, 0, std::move(name), sim::CheckState::undecided, std::move(reason), std::move(cure)});
+}
+
+// A summary merges the checks that have the same row and name, so each doubt gets its own row.
+void add_doubts(const KafkaFindings& findings, sim::Outcome& outcome) {
+  for (std::size_t i = 0; i < findings.undecided.size(); ++i) {
+    const PlayDoubt& doubt = findings.undecided[i];
+    if (doubt.code == "never-triggered") continue;  // the fault's own check says that
+    doubt_play("the play can be judged (" + doubt.code + ")", doubt.what, doubt.cure, outcome);
+    outcome.checks.back().row = i;
+  }
+}
+
+void add_idle_producers(const sim::Recording& recording, sim::Outcome& outcome) {
+  for (std::size_t i = 0; i < recording.observed.clients.size(); ++i) {
+    const sim::ClientResult& result = recording.observed.clients[i];
+    const std::string& name = recording.setup.config.producers[i].name;
+    if (!result.partitions.empty()) continue;
+    const std::string error = result.errors.empty() ? "" : " (" + result.errors.front().name + ")";
+    doubt_play(name + " writes", fmt::format("no record of {} was acknowledged{}", name, error),
+               "let the producer write while the cluster is healthy", outcome);
+  }
+}
+
+void add_played_invariants(const sim::Plan& plan, const KafkaFindings& findings, sim::Outcome& outcome) {
+  for (sim::Check check : findings.invariants) {
+    check.is_allowed = model::has_any(plan.expectations, [&](const sim::Expectation& row) {
+      return row.form == sim::Expectation::Form::violates && static_cast<std::size_t>(row.invariant) == check.row;
+    });
+    outcome.checks.push_back(std::move(check));
+  }
+}
+
+// A play counts only the records of the scenario's own clients.
+bool concerns_only_application(const sim::Plan& plan, const sim::Expectation& row) {
+  const std::optional<std::size_t> harm = limited_harm(row);
+  return plan.needs_application && plan.config.producers.empty() && plan.config.consumers.empty() && harm &&
+         sim::kHarmMeasures[*harm].sufferer != sim::Sufferer::cluster;
+}
+
+}  // namespace
+
+std::optional<Unobservable> why_unobservable(const sim::Plan& plan, const sim::Expectation& row) {
+  if (!row.why_vacuous.empty()) return Unobservable{row.why_vacuous, ""};
+  if (row.form == sim::Expectation::Form::violates) return std::nullopt;
+  if (concerns_only_application(plan, row))
+    return Unobservable{"a play does not count your program's records", "let the program or --check verify them"};
+  if (row.form == sim::Expectation::Form::harm) {
+    if (is_measured_by_play(plan, row.harm)) return std::nullopt;
+    return Unobservable{"a play does not measure this harm", kUseModel};
+  }
+  if (row.needs_calm || !row.once_per.empty()) return Unobservable{"a play cannot apply this condition", kUseModel};
+  if (row.from > plan.until) return Unobservable{"the scenario ends before that time", "choose a later --until"};
+  std::string lack = sim::why_never_shown(row, plan.config.is_kraft());
+  if (lack.empty()) return std::nullopt;
+  return Unobservable{std::move(lack), kUseModel};
+}
+
+sim::Outcome outcome_of_play(const sim::Plan& plan, const PlayEvidence& evidence) {
+  sim::Outcome outcome;
+  outcome.seed = plan.seed;
+  if (evidence.recording && evidence.findings) {
+    outcome.faults = evidence.findings->faults;
+    outcome.impact.harms = recorded_harms(plan, *evidence.recording, *evidence.findings);
+    add_idle_producers(*evidence.recording, outcome);
+    add_played_expectations(plan, *evidence.recording, *evidence.findings, outcome);
+    add_played_faults(plan, outcome);
+  } else {
+    doubt_play("the play reaches its end", "the play ended early: " + evidence.failure, "", outcome);
+  }
+  if (evidence.findings) {
+    add_doubts(*evidence.findings, outcome);
+    add_played_invariants(plan, *evidence.findings, outcome);
+  }
+  outcome.verdict = verdict_of(outcome.checks);
+  return outcome;
+}
+
+void add_play(sim::Summary& summary, const sim::Moment& moment, sim::Outcome outcome, const PlayEvidence& evidence) {
+  if (evidence.findings) {
+    for (const std::string& report : evidence.findings->reports)
+      summary.caveats.insert(fmt::format("reported (seed {}): {}", moment.seed, report));
+  }
+  const sim::Verdict verdict = outcome.verdict;
+  sim::RunResult result{moment, verdict, outcome.impact.harms};
+  const std::int64_t lost = result.harms[sim::harm_index("records_lost")].value;
+  (verdict == sim::Verdict::safety_violated ? result.lost_to_bugs : result.lost_by_design) = lost;
+  result.losses_are_expected = outcome.losses_are_expected;
+  add_run(summary, std::move(result), std::move(outcome));
+}
+
+std::vector<std::string> unseen_races(const sim::Plan& plan, const sim::Summary& summary) {
+  if (std::ranges::all_of(plan.faults, &sim::Fault::is_old_topic)) return {};
+  const sim::Harms worst = worst_harms_of(summary);
+  std::vector<std::string> sentences;
+  const auto add = [&](sim::EpisodeKind harm, std::string_view risk) {
+    const auto producer = std::ranges::find_if(
+        plan.config.producers, [&](const model::ProducerConfig& one) { return sim::is_exposed(one, harm); });
+    if (producer == plan.config.producers.end() || worst[static_cast<std::size_t>(harm)].value > 0) return;
+    sentences.push_back(
+        fmt::format("{} {} in a short race, which no play has met; a limit on these records and a fault with a "
+                    "window aim at that race",
+                    producer->name, risk));
+  };
+  add(sim::EpisodeKind::records_lost, "does not use acks=all, so a failover can lose a record");
+  add(sim::EpisodeKind::records_duplicated, "is not idempotent, so a retry can duplicate or reorder a record");
+  return sentences;
+}
+
+}  // namespace scenarios

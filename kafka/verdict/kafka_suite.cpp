@@ -1,0 +1,71 @@
+#include "kafka/verdict/kafka_suite.h"
+
+#include <algorithm>
+#include <array>
+
+#include "model/rules/releases.h"
+
+namespace scenarios {
+namespace {
+
+struct SuiteRow {
+  std::string_view name;
+  std::string_view since;  // the first release that has the scenario's features
+  // How a known bug fails: the invariants that it may break, and the one expectation, which comes first in the file.
+  std::array<std::string_view, 5> breaks{};
+};
+
+// The other expectations of a bug's file bound its harm, and must hold.
+constexpr auto kSuiteRows = std::to_array<SuiteRow>({
+    {"bug-added-voter", "3.9.0", {"quorum-led"}},
+    {"bug-closed-metadata-log", "3.3.0", {"no-fatal-fault", "nothing-impossible"}},
+    {"bug-eligible-replica", "4.1.0", {"eligible-replicas-complete", "isr-complete", "acked-record-not-lost"}},
+    {"bug-expired-batch", "3.3.0", {"no-duplicate"}},
+    {"bug-leader-outside-voters", "3.9.0", {"fencing-follows-life"}},
+    {"bug-missed-voter-change", "3.9.0", {"timeouts-kept", "one-leader-per-epoch"}},
+    {"bug-producer-snapshot", "3.3.0", {"no-duplicate"}},
+    {"bug-raised-min-isr", "4.1.0", {"eligible-replicas-complete", "isr-complete", "acked-record-not-lost"}},
+    {"bug-refused-isr-change", "3.3.0", {"isr-complete", "acked-record-not-lost"}},
+    {"bug-removed-leader", "3.9.0", {"quorum-led"}},
+    {"bug-removed-voter-answers", "3.9.0", {"no-fatal-fault", "nothing-impossible"}},
+    {"bug-replica-after-snapshot", "3.3.0", {"only-assigned-replicas"}},
+    {"bug-skipped-epoch", "3.3.0", {"isr-complete", "acked-record-not-lost"}},
+    {"bug-unlisted-leader", "3.9.0", {"no-fatal-fault", "nothing-impossible"}},
+    {"bug-unreported-directory", "3.7.0", {"partition-led"}},
+    {"bug-zk-vanished-registration", "2.6.0", {"no-fatal-fault", "nothing-impossible"}},
+    {"consumer-protocol-outlives-coordinator", "4.0.0"},  // KIP-848
+    {"eligible-replica-leads", "4.1.0"},
+    {"isolated-controller-resigns", "3.7.0"},  // KAFKA-15489
+    {"returning-voter-waits", "4.0.0"},
+    {"unclean-election-comes-last", "3.9.0"},  // KAFKA-12670
+    {"voters-change", "3.9.0"},
+});
+
+}  // namespace
+
+bool has_mode_of_scenario(std::string_view name, const std::string& version, std::string_view mode) {
+  const auto release = model::release_of(version);
+  if (name.starts_with("zk-") || name.starts_with("bug-zk-"))
+    return mode != "kraft" && release < model::release_of("4.0.0");
+  return mode != "zookeeper" && release >= model::release_of("3.3.0");
+}
+
+std::string_view later_release_for(std::string_view name, const std::string& version) {
+  const auto row = std::ranges::find(kSuiteRows, name, &SuiteRow::name);
+  return row != kSuiteRows.end() && model::release_of(version) < model::release_of(row->since) ? row->since : "";
+}
+
+std::string_view standing_of_bug(std::string_view name, const sim::Summary& summary) {
+  const auto row = std::ranges::find(kSuiteRows, name, &SuiteRow::name);
+  if (row == kSuiteRows.end() || row->breaks.front().empty() || summary.runs.empty()) return "";
+  if (summary.worst.verdict == sim::Verdict::passed) return "not seen";
+  const auto is_documented = [&](const sim::Check& check) {
+    if (!prevents_pass(check)) return true;
+    if (check.state != sim::CheckState::broken) return false;
+    return check.subject == sim::Check::Subject::expectation ? check.row == 0
+                                                             : model::is_among(row->breaks, check.name);
+  };
+  return std::ranges::all_of(summary.checks, is_documented) ? "known" : "";
+}
+
+}  // namespace scenarios
