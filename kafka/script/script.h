@@ -1,0 +1,23 @@
+// The script of a rehearsal: a scenario with every name, id and time resolved, so that the player needs no parser for
+// scenarios. kafka/player/fencepost_player/script.py reads it, and describes its members.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "scenarios/json/json_value.h"
+#include "sim/kernel/plan.h"
+
+namespace scenarios {
+
+struct Script {
+  std::string text;                   // of script.json
+  std::vector<std::string> left_out;  // the keys of the scenario that no real process gets, sorted
+};
+
+// `scenario` is what played_scenario() returns for the plan. refusals_of() has found nothing in it. The faults'
+// times are rounded to milliseconds, unless `keeps_microseconds`.
+Script script_of(const std::string& name, const sim::Plan& plan, const Value& scenario,
+                 bool keeps_microseconds = false);
+
+}  // namespace scenarios

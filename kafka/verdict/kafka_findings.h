@@ -1,0 +1,53 @@
+// What the player has found while it watched a play of Kafka's code. kafka/player/fencepost_player/inspection writes
+// these values to findings.json.
+#pragma once
+
+#include <cstddef>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "sim/run/run.h"
+
+namespace scenarios {
+
+// A reason why the play cannot decide the test, such as a departure from the script.
+struct PlayDoubt {
+  std::string code;  // "never-triggered"
+  std::string what, cure;
+};
+
+// A line of the timeline about an upgrade or an application, for which the model has no words.
+struct PlayEvent {
+  sim::Time at;
+  std::string who, what;
+};
+
+// A broker's log of a partition has grown.
+struct PlayedAppend {
+  sim::Time at;  // to the microsecond, unless the load made the player look less often
+  model::NodeId broker{};
+  model::PartitionId partition{};
+  model::Offset end = 0;
+};
+
+struct KafkaFindings {
+  // One for each invariant that a play of this mode can show. A broken one names the log file and its clock time.
+  std::vector<sim::Check> invariants;
+  std::vector<PlayDoubt> undecided;        // an invariant that this program does not know is one of them
+  std::vector<std::string> reports;        // sentences about harms and exits that break no invariant
+  std::vector<sim::RecordedFault> faults;  // that struck, each at its first time
+  bool writes_wait = false;                // at the end, a record had no answer
+  bool reads_wait = false;                 // at the end, a consumer had not read the last record of a partition
+  std::vector<PlayEvent> story{};
+  std::vector<PlayedAppend> appends{};  // by partition and time; only if a producer is not idempotent
+};
+
+// Knows the invariants of the model, and those that only a play checks.
+std::optional<model::InvariantId> invariant_named(const std::string& name);
+
+// `logs` is the folder of Kafka's logs. nullopt: the text does not have the findings of this plan.
+std::optional<KafkaFindings> read_kafka_findings(const std::string& text, const sim::Plan& plan,
+                                                 const std::string& logs);
+
+}  // namespace scenarios
