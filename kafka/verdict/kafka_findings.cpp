@@ -108,6 +108,10 @@ std::optional<KafkaFindings> read_kafka_findings(const std::string& text, const 
     if (strikes[step].is_object()) findings.faults.push_back(found_fault(row, strikes[step], plan.config));
     ++step;
   }
+  for (std::size_t harm = 0; harm < sim::kHarmMeasures.size(); ++harm) {
+    if (const Value* count = part_or_null(*root, "counts").find(sim::kHarmMeasures[harm].key))
+      findings.counts.push_back({harm, count->integer});
+  }
   findings.appends = found_appends(part_or_null(*root, "appends"), plan.config);
   findings.writes_wait = part_or_null(*root, "writes_wait").boolean;
   findings.reads_wait = part_or_null(*root, "reads_wait").boolean;

@@ -31,6 +31,12 @@ struct PlayedAppend {
   model::Offset end = 0;
 };
 
+// A number of harmed records, from the history of the play.
+struct CountedHarm {
+  std::size_t harm = 0;  // index into sim::kHarmMeasures
+  std::int64_t records = 0;
+};
+
 struct KafkaFindings {
   // One for each invariant that a play of this mode can show. A broken one names the log file and its clock time.
   std::vector<sim::Check> invariants;
@@ -40,6 +46,7 @@ struct KafkaFindings {
   bool writes_wait = false;                // at the end, a record had no answer
   bool reads_wait = false;                 // at the end, a consumer had not read the last record of a partition
   std::vector<PlayEvent> story{};
+  std::vector<CountedHarm> counts{};
   std::vector<PlayedAppend> appends{};  // by partition and time; only if a producer is not idempotent
 };
 

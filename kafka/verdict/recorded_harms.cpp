@@ -38,6 +38,7 @@ class RecordedHarms {
     const sim::Measure of_writes = measure_writes(), of_reads = measure_reads();
     harms_[harm_index("longest_wait_us")] = of_reads.is_measured() ? sim::worst_of({of_writes, of_reads}) : of_writes;
     measure_cluster();
+    for (const auto& [harm, records] : findings_.counts) harms_[harm].value = records;
     for (std::size_t i = 0; i < harms_.size(); ++i) {
       if (!is_measured_by_play(plan_, i)) harms_[i] = {};
     }

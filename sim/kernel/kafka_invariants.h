@@ -30,6 +30,20 @@ inline constexpr auto kKafkaInvariants = std::to_array<InvariantWords>({
      "During an upgrade, each server shuts down, and the cluster accepts the new feature levels."},
     {"application-passes", model::InvariantKind::liveness,
      "The program of --client, or else that of --check, exits with 0, and no thread of either dies of an exception."},
+    {"ack-names-offset", model::InvariantKind::safety,
+     "An acknowledged record is at the offset that the answer names."},
+    {"reads-match-log", model::InvariantKind::safety, "A consumer gets the committed log's record at each offset."},
+    {"log-start-has-cause", model::InvariantKind::safety,
+     "A log's start advances only by a client's deletion, by retention, by a snapshot, or by following the leader."},
+    {"topics-stay", model::InvariantKind::safety, "A topic and its settings stay until a request changes them."},
+    {"producer-epochs-fenced", model::InvariantKind::safety,
+     "A log takes no record of a producer's epoch after a record of a later epoch of that producer."},
+    {"harms-permitted", model::InvariantKind::safety,
+     "A setting or an excuse permits each lost, duplicated, reordered or skipped record."},
+    {"no-programming-error", model::InvariantKind::safety,
+     "No server or client logs an exception that means a programming error, such as NullPointerException."},
+    {"writes-succeed", model::InvariantKind::liveness,
+     "Once the cluster has recovered, a producer's new records are acknowledged."},
 });
 
 inline std::optional<model::InvariantId> find_kafka_invariant(std::string_view name) {

@@ -16,6 +16,8 @@ class Breach:
     error: ErrorLogged | None  # the first one of the node's latest process
     log: str = ""  # the partition whose records or leaders can no longer be trusted
     content: str = ""  # the committed record that the node lacks, or has twice
+    code: str = ""  # which of the invariant's conditions has failed; logic reads this, and never `what`
+    partition: str = ""  # that the breach concerns, if any
 
 
 class Findings:
@@ -32,9 +34,14 @@ class Findings:
         if self.states[name] == "unobserved":
             self.states[name] = "held"
 
-    def breach(self, name: str, node: str, what: str, log: str = "", content: str = "") -> None:
+    def breach(
+        self, name: str, node: str, what: str, log: str = "", content: str = "", *, code: str = "", partition: str = ""
+    ) -> None:
         self.states[name] = "broken"
-        self.breaches.setdefault(name, Breach(self.now, node, what, self.first_errors.get(node), log, content))
+        error = self.first_errors.get(node)
+        self.breaches.setdefault(
+            name, Breach(self.now, node, what, error, log, content, code or name, partition or log)
+        )
         if log:
             self.broken_logs.add(log)
 

@@ -147,7 +147,8 @@ public final class Clients {
       AtomicBoolean isAnswered = new AtomicBoolean();
       Callback answer = (stored, e) -> {
         if (!isAnswered.getAndSet(true)) {
-          client.report((e == null ? "ack" : failure(e)) + " " + (stored == null ? -1 : stored.partition()) + " " + sent);
+          String place = (stored == null ? -1 : stored.partition()) + " " + sent;
+          client.report(e == null ? "ack " + place + " " + stored.offset() : failure(e) + " " + place);
         }
       };
       try {

@@ -2,7 +2,7 @@
 
 Each line of Clients.java begins with the wall-clock time in milliseconds, and goes on with one of these:
 
-ack PARTITION VALUE
+ack PARTITION VALUE [OFFSET]                  the offset is -1 if the answer has none
 error EXCEPTION PARTITION VALUE               the partition is -1 if the producer does not know it
 read COUNT PARTITION:OFFSET:PRODUCER:VALUE...
 owns PARTITION...                             after each step of a rebalance

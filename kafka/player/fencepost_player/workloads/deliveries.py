@@ -43,16 +43,21 @@ def _late_periods(partition: str | None, waits: Sequence[_Wait], patience: float
 
 def _outcomes(producer: Producer, events: Sequence[Event], end: float) -> Iterator[tuple[int, str | None, Event]]:
     """Yields the value, the partition if it is known, and the outcome of each record."""
-    answers = {int(event.words[-1]): event for event in events if event.kind in ("ack", "error")}
+    answers = {int(_place_of(event)[1]): event for event in events if event.kind in ("ack", "error")}
     turns = producer.partitions or [-1]
     for value in range(producer.count):
         answer = answers.get(value, Event(end, "open", ["-1", str(value)]))
-        number = max(int(answer.words[-2]), turns[value // producer.burst % len(turns)])
+        number = max(int(_place_of(answer)[0]), turns[value // producer.burst % len(turns)])
         yield value, f"{producer.topic}-{number}" if number >= 0 else None, answer
 
 
 def _linger(producer: Producer) -> float:
     return float(producer.config.get("linger.ms", 0)) / 1000
+
+
+def _place_of(answer: Event) -> list[str]:
+    """The partition and the value."""
+    return answer.words[1:] if answer.kind == "error" else answer.words[:2]
 
 
 def checked_writes(producer: Producer, events: Sequence[Event], end: float) -> dict[str, Any]:
