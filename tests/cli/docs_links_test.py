@@ -14,7 +14,9 @@ from tap import same
 
 TOP = Path(ROOT)
 PRODUCT = ("cli", "kafka", "model", "packaging", "playground", "python", "reports", "scenarios", "sim", "tools")
-FOLDERS = (*PRODUCT, "docs", "tests", ".ci")
+# Many paths of Kafka itself begin with "kafka/", so only our own folders below it count.
+OF_KAFKA = [f"kafka/{path.name}" for path in Path(ROOT, "kafka").iterdir() if path.is_dir()]
+FOLDERS = (*(name for name in PRODUCT if name != "kafka"), *OF_KAFKA, "docs", "tests", ".ci")
 # A path from the top of the repository. A word in capitals is a placeholder, and is treated like a wildcard.
 PATH = re.compile(rf"(?<![\w/.$}}-])(?:{'|'.join(map(re.escape, FOLDERS))})/[\w./*-]*[\w*]")
 # These are a file of the reader, a prefix of file names, and three results of builds.

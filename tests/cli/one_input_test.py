@@ -47,6 +47,7 @@ CASES = {option: ["base.json", option, value] for option, value in VALUES.items(
 CASES["--combined"] = ["base.json", "--combined"]
 CASES["--latency"] = ["base.json", "--racks", "2", "--latency", "5ms"]
 CASES["--moment"] = ["base.json", "--fault", "pause b2 at 1s..6s for 1s", "--moment", "3s", "--until", "14s"]
+CASES["--shift-writes"] = ["base.json", "--shift-writes", "30ms"]
 CASES["--from"] = ["--from", os.path.join(FILES, "kraft-combined.properties"), *SHORT]
 CASES["--topics"] = ["--topics", PLACE.path("topics.txt"), *SHORT]
 PLACE.write("tree/one.properties", "broker.id=1\nzookeeper.connect=zk:2181\n")
@@ -73,7 +74,7 @@ COMMANDS = {
 }
 WITHOUT_SCENARIO_OPTIONS = {"list", "validate", "merge", "conform", "lab", "describe", "schema", "completion"}
 REFUSED = {("audit", case) for case in ("--fault", "--rate", "--until", "--from", "--topics", "--ignore", "no file")}
-REFUSED |= {("audit", "--consumers"), ("audit", "--broker-racks"), ("audit", "--moment")}
+REFUSED |= {("audit", "--consumers"), ("audit", "--broker-racks"), ("audit", "--moment"), ("audit", "--shift-writes")}
 REFUSED.add(("rehearse", "--without"))
 # The defect of a rehearsal is in the model that judges, and the audit takes --acks as a question of its own.
 OWN_MEANING = {("rehearse", "--defect"), ("audit", "--acks")}

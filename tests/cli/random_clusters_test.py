@@ -98,7 +98,7 @@ def test_mistakes():
         (["--defect", "commit-alone"], 64, 'did you mean "commits-alone"'),
         (["--set", "min.insync.replica=2"], 64, "min.insync.replicas"),
         (["leader-crash", "new-disk"], 64, "new-disk"),
-        ([""], 65, "no-file"),
+        ([""], 64, "an argument is empty"),
     ]:
         ended = PLACE.run("find", *arguments)
         same((arguments, ended.returncode), (arguments, code))

@@ -73,6 +73,7 @@ def test_named_settings():
     assert {SETUP, "broker.session.timeout.ms"} <= names
     names |= {name.removeprefix("producer.").removeprefix("consumer.") for name in names}
     values = {"auto.leader.rebalance.enable": "false", "delivery.timeout.ms": 90000, "max.poll.interval.ms": 90000}
+    values["unclean.leader.election.enable"] = "true"
     member = {"consumer": "member", "subscribe": True, "config": {"group.id": "g"}}
     for mode, others in [("kraft", "zookeeper."), ("zookeeper", ("broker.", "controller."))]:
         settings = [f"{name}={values.get(name, 7000)}" for name in sorted(names) if not name.startswith(others)]

@@ -102,7 +102,7 @@ def test_long_request_timeout():
     settings = ["--set", "request.timeout.ms=300000", "--set", "delivery.timeout.ms=600000", "--rate", "5/s"]
     code, text = answer("run", "--fault", "power_loss b2 at 10s", *settings)
     same(code, 0)
-    has(text, "still waiting for a request of p1 to time out")
+    has(text, "292.0 s waiting for a request of p1 to time out")
 
 
 def test_stalled_member():

@@ -81,7 +81,7 @@ TEST_CASE("a run that loses acknowledged records never reads PASS alone") {
   CHECK(has(expected, "\nlost by design: 200 records of p1"));
   // An expectation about something else says nothing of losses.
   const std::string other = text_of(cut_and_crash("1", R"e(, "expect": [{"at": "5s", "leader(t-0)": "b1"}])e"));
-  CHECK(has(other, "\nLOST  200 acknowledged records, as these settings allow · 1 of 1 expectation · "));
+  CHECK(has(other, "\nLOST  200 acknowledged records, as these settings allow · 1 of 1 expectation ·"));
 }
 
 TEST_CASE("an expectation that nothing is ever lost fails a run that loses, whatever the settings allow") {
