@@ -1,5 +1,5 @@
 # Runs the tests on Linux. On macOS, it runs the library and compares the fingerprints with those from Linux.
-# A pull request must also pass the gate, with its base as the baseline.
+# A pull request must also pass what every commit gets in .ci/run, and the gate with its base as the baseline.
 name: tests
 
 on:
@@ -39,6 +39,26 @@ jobs:
           name: fingerprints
           path: linux.txt
           if-no-files-found: error
+
+  every-commit:
+    if: github.event_name == 'pull_request'
+    runs-on: ubuntu-latest
+    container:
+      image: debian:12
+      options: --init
+    timeout-minutes: 90
+    env:
+      FENCEPOST_BASE: HEAD^1 # HEAD merges the pull request, and its first parent is the base
+    steps:
+      - name: Install git
+        run: |
+          apt-get update && apt-get install -y --no-install-recommends ca-certificates git
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v6
+        with:
+          fetch-depth: 0 # the linters read the history
+          persist-credentials: false
+      - run: .ci/run --no-turn
 
   gate:
     if: github.event_name == 'pull_request'

@@ -1,19 +1,21 @@
 #!/usr/bin/env python3
 """Prints the turn of slow checks that a change needs: `choose_turn.py NUMBER TURN...`, in a Git checkout.
 
-The turn that covers most of the changed files wins. NUMBER, which comes from the commit's hash, breaks a tie, and
-chooses among all turns if none covers a file. The change begins at the merge base with FENCEPOST_BASE (default:
-origin/main). If that is unknown or is HEAD itself, the change is the last commit."""
+A change of the checks of Kafka's code always gets their turn. Otherwise the turn that covers most of the changed files
+wins. NUMBER, which comes from the commit's hash, breaks a tie, and chooses among all turns if none covers a file."""
 
 from __future__ import annotations
 
-import os
-import subprocess
 import sys
 
+from changed_files import changed_paths
+
+PLAYER = "kafka/player/fencepost_player/"
+# A weaker check turns no other test red, so this one cannot be outvoted by other files.
+OF_CHECKS = "kafka-bugs"
 # The beginnings of the paths that each slow check covers.
 COVERED = {
-    "applications": ("examples/", "kafka/player/fencepost_player/application/", "tests/jvm/application"),
+    "applications": ("examples/", f"{PLAYER}application/", "tests/jvm/application"),
     "audits": ("tools/audit/", "tools/cluster_files/"),
     "clients": ("tools/wire/", "cli/serve/sockets", "tests/real_clients/"),
     "current-toolchain": ("meson.build", "meson_options.txt"),
@@ -22,41 +24,28 @@ COVERED = {
         *(f"tools/wire/{name}" for name in ("activity", "backlog", "drill", "habits", "sequels", "visitor", "writers")),
         *(f"tests/real_clients/{name}" for name in ("account", "drill", "python/reported_twins", "python/twins")),
     ),
-    "kafka-bugs": (
-        "scenarios/kafka/fixed/",
-        "kafka/player/fencepost_player/inspection/",
-        "tests/jvm/scenarios/verdicts/",
+    OF_CHECKS: (
+        *(f"{PLAYER}{name}/" for name in ("inspection", "invariants", "kafka_files", "workloads")),
+        *("kafka/verdict/", "scenarios/kafka/fixed/", "tests/jvm/scenarios/verdicts/"),
     ),
-    "kafka-suite": ("scenarios/kafka/", "kafka/player/fencepost_player/invariants/", "kafka/verdict/"),
-    "known-bugs": ("kafka/player/fencepost_player/search/", "tests/jvm/known_bugs_test"),
+    "kafka-suite": ("scenarios/kafka/", "kafka/script/", f"{PLAYER}cluster/", f"{PLAYER}faults/"),
+    "known-bugs": ("kafka/search/", f"{PLAYER}search/", "tests/jvm/known_bugs_test"),
     "linters": ("tests/lint",),
     "macos": ("tests/build-for-macos", "subprojects/"),
     "packages": ("packaging/", "pyproject.toml", "tests/packages"),
     "pages": ("playground/", "reports/page/", "reports/scene/", "scenarios/lessons/", "tests/pages/"),
     "properties": ("sim/run/", "tools/remedies/"),
     "real-kafka": ("cli/collect/", "tests/real_kafka/live_audit"),
-    "rehearsal": ("cli/kafka/", "kafka/player/fencepost_player/", "tools/rehearse/", "tests/real_kafka/rehearsal"),
+    "rehearsal": ("cli/kafka/", PLAYER, "tools/rehearse/", "tests/real_kafka/rehearsal"),
     "sanitized-tests": ("scenarios/json/", "scenarios/plan/"),
     "sanitizers": ("model/base/", "sim/kernel/"),
     "searches": ("model/", "sim/search/", "tests/random/"),
     "threads": ("sim/run/experiment/",),
-    "upgrades": ("kafka/player/fencepost_player/faults/upgrades", "scenarios/plan/upgrade", "tests/jvm/upgrade_test"),
-    "virtual": ("kafka/jvm/", "kafka/player/fencepost_player/machines/virtual/", "tests/jvm/"),
+    "upgrades": (f"{PLAYER}faults/upgrades", "scenarios/plan/upgrade", "tests/jvm/upgrade_test"),
+    "virtual": ("kafka/jvm/", f"{PLAYER}machines/virtual/", "tests/jvm/"),
 }
 # This file changes along with sources of any kind.
 GENERATED = "tests/linting/tidied.txt"
-
-
-def git(*words: str) -> str:
-    return subprocess.run(["git", *words], capture_output=True, text=True, errors="replace", check=False).stdout
-
-
-def changed_paths() -> list[str]:
-    for revisions in (f"{os.environ.get('FENCEPOST_BASE', 'origin/main')}...HEAD", "HEAD~1..HEAD"):
-        names = git("diff", "--name-only", "-z", revisions, "--")
-        if names:
-            return names.split("\0")
-    return []
 
 
 def check_for(path: str) -> str:
@@ -67,6 +56,8 @@ def check_for(path: str) -> str:
 
 def choose(paths: list[str], number: int, turns: list[str]) -> str:
     checks = [check_for(path) for path in paths]
+    if OF_CHECKS in checks:
+        return next(turn for turn in turns if OF_CHECKS in turn.split())
     covered = {turn: sum(checks.count(check) for check in turn.split()) for turn in turns}
     best = [turn for turn in turns if covered[turn] == max(covered.values())]
     return best[number % len(best)]

@@ -11,9 +11,10 @@ import sys
 
 import tap
 from place import ROOT, Place, source
-from tap import same
+from tap import has, same
 
 SCRIPT = os.path.join(ROOT, "tests/checks/choose_turn.py")
+sys.path.insert(0, os.path.dirname(SCRIPT))
 CHOOSER = runpy.run_path(SCRIPT)
 TURNS = shlex.split(re.search(r"^turns=\((.*?)\)", source(".ci/run"), re.M | re.S)[1])
 
@@ -31,26 +32,45 @@ def test_paths_before_hash():
         (["cli/serve/live_session.cpp", "README.md", "tests/linting/tidied.txt"], {"drills"}),
         (["tools/wire/drill.cpp", "tools/wire/drill.h", "tools/wire/fetch.cpp"], {"drills"}),
         (["tools/wire/fetch.cpp", "kafka/jvm/A.java"], {"clients", "virtual"}),
+        (["tools/wire/fetch.cpp", "tools/wire/fetch.h", "kafka/verdict/kafka_checks.cpp"], {"kafka-bugs"}),
+        (["kafka/player/fencepost_player/faults/links.py"], {"kafka-suite"}),
         (["docs/guide/ci.md", "kafka/jvm/README.md"], set(TURNS)),
     ]:
         same({CHOOSER["choose"](paths, number, TURNS) for number in range(100)}, turns)
 
 
-def test_extent_of_change():
-    """A branch counts as a whole, and without a base only the last commit counts"""
+def repository(*commits):
+    """Each commit is a file's name, its text and an hour. Returns a function that runs a command there."""
     tap.need("git")
     place = Place(sys.argv[1])
 
-    def call(*words, base=""):
-        env = {**os.environ, "FENCEPOST_BASE": base}
-        return subprocess.run(words, cwd=place.name, env=env, check=True, capture_output=True, text=True).stdout
+    def call(*words, **variables):
+        env = {**os.environ, "FENCEPOST_BASE": "unknown", **variables}
+        return subprocess.run(words, cwd=place.name, env=env, check=False, capture_output=True, text=True).stdout
 
     call("git", "init")
-    for name in ("README.md", "cli/serve/a.cpp", "cli/serve/b.cpp", "kafka/jvm/A.java"):
-        call("git", "add", place.write(name, "text"))
-        call("git", "-c", "user.name=test", "-c", "user.email=test@example.org", "commit", "-m", name)
-    for base, turn in [("HEAD~3", "drills"), ("HEAD", "virtual"), ("unknown", "virtual")]:
-        same(call(sys.executable, SCRIPT, "0", *TURNS, base=base).strip(), turn)
+    for name, text, hour in commits:
+        call("git", "add", place.write(name, text))
+        commit = ["-c", "user.name=test", "-c", "user.email=test@example.org", "commit", "-m", name]
+        call("git", *commit, GIT_COMMITTER_DATE=f"2026-01-01T{hour:02}:00:00Z")
+    return call
+
+
+def test_extent_of_change():
+    """A branch counts as a whole, and without a base the commits of the last hours count"""
+    served = [(f"cli/serve/{name}.cpp", "text", 2) for name in "abc"]
+    virtual = [("kafka/jvm/A.java", "text", 8), ("kafka/jvm/B.java", "text", 9), ("tools/wire/a.cpp", "text", 10)]
+    call = repository(("README.md", "text", 1), *served, *virtual)
+    for base, turn in [("HEAD~6", "drills"), ("HEAD~1", "clients"), ("HEAD", "virtual"), ("unknown", "virtual")]:
+        same(call(sys.executable, "-B", SCRIPT, "0", *TURNS, FENCEPOST_BASE=base).strip(), turn)
+
+
+def test_clang_parses_changes():
+    """A changed file that lacks an include fails, even if a later commit follows; an older file is not parsed"""
+    tap.need("clang++")
+    files = [("old.cpp", "no C++", 1), ("a.h", "Missing one;", 8), ("b.h", "int b();", 9), ("b.cpp", "int b();", 9)]
+    printed = repository(*files)(sys.executable, "-B", os.path.join(ROOT, "tests/checks/parse_changes.py"))
+    has(printed, "a.h:1:1: error", "1 passed, 1 failed")
 
 
 if __name__ == "__main__":
