@@ -264,6 +264,23 @@ def test_delay():
         same((last(server), last(client)), (("received", 0.5), ("answered", 2.5)))
 
 
+def test_ended_delay():
+    """A new connection overtakes a delayed packet, and the later packets of that packet's connection do not"""
+    with connection() as (machine, server, client, last):
+        machine.network.delay_only({("b", "a"): [(20_000_000, 0)]})
+        client.give_input(b"")
+        machine.clock.sleep(1)
+        machine.network.delay_only({})
+        client.send_signal(signal.SIGKILL)
+        retry = start(machine, f"Sockets {machine.network.addresses['a']}", "b")
+        retry.give_input(b"")
+        retry.wait()
+        same(last(retry)[0], "answered")
+        between(last(retry)[1], 1, 5)
+        machine.clock.sleep(30)
+        same((len(server.lines()), last(server)), (2, ("received", 20)))
+
+
 def test_cut():
     """Data passes at the first retransmission after a cut, and arrives once if only the answers are cut"""
     for directions, arrival in [(BOTH_WAYS, 13.1), ({("a", "b")}, 0)]:

@@ -204,7 +204,7 @@ def test_late_writes():
 def test_delayed_packets():
     """Delays add up, and a packet does not overtake another one when a delay ends"""
     queue, way = PacketQueue(), b"12345678"
-    first, second, other = bytes(22) + way + b"1", bytes(22) + way + b"2", bytes(31)
+    first, second, other = (bytes(22) + way + rest for rest in (b"port1", b"port2", b"else3"))
     queue.delays = {way: [(250_000, 0), (500_000, 0)]}
     queue.add(first, 1)
     queue.delays = {}

@@ -4,24 +4,32 @@ import static fencepost.scheduler.Nanos.MICROSECOND;
 
 import fencepost.scheduler.Scheduler;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 
-/** The direction from one host to another. No packet overtakes another, and a cut drops packets silently. */
+/**
+ * The direction from one host to another. The packets of a connection keep their order, and only a delayed packet can be
+ * overtaken by another connection. A cut drops packets silently.
+ */
 public final class Link {
   private static final long LEAST_LATENCY = 50 * MICROSECOND;
   private static final long MOST_LATENCY = 250 * MICROSECOND;
 
   private record Delay(long mean, long jitter) {}
 
+  private record Ports(int from, int to) {}
+
   private final Scheduler scheduler;
   private final Host destination;
   private final SplittableRandom random;
   private final List<Delay> delays = new ArrayList<>();
   private final List<Packet> heldSyns = new ArrayList<>();
+  private final Map<Ports, Long> delayedUntil = new HashMap<>(); // the connections with a delayed packet under way
   private boolean isCut;
   private boolean holdsConnections;
-  private long lastArrival;
+  private long lastUndelayedArrival;
 
   Link(Scheduler scheduler, Host destination) {
     this.scheduler = scheduler;
@@ -63,8 +71,20 @@ public final class Link {
       return;
     }
     long latency = random.nextLong(LEAST_LATENCY, MOST_LATENCY);
-    for (Delay delay : delays) latency += delay.mean + random.nextLong(-delay.jitter, delay.jitter + 1);
-    lastArrival = Math.max(lastArrival, scheduler.now() + latency);
-    scheduler.after(lastArrival - scheduler.now(), () -> destination.receive(packet));
+    lastUndelayedArrival = Math.max(lastUndelayedArrival, scheduler.now() + latency);
+    Ports connection = new Ports(packet.from().getPort(), packet.to().getPort());
+    long earliest = Math.max(lastUndelayedArrival, delayedUntil.getOrDefault(connection, lastUndelayedArrival));
+    long arrival = Math.max(earliest, lastUndelayedArrival + drawDelay());
+    if (arrival > lastUndelayedArrival) delayedUntil.put(connection, arrival);
+    scheduler.after(arrival - scheduler.now(), () -> {
+      delayedUntil.remove(connection, arrival);
+      destination.receive(packet);
+    });
+  }
+
+  private long drawDelay() {
+    long sum = 0;
+    for (Delay delay : delays) sum += delay.mean + random.nextLong(-delay.jitter, delay.jitter + 1);
+    return sum;
   }
 }

@@ -22,13 +22,14 @@ _TUNSETIFF, _TUNSETOFFLOAD = 0x400454CA, 0x400454D0
 _IFF_TUN, _IFF_NO_PI, _IFF_VNET_HDR = 0x0001, 0x1000, 0x4000
 _TUN_F_CSUM, _TUN_F_TSO4 = 0x01, 0x02
 _ADDRESSES = slice(10 + 12, 10 + 20)  # in the IPv4 header, which follows virtio's header
+_CONNECTION = slice(10 + 12, 10 + 24)  # the addresses, and the ports with which the TCP header begins
 _PACKET_MAX = 1 << 17
 
 Delays = Sequence[tuple[int, int]]  # each has a mean and a jitter in microseconds, and they add up
 
 
 class PacketQueue:
-    """A packet never overtakes another one between the same hosts, because TCP would take that for a loss."""
+    """A packet never overtakes another one of its connection, because TCP would take that for a loss."""
 
     def __init__(self) -> None:
         self.delays: Mapping[bytes, Delays] = {}  # by the addresses of the source and the destination
@@ -37,10 +38,10 @@ class PacketQueue:
         self._order = itertools.count()
 
     def add(self, packet: bytes, now: float) -> None:
-        way = packet[_ADDRESSES]
+        way, connection = packet[_ADDRESSES], packet[_CONNECTION]
         delay = sum(by + random.uniform(-jitter, jitter) for by, jitter in self.delays.get(way, [])) / 1e6
-        self._last_due[way] = max(self._last_due.get(way, now), now + delay)
-        heapq.heappush(self._waiting, (self._last_due[way], next(self._order), packet))
+        self._last_due[connection] = max(self._last_due.get(connection, now), now + delay)
+        heapq.heappush(self._waiting, (self._last_due[connection], next(self._order), packet))
 
     def time_to_next(self, now: float) -> float | None:
         return max(self._waiting[0][0] - now, 0) if self._waiting else None
