@@ -5,7 +5,7 @@ import json
 import sys
 
 from kafka_edits import FETCHES_TOO_NEW, REFUSES_FEATURES, write_classes
-from on_kafka import PLACE, broken, broken_in, first_play, recorded, results
+from on_kafka import PLACE, broken, broken_in, first_play, printed, recorded, results
 
 import tap
 from tap import has, same
@@ -33,6 +33,13 @@ def test_kraft():
     same(starts_in(recording), [f"{node} 4.4" for node in ("c1", "c2", "c3", "b1", "b2", "b3")])
     same(recording["releases"]["b1"], ["3.9.1", "4.4.0"])
     same([row["what"] for row in recording["faults"] if "version" in row][-2:], ["start", "features"])
+
+
+def test_levels():
+    """An upgrade sets the default levels of its release, which in 4.0 has no eligible leader replicas"""
+    code, output = printed("run", *ONE_BROKER, "--until", "5s", "--fault", "upgrade cluster to 4.0 at 1s")
+    assert code in (0, 12), output  # the producers may stop before the last step
+    has(output, "raise group.version to 1, kraft.version to 1, metadata.version to 25, transaction.version to 2")
 
 
 def test_zookeeper():

@@ -13,6 +13,7 @@ from fencepost_player.cluster.error_names import error_name
 from fencepost_player.cluster.observer import Observer
 from fencepost_player.cluster.servers import Servers
 from fencepost_player.cluster.settings import BROKER_PORT, CONTROLLER_PORT, ZOOKEEPER_PORT
+from fencepost_player.cluster.storage import default_levels
 from fencepost_player.errors import RehearsalError
 from fencepost_player.facts import LeaderChange
 from fencepost_player.kafka_files.logged_errors import cause_of_exit, logged_error, quote
@@ -73,6 +74,9 @@ class Cluster:
         """Where ZooKeeper or a controller takes an operator's requests."""
         port = ZOOKEEPER_PORT if name == ZOOKEEPER else CONTROLLER_PORT if self.script.is_kraft else BROKER_PORT
         return partial(self.machine.connect, (self.network.addresses[name], port))
+
+    def default_levels(self, kafka: Kafka) -> dict[str, int]:
+        return default_levels(kafka, self.machine, self._logs)
 
     def boot(self) -> None:
         names = [server.name for server in self.script.servers if not server.down]

@@ -7,6 +7,7 @@ template for each kind of server before the boot, and each new disk is a copy of
 from __future__ import annotations
 
 import base64
+import re
 import shutil
 import uuid
 from pathlib import Path
@@ -27,6 +28,24 @@ def _text_of(directory_id: uuid.UUID) -> str:
     return base64.urlsafe_b64encode(directory_id.bytes).decode().rstrip("=")
 
 
+def _run_storage_tool(kafka: Kafka, machine: Machine, logs: Path, calls: list[list[str]]) -> list[str]:
+    try:
+        return machine.run_tool(kafka, "kafka.tools.StorageTool", calls)
+    except ToolError as error:
+        log = logs / "StorageTool.log"
+        log.write_text(error.output, encoding="utf-8")
+        raise RehearsalError(f"Kafka's StorageTool failed: {cause_of_exit(error.output)}; see {log}") from error
+
+
+def default_levels(kafka: Kafka, machine: Machine, logs: Path) -> dict[str, int]:
+    """Asks a release from 4.0 on for the feature levels that `kafka-features.sh upgrade --release-version` sets."""
+    (output,) = _run_storage_tool(kafka, machine, logs, [["version-mapping"]])
+    levels = {name: int(level) for name, level in re.findall(r"^([a-z.]+)=(\d+)", output, re.MULTILINE)}
+    if METADATA_VERSION not in levels:
+        raise RehearsalError(f"version-mapping of Kafka {kafka.release} prints no {METADATA_VERSION}")
+    return levels
+
+
 class Storage:
     def __init__(self, script: Script, kafka: Kafka, machine: Machine, logs: Path) -> None:
         self._script, self._kafka, self._addresses = script, kafka, machine.network.addresses
@@ -34,12 +53,7 @@ class Storage:
         self.directory_ids = {server.name: self._new_directory_id() for server in script.servers}
         examples = {self._template(each, first): each for each in script.servers for first in (True, False)}
         calls = [self._format_arguments(template, server) for template, server in examples.items()]
-        try:
-            machine.run_tool(kafka, "kafka.tools.StorageTool", calls)
-        except ToolError as error:
-            log = logs / "StorageTool.log"
-            log.write_text(error.output, encoding="utf-8")
-            raise RehearsalError(f"Kafka's StorageTool failed: {cause_of_exit(error.output)}; see {log}") from error
+        _run_storage_tool(kafka, machine, logs, calls)
 
     def _new_directory_id(self) -> uuid.UUID:
         return uuid.UUID(int=self._random.getrandbits(128), version=4)

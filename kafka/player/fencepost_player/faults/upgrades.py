@@ -23,6 +23,7 @@ from fencepost_player.releases.distribution import Kafka, line_of
 from fencepost_player.script import ZOOKEEPER, Step
 
 _RETRY_INTERVAL = 5.0  # seconds between two requests for the feature levels
+_FIRST_WITH_MAPPING = (4, 0)  # the guides of older releases raise only metadata.version
 
 
 @dataclass(frozen=True)
@@ -36,7 +37,7 @@ class _Restart:
 class _Raise:
     """Of the feature levels, in KRaft mode."""
 
-    release: str
+    kafka: Kafka
 
 
 def _protocol_version(line: tuple[int, ...]) -> dict[str, str]:
@@ -100,7 +101,7 @@ class Upgrades:
 
     def _raise(self, names: list[str], kafka: Kafka) -> list[_Restart | _Raise]:
         if self._script.is_kraft:
-            return [_Raise(kafka.release)]
+            return [_Raise(kafka)]
         return [_Restart(name, kafka, _protocol_version(line_of(kafka.release))) for name in names]
 
     def absent_servers(self) -> list[str]:
@@ -174,18 +175,22 @@ class Upgrades:
             self._waiting_since = math.inf
 
     def _raise_features(self, controller: str, action: _Raise) -> str:
-        """Returns a complaint, or nothing. A static quorum would need other settings for a higher kraft.version."""
+        """Returns a complaint, or nothing. A level that the scenario sets stays, except metadata.version."""
         if not controller:
             return "there is no controller"
         port = self._cluster.admin_port(controller)
         supported, in_force = wire.feature_levels(port)
-        fixed = {"kraft.version", *self._script.scenario["cluster"].get("config", {})} - {METADATA_VERSION}
-        levels = {key: level for key, level in sorted(supported.items()) if level > in_force.get(key, 0)}
+        if line_of(action.kafka.release) >= _FIRST_WITH_MAPPING:
+            wanted = self._cluster.default_levels(action.kafka)
+        else:
+            wanted = {METADATA_VERSION: supported[METADATA_VERSION]}
+        fixed = set(self._script.scenario["cluster"].get("config", {})) - {METADATA_VERSION}
+        levels = {key: level for key, level in sorted(wanted.items()) if level > in_force.get(key, 0)}
         levels = {key: level for key, level in levels.items() if key not in fixed}
         code, message = wire.raise_features(port, levels) if levels else (0, "")
         if code != 0:
             return f"{controller} refuses the feature levels with {error_name(code)}: {message}"
         if levels:
-            self._agenda.note({"what": "features", "version": action.release}, self._agenda.now())
+            self._agenda.note({"what": "features", "version": action.kafka.release}, self._agenda.now())
             self._agenda.tell("ACT", "raise " + ", ".join(f"{key} to {level}" for key, level in levels.items()))
         return ""

@@ -103,8 +103,8 @@ class Machine(ABC):
         """`main` is a class of Kafka, or the class of Clients.java. All output is appended to the log."""
 
     @abstractmethod
-    def run_tool(self, kafka: Kafka, main: str, calls: Sequence[Sequence[str]]) -> None:
-        """Runs a tool of Kafka once for each list of arguments. A failure is a ToolError."""
+    def run_tool(self, kafka: Kafka, main: str, calls: Sequence[Sequence[str]]) -> list[str]:
+        """Runs a tool of Kafka once for each list of arguments, and returns the outputs. A failure is a ToolError."""
 
     @abstractmethod
     def connect(self, server: Address, timeout: float) -> Connection:

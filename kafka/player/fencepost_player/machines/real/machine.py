@@ -69,9 +69,9 @@ class RealMachine(Machine):
         with log.open("ab") as output:
             return RealProcess(on_host, stdin=subprocess.PIPE, stdout=output, stderr=output)
 
-    def run_tool(self, kafka: Kafka, main: str, calls: Sequence[Sequence[str]]) -> None:
+    def run_tool(self, kafka: Kafka, main: str, calls: Sequence[Sequence[str]]) -> list[str]:
         with ThreadPoolExecutor() as pool:
-            list(pool.map(lambda arguments: run(*java_command(kafka, main, arguments)), calls))
+            return list(pool.map(lambda arguments: run(*java_command(kafka, main, arguments)), calls))
 
     def connect(self, server: Address, timeout: float) -> Connection:
         return socket.create_connection(server, timeout)

@@ -206,13 +206,15 @@ class VirtualMachine(Machine):
         process.give_input(b"")
         return process
 
-    def run_tool(self, kafka: Kafka, main: str, calls: Sequence[Sequence[str]]) -> None:
-        log = Path("tool.log")
+    def run_tool(self, kafka: Kafka, main: str, calls: Sequence[Sequence[str]]) -> list[str]:
+        log, outputs = Path("tool.log"), []
         for arguments in calls:
             log.unlink(missing_ok=True)
             exit_code = self.start_java(_TOOLS_HOST, kafka, main, arguments, log).wait()
+            outputs.append(log.read_text(errors="replace"))
             if exit_code != 0:
-                raise ToolError(main, log.read_text(errors="replace"))
+                raise ToolError(main, outputs[-1])
+        return outputs
 
     def connect(self, server: Address, timeout: float) -> VirtualConnection:
         return VirtualConnection(self._driver, self.clock, server, timeout)
