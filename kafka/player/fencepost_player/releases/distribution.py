@@ -32,6 +32,7 @@ from fencepost_player.releases.cache import (
 _PATCHES = {
     "2.0": 1, "2.1": 1, "2.2": 2, "2.3": 1, "2.4": 1, "2.5": 1, "2.6": 3, "2.7": 2, "2.8": 2, "3.0": 2, "3.1": 2,
     "3.2": 3, "3.3": 2, "3.4": 1, "3.5": 2, "3.6": 2, "3.7": 2, "3.8": 1, "3.9": 1, "4.0": 2, "4.1": 1,
+    "4.2": 2, "4.3": 2,
 }  # fmt: skip
 _SERVER_JAR = re.compile(r"kafka_2\.\d+-(\d+\.\d+\.\d+)(-.+)?\.jar")
 _NOT_CODE = re.compile(r"-(test|tests|test-sources|test-fixtures|sources|javadoc|scaladoc)\.jar$")
