@@ -13,6 +13,8 @@
 #include "model/rules/releases.h"
 #include "reports/text/words.h"
 #include "scenarios/json/json_edits.h"
+#include "scenarios/on_kafka/clients.h"
+#include "scenarios/on_kafka/invariants.h"
 #include "scenarios/plan/kafka_only.h"
 #include "scenarios/plan/key_tables.h"
 #include "scenarios/plan/release.h"
@@ -21,7 +23,6 @@
 #include "scenarios/write/writer.h"
 #include "sim/kernel/dice.h"
 #include "sim/kernel/fault_moment.h"
-#include "sim/kernel/kafka_invariants.h"
 
 namespace cli {
 namespace {
@@ -159,7 +160,7 @@ scenarios::Result<scenarios::PlayOrder> PlaySeries::draw(std::int64_t play, std:
   std::string text = base_of(dice.next());
   scenarios::Result<sim::Plan> loaded = scenarios::load_scenario("the drawn cluster", text, options);
   if (scenarios::Value base = scenarios::tree_of_json(text);
-      loaded.value && !is_as_given && base.find("clients") == nullptr && !loaded.value->needs_application &&
+      loaded.value && !is_as_given && base.find("clients") == nullptr && !scenarios::needs_application(*loaded.value) &&
       !loaded.value->config.topics.empty()) {
     scenarios::add_random_clients(dice.next(), *loaded.value, base);
     loaded = scenarios::load_scenario("the drawn cluster", text = json_of(base), options);

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "scenarios/json/value_tree.h"
+#include "scenarios/on_kafka/clients.h"
 #include "scenarios/plan/ignored_settings.h"
 #include "scenarios/plan/key_tables.h"
 #include "scenarios/write/typed_settings.h"
@@ -15,7 +16,7 @@ namespace {
 
 // The checks of an application's topics allow for compaction, retention, transactions and compression.
 bool has_only_application(const sim::Plan& plan) {
-  return plan.needs_application && plan.config.producers.empty() && plan.config.consumers.empty();
+  return needs_application(plan) && plan.config.producers.empty() && plan.config.consumers.empty();
 }
 
 sim::Plan with_recovery(sim::Plan plan) {
@@ -51,7 +52,7 @@ void give_to_owners(const FileSetting& setting, const model::ClusterConfig& conf
 
 // See server_settings() in kafka/player/fencepost_player/cluster/settings.py.
 bool is_replaced_by_player(const sim::IgnoredSetting& setting, const sim::Plan& plan) {
-  if (setting.key == kAutoCreate) return setting.value != "false" && !plan.needs_application;
+  if (setting.key == kAutoCreate) return setting.value != "false" && !needs_application(plan);
   const auto offsets = std::ranges::find(plan.config.topics, model::kOffsetsTopic, &model::TopicConfig::name);
   return setting.key == "offsets.topic.num.partitions" && offsets != plan.config.topics.end() &&
          setting.value != std::to_string(offsets->assignment.size());

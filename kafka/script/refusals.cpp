@@ -11,6 +11,7 @@
 #include "scenarios/json/json_edits.h"
 #include "scenarios/plan/release.h"
 #include "scenarios/plan/settings.h"
+#include "scenarios/plan/upgrade.h"
 #include "sim/kernel/observer.h"
 #include "sim/kernel/world.h"
 
@@ -101,19 +102,20 @@ void refuse_in_upgrades(const sim::Plan& plan, const Value& cluster, RefusalList
   std::string level = written != nullptr ? written->text : plan.version;
   std::string cure = "begin with a lower level, by --set " + key + "=RELEASE";
   std::vector<sim::Fault> upgrades = plan.faults;
-  std::erase_if(upgrades, [](const sim::Fault& fault) { return fault.kind != sim::FaultKind::upgrade; });
+  std::erase_if(upgrades, [](const sim::Fault& fault) { return !is_upgrade(fault); });
   std::ranges::stable_sort(upgrades, {},
                            [](const sim::Fault& one) { return std::pair(sim::has_trigger(one), one.at); });
   for (const sim::Fault& upgrade : upgrades) {
-    if (line_of(upgrade.release) < line_of(level))
-      refusals.add("upgrade", fmt::format("start Kafka {}, which does not support the {} of {}; {}", upgrade.release,
-                                          key, level, cure));
+    const std::string release = target_release(upgrade);
+    if (line_of(release) < line_of(level))
+      refusals.add("upgrade",
+                   fmt::format("start Kafka {}, which does not support the {} of {}; {}", release, key, level, cure));
     for (const sim::ClientVersion& client : plan.clients) {
-      if (line_of(upgrade.release) >= line_of("4.0") && line_of(client.version) < line_of("2.1"))
+      if (line_of(release) >= line_of("4.0") && line_of(client.version) < line_of("2.1"))
         refusals.add("upgrade", "keep a client of Kafka " + client.version + ", because Kafka 4 needs 2.1 or later");
     }
-    if (!upgrade.who.empty() || line_of(upgrade.release) <= line_of(level)) continue;
-    level = upgrade.release;
+    if (!upgrade.who.empty() || line_of(release) <= line_of(level)) continue;
+    level = release;
     cure = R"("cluster" raises that level, so upgrade "brokers" and "controllers" before a rollback)";
   }
 }

@@ -49,10 +49,10 @@ std::string text_of_step(const sim::Fault& fault) {
   return fault.lasts ? fault.text.substr(0, fault.text.rfind(" for ")) + " for " + text_of(*fault.lasts) : fault.text;
 }
 
-// "application", or a role such as "leader(words-0)" or "coordinator(billing)".
-void write_target_of_application(const std::string& text, Value& row) {
+// A client that only Kafka's code has, or a role such as "leader(words-0)" or "coordinator(billing)".
+void write_external_target(const std::string& text, const sim::Plan& plan, Value& row) {
   const Call call = parse_call(text).value_or(Call{});
-  member_in(row, call.role == kApplicationKey ? "node" : "role") = string_value(std::string(call.role));
+  member_in(row, model::is_among(plan.external_clients, text) ? "node" : "role") = string_value(std::string(call.role));
   if (call.arguments.empty()) return;
   member_in(row, call.role.ends_with("coordinator") ? "key" : "partition") =
       string_value(std::string(call.arguments.front()));
@@ -286,8 +286,8 @@ class ScriptWriter {
     Value& list = new_list(step, key);
     std::vector<sim::Target> fixed;
     for (const sim::Target& target : targets) {
-      if (target.form == sim::Target::Form::of_application) {
-        write_target_of_application(target.text, new_row(list));
+      if (target.form == sim::Target::Form::external) {
+        write_external_target(target.text, plan_, new_row(list));
         continue;
       }
       const std::string_view role = role_of_target(target);
@@ -315,7 +315,7 @@ class ScriptWriter {
     if (fault.kind == reassign) member_in(step, "replicas") = partitions_value({fault.replicas}, config_).items.front();
     if (fault.kind == create_topic)
       member_in(step, "topic") = string_value(config_.topics[model::index(fault.topic)].name);
-    if (fault.kind == upgrade) member_in(step, "release") = string_value(fault.release);
+    if (fault.external) merge_patch(step, tree_of_json(fault.external->played));
     if (fault.kind != alter_config) return;
     member_in(step, "topic") = string_value(config_.topics[model::index(fault.alteration.topic)].name);
     Value& config = member_in(step, "config");
@@ -328,7 +328,7 @@ class ScriptWriter {
   }
 
   void write_step(const sim::Fault& fault, Value& step) const {
-    member_in(step, "do") = string_value(std::string(sim::name_of(fault.kind)));
+    member_in(step, "do") = string_value(std::string(traits_of(fault).name));
     member_in(step, "text") = string_value(text_of_step(fault));
     if (sim::has_trigger(fault)) {
       write_trigger(fault, step);

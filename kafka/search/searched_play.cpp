@@ -10,8 +10,8 @@
 #include "scenarios/json/json_edits.h"
 #include "scenarios/json/quantities.h"
 #include "scenarios/json/value_tree.h"
+#include "scenarios/on_kafka/invariants.h"
 #include "scenarios/write/writer.h"
-#include "sim/kernel/kafka_invariants.h"
 
 namespace scenarios {
 namespace {
@@ -27,7 +27,7 @@ std::optional<model::Duration> duration_in(const Value& object, std::string_view
 
 bool is_safety_invariant(const std::string& name) {
   const std::optional<model::InvariantId> id = invariant_named(name);
-  return id && sim::invariant_words(static_cast<std::size_t>(*id)).kind == model::InvariantKind::safety;
+  return id && invariant_words(static_cast<std::size_t>(*id)).kind == model::InvariantKind::safety;
 }
 
 sim::Discovery discovery_of_breach(const Value& breach) {

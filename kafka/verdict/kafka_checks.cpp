@@ -7,6 +7,7 @@
 
 #include "kafka/recording/shown.h"
 #include "kafka/verdict/recorded_harms.h"
+#include "scenarios/on_kafka/clients.h"
 #include "sim/run/blind_spots.h"
 #include "sim/run/checks.h"
 #include "sim/run/record_guards.h"
@@ -134,7 +135,7 @@ void add_played_invariants(const sim::Plan& plan, const KafkaFindings& findings,
 // A play counts only the records of the scenario's own clients.
 bool concerns_only_application(const sim::Plan& plan, const sim::Expectation& row) {
   const std::optional<std::size_t> harm = limited_harm(row);
-  return plan.needs_application && plan.config.producers.empty() && plan.config.consumers.empty() && harm &&
+  return needs_application(plan) && plan.config.producers.empty() && plan.config.consumers.empty() && harm &&
          sim::kHarmMeasures[*harm].sufferer != sim::Sufferer::cluster;
 }
 

@@ -5,7 +5,7 @@
 #include "model/invariants/invariant.h"
 #include "scenarios/json/json_edits.h"
 #include "scenarios/json/json_value.h"
-#include "sim/kernel/kafka_invariants.h"
+#include "scenarios/on_kafka/invariants.h"
 #include "sim/kernel/number_words.h"
 #include "sim/replay/recording.h"
 
@@ -24,7 +24,7 @@ PlayDoubt doubt_of_unknown(const Value& row) {
 }
 
 sim::Check found_invariant(model::InvariantId id, const Value& row, const std::string& logs) {
-  const sim::InvariantWords invariant = sim::invariant_words(static_cast<std::size_t>(id));
+  const InvariantWords invariant = invariant_words(static_cast<std::size_t>(id));
   sim::Check check{sim::Check::Subject::invariant, static_cast<std::size_t>(id), std::string(invariant.name)};
   const std::string& state = part_or_null(row, "state").text;
   if (invariant.kind == model::InvariantKind::safety) check.if_broken = sim::Verdict::safety_violated;
@@ -76,7 +76,7 @@ std::vector<PlayedAppend> found_appends(const Value& by_partition, const model::
 
 std::optional<model::InvariantId> invariant_named(const std::string& name) {
   const model::Invariant* of_model = model::find_invariant(name);
-  return of_model != nullptr ? id_of(*of_model) : sim::find_kafka_invariant(name);
+  return of_model != nullptr ? id_of(*of_model) : find_kafka_invariant(name);
 }
 
 std::optional<KafkaFindings> read_kafka_findings(const std::string& text, const sim::Plan& plan,

@@ -107,7 +107,7 @@ class PlayWatcher {
                                                                 plan_.config.producers[number].request_timeout;
       for (const sim::RecordedFault& fault : findings_.faults) {
         const sim::AppliedFault& applied = fault.applied;
-        const sim::FaultTraits& traits = traits_of(plan_.faults[applied.row].kind);
+        const sim::FaultTraits& traits = traits_of(plan_.faults[applied.row]);
         const model::NodeId leader = leader_at(leaders_[model::index(partition)], applied.at);
         const auto parts = [&](model::NodeId one, model::NodeId other) {
           return model::is_among(applied.from, one) && (applied.to.empty() || model::is_among(applied.to, other));
@@ -124,7 +124,7 @@ class PlayWatcher {
   void add_lost_readers() {
     for (const sim::RecordedFault& fault : findings_.faults) {
       const sim::Fault& row = plan_.faults[fault.applied.row];
-      if (!traits_of(row.kind).ends_process || traits_of(row.kind).is_act) continue;
+      if (!traits_of(row).ends_process || traits_of(row).is_act) continue;
       for (const model::NodeId node : fault.applied.who) {
         if (plan_.config.is_consumer(node) && (row.lasts || plan_.config.consumer(node).subscribes))
           run_.changes.push_back({sim::Change::Kind::lost_reader, fault.applied.at, {}, node});

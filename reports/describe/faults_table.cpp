@@ -6,6 +6,7 @@
 
 #include "model/rules/releases.h"
 #include "reports/describe/tables.h"
+#include "scenarios/on_kafka/faults.h"
 #include "sim/kernel/fault_kind.h"
 
 namespace reports {
@@ -23,7 +24,7 @@ std::string example_in_words(std::string_view json) {
   return words;
 }
 
-// The kernel knows no release, so its examples write NEWEST.
+// The tables know no release, so their examples write NEWEST.
 std::string example_of(const sim::FaultTraits& row) {
   constexpr std::string_view kNewest = "NEWEST";
   std::string example(row.example);
@@ -41,7 +42,7 @@ Table faults_table() {
               "time. --fault takes the same words without the punctuation, and needs no time: 'crash b1 at 10s for "
               "20s', 'cut b1 from b2,b3', 'delay b1 by 100ms'. For \"when\", give --fault the JSON.",
               {}};
-  for (const sim::FaultTraits& row : sim::all_faults()) {
+  for (const sim::FaultTraits& row : scenarios::all_faults()) {
     const std::string undone = row.undoing.empty() ? "Takes no \"for\"." : fmt::format("\"for\" {}.", row.undoing);
     table.rows.push_back({std::string(row.name), std::string(row.description),
                           fmt::format("{} Vacuous if {}. Example: {}", undone, row.vacuous_if, example_of(row))});

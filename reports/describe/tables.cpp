@@ -14,7 +14,7 @@
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
-#include "sim/kernel/kafka_invariants.h"
+#include "scenarios/on_kafka/invariants.h"
 
 namespace reports {
 namespace {
@@ -136,7 +136,7 @@ Table invariants_table() {
          fmt::format("{}{}; exercised when {}; broken by {}", kind_of(row.kind), row.is_absolute ? ", absolute" : "",
                      row.precondition, joined(breakers_of(row), ", "))});
   }
-  for (const sim::InvariantWords& row : sim::kKafkaInvariants) {
+  for (const scenarios::InvariantWords& row : scenarios::kKafkaInvariants) {
     table.rows.push_back({std::string(row.name), std::string(row.statement),
                           fmt::format("{}; only for Kafka's own code, with --on-kafka", kind_of(row.kind))});
   }
@@ -176,8 +176,8 @@ std::string json_of_invariants() {
   json.member("version", 1);
   json.key("invariants");
   json.begin_array();
-  for (std::size_t i = 0; i < model::invariants().size() + sim::kKafkaInvariants.size(); ++i) {
-    const sim::InvariantWords words = sim::invariant_words(i);
+  for (std::size_t i = 0; i < model::invariants().size() + scenarios::kKafkaInvariants.size(); ++i) {
+    const scenarios::InvariantWords words = scenarios::invariant_words(i);
     const model::Invariant* row = model::find_invariant(words.name);
     json.begin_object();
     json.member("name", words.name);

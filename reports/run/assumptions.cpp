@@ -9,6 +9,7 @@
 #include "model/text.h"
 #include "reports/run/settings.h"
 #include "reports/text/words.h"
+#include "scenarios/on_kafka/clients.h"
 #include "sim/kernel/fault_moment.h"
 #include "sim/run/experiment/races.h"
 #include "sim/run/record_guards.h"
@@ -100,9 +101,9 @@ std::string assumptions_sentence(const sim::Plan& plan) {
   for (const model::ProducerConfig& producer : config.producers) acks.insert(acks_setting(producer));
   // A real application chooses its own rate, and may not have written yet.
   if (!acks.empty()) parts.push_back(listed({acks.begin(), acks.end()}));
-  if (!config.has_application() && !(plan.needs_application && acks.empty()))
+  if (!config.has_application() && !(scenarios::needs_application(plan) && acks.empty()))
     parts.push_back(acks.empty() ? "no producer" : total_rate_text(config));
-  if (plan.needs_application) parts.emplace_back("your program");
+  if (scenarios::needs_application(plan)) parts.emplace_back("your program");
   return joined(parts, ", ") + ".";
 }
 

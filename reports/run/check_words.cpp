@@ -4,7 +4,7 @@
 
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
-#include "sim/kernel/kafka_invariants.h"
+#include "scenarios/on_kafka/invariants.h"
 #include "sim/run/application_checks.h"
 
 namespace reports {
@@ -22,7 +22,7 @@ std::string sentence_of(const sim::Check& check, const std::string& moment) {
   if (check.subject != invariant) return text;
   if (!is_decided) return check.name + " " + text;
   return fmt::format("{} {} {}. {}", check.name, check.if_broken == sim::Verdict::not_met ? "not met" : "violated",
-                     text, sim::invariant_words(check.row).statement);
+                     text, scenarios::invariant_words(check.row).statement);
 }
 
 std::string moment_text(const sim::Moment& moment) {

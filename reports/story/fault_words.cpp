@@ -133,7 +133,7 @@ std::string beginning(const sim::Plan& plan, const sim::AppliedFault& applied, c
       return "add the voter " + who;
     case FaultKind::remove_voter:
       return "remove the voter " + who;
-    case FaultKind::upgrade:
+    case FaultKind::external:
       return fault.text;
   }
   return "";

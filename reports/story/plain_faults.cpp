@@ -200,8 +200,8 @@ Wording onset_wording(const FaultParts& parts) {
       return {"a new voter is requested", "An operator asks to *add <nodes>* to the voters of the quorum."};
     case FaultKind::remove_voter:
       return {"a voter is asked to leave", "An operator asks to *remove <nodes>* from the voters of the quorum."};
-    case FaultKind::upgrade:
-      return {"an upgrade begins", "An operator *restarts the servers with another release*."};
+    case FaultKind::external:
+      return {fault.text, std::string(traits_of(fault).summary)};
     case FaultKind::throttle:
       break;
   }

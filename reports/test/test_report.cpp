@@ -16,7 +16,7 @@
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
-#include "sim/kernel/kafka_invariants.h"
+#include "scenarios/on_kafka/invariants.h"
 #include "sim/run/exit_codes.h"
 
 namespace reports {
@@ -66,7 +66,8 @@ void write_check(JsonWriter& json, const TestedScenario& scenario, const sim::Wo
   json.begin_object();
   if (check.subject == Subject::invariant) {
     json.member("name", check.name);
-    json.member("kind", sim::invariant_words(check.row).kind == model::InvariantKind::safety ? "safety" : "liveness");
+    json.member("kind",
+                scenarios::invariant_words(check.row).kind == model::InvariantKind::safety ? "safety" : "liveness");
     json.member("held", !is_decided || !prevents_pass(check));
     json.member("exposed", is_decided);
     json.member("suspended", check.is_suspended);

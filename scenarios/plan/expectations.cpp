@@ -13,13 +13,13 @@
 #include "model/rules/defect.h"
 #include "scenarios/json/decode.h"
 #include "scenarios/json/suggest.h"
+#include "scenarios/on_kafka/invariants.h"
 #include "scenarios/plan/fact_patterns.h"
 #include "scenarios/plan/harm_expectations.h"
 #include "scenarios/plan/kafka_only.h"
 #include "scenarios/plan/own_invariants.h"
 #include "scenarios/plan/spoken_entries.h"
 #include "scenarios/plan/state_words.h"
-#include "sim/kernel/kafka_invariants.h"
 
 namespace scenarios {
 namespace {
@@ -123,7 +123,7 @@ bool read_violates(const Value& object, const Member& name, Expectation& expecta
   expectation.form = Expectation::Form::violates;
   constexpr auto kKeys = std::to_array<std::string_view>({"after", "before", "between", "violates"});
   check_keys(object, kKeys, "such an expectation", context.problems);
-  const auto of_kafka = name.value.is_string() ? sim::find_kafka_invariant(name.value.text) : std::nullopt;
+  const auto of_kafka = name.value.is_string() ? find_kafka_invariant(name.value.text) : std::nullopt;
   if (of_kafka) context.problems.error(kNeedsKafka, name.value, refusal_of_kafka_invariant(name.value.text));
   const auto invariant = of_kafka ? of_kafka : read_invariant(name.value, context.problems);
   if (invariant) {

@@ -11,7 +11,7 @@
 #include "scenarios/json/decode.h"
 #include "scenarios/json/lookalikes.h"
 #include "scenarios/json/suggest.h"
-#include "sim/kernel/kafka_invariants.h"
+#include "scenarios/on_kafka/invariants.h"
 
 namespace scenarios {
 namespace {
@@ -352,7 +352,7 @@ std::optional<model::InvariantId> read_invariant(const Value& value, Problems& p
   const auto name = read_text(value, "an invariant's name", problems);
   if (!name) return std::nullopt;
   if (const model::Invariant* row = model::find_invariant(*name)) return model::id_of(*row);
-  if (sim::find_kafka_invariant(*name)) {
+  if (find_kafka_invariant(*name)) {
     problems.error("unknown-invariant", value, describe(value) + " is checked only on Kafka's own code",
                    "only \"violates\" can name it, with --on-kafka");
     return std::nullopt;

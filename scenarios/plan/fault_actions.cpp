@@ -7,8 +7,8 @@
 #include "scenarios/json/decode.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/text_parts.h"
+#include "scenarios/plan/kafka_only.h"
 #include "scenarios/plan/settings.h"
-#include "scenarios/plan/upgrade.h"
 
 namespace scenarios {
 namespace {
@@ -71,15 +71,6 @@ std::int32_t read_per_mille(const Value& value, std::string_view key, std::int32
 }
 
 // A member that must be there; null after a report.
-const Value* need(const Value& object, std::string_view key, const Member& verb, std::string_view example,
-                  Problems& problems) {
-  const Value* found = object.find(key);
-  if (found != nullptr) return found;
-  problems.error_at_key("missing-key", verb, "\"" + verb.key + "\" needs \"" + std::string(key) + "\"",
-                        "add \"" + std::string(key) + "\": " + std::string(example));
-  return nullptr;
-}
-
 std::string alteration_text(const model::AlterConfig& act) {
   std::string text;
   if (act.min_insync_replicas) text += ": min.insync.replicas=" + std::to_string(*act.min_insync_replicas);
@@ -152,7 +143,7 @@ void read_who(const Member& verb, Fault& fault, const FaultContext& context) {
 // Whether Kafka has this act only in the other mode.
 bool is_of_other_mode(const Member& verb, const Fault& fault, const FaultContext& context) {
   const bool is_kraft = context.plan.config.is_kraft();
-  const std::string_view only_mode = sim::traits_of(fault.kind).only_mode;
+  const std::string_view only_mode = sim::traits_of(fault).only_mode;
   if (only_mode.empty() || (only_mode == "kraft") == is_kraft) return false;
   std::string hint;
   if (fault.kind == FaultKind::move_controller) hint = "pause the controller, or cut it from the others";
@@ -387,6 +378,15 @@ void read_altered_config(const Value& config, sim::Fault& fault, Problems& probl
   }
 }
 
+const Value* need(const Value& object, std::string_view key, const Member& verb, std::string_view example,
+                  Problems& problems) {
+  const Value* found = object.find(key);
+  if (found != nullptr) return found;
+  problems.error_at_key("missing-key", verb, "\"" + verb.key + "\" needs \"" + std::string(key) + "\"",
+                        "add \"" + std::string(key) + "\": " + std::string(example));
+  return nullptr;
+}
+
 void read_action(const Member& verb, const Value& object, sim::Fault& fault, const FaultContext& context) {
   if (is_of_other_mode(verb, fault, context)) return;
   switch (fault.kind) {
@@ -438,8 +438,8 @@ void read_action(const Member& verb, const Value& object, sim::Fault& fault, con
     case FaultKind::add_voter:
     case FaultKind::remove_voter:
       return read_voter(verb, fault, context);
-    case FaultKind::upgrade:
-      return read_upgrade(verb, need(object, "to", verb, "\"4.4\"", context.problems), fault, context);
+    case FaultKind::external:
+      return read_kafka_fault(verb, object, fault, context);
   }
 }
 

@@ -16,6 +16,10 @@ struct FaultContext {
 // `verb` is the member of `object` that names fault.kind. Fills whom it is about, its numbers and its text.
 void read_action(const Member& verb, const Value& object, sim::Fault& fault, const FaultContext& context);
 
+// Returns the member `key` of `object`. If it is missing, reports that `verb` needs it, and returns null.
+const Value* need(const Value& object, std::string_view key, const Member& verb, std::string_view example,
+                  Problems& problems);
+
 // Keys of a topic that get other values: of "config" in an `alter_config`.
 void read_altered_config(const Value& config, sim::Fault& fault, Problems& problems);
 

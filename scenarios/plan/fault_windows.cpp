@@ -47,12 +47,12 @@ void give_window(Value& root, sim::Time last) {
 sim::Time end_of_recovery(const sim::Plan& plan, model::Duration period, sim::Time placeholder) {
   const bool has_group = std::ranges::any_of(plan.config.consumers, &model::ConsumerConfig::subscribes);
   const model::Duration upgrades = time_for_upgrade(std::ssize(plan.config.brokers), plan.config.controllers) *
-                                   std::ranges::count(plan.faults, sim::FaultKind::upgrade, &sim::Fault::kind);
+                                   std::ranges::count_if(plan.faults, is_upgrade);
   sim::Time end;
   for (const sim::Fault& fault : plan.faults) {
     if (!fault.window || fault.line != 0) continue;
     const sim::Time last = fault.window->last == placeholder ? kWindowStart + period : fault.window->last;
-    if (fault.kind == sim::FaultKind::upgrade) end = std::max(end, last + upgrades);
+    if (is_upgrade(fault)) end = std::max(end, last + upgrades);
     end = std::max(end, last + fault.window->offset +
                             (fault.lasts ? *fault.lasts + model::seconds(has_group ? 60 : 30) : period * 4));
   }

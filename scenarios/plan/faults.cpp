@@ -7,6 +7,7 @@
 #include "scenarios/json/decode.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/value_tree.h"
+#include "scenarios/on_kafka/faults.h"
 #include "scenarios/plan/fact_patterns.h"
 #include "scenarios/plan/fault_actions.h"
 #include "scenarios/plan/fault_windows.h"
@@ -37,7 +38,7 @@ const Member* find_verb(const Value& object, const sim::FaultTraits*& verb, Prob
   bool has_guess = false;
   for (const Member& member : object.members) {
     if (member.key == "throttle" && object.find("reassign") != nullptr) continue;  // it is the tool's option there
-    const sim::FaultTraits* row = sim::find_fault_kind(member.key);
+    const sim::FaultTraits* row = find_fault_kind(member.key);
     if (row == nullptr) {
       if (!std::ranges::binary_search(fault_keys(), std::string_view(member.key))) {
         problems.error_at_key("unknown-key", member, "\"" + member.key + "\" is not a fault or a member of one",
@@ -64,7 +65,7 @@ void check_members(const Value& object, const sim::FaultTraits& verb, Problems& 
     return std::find(keys.begin(), keys.end(), key) != keys.end();
   };
   for (const Member& member : object.members) {
-    const bool is_verb = sim::find_fault_kind(member.key) != nullptr;
+    const bool is_verb = find_fault_kind(member.key) != nullptr;
     // Another verb, or no key of a fault at all, has been reported.
     if (is_verb || !has(fault_keys(), member.key) || has(kCommonKeys, member.key) || has(verb.members, member.key))
       continue;
@@ -158,6 +159,7 @@ void read_fault(const Value& object, const FaultContext& context, std::vector<Fa
   read_trigger(object, fault, context);
   if (member == nullptr) return;
   fault.kind = verb->kind;
+  if (fault.kind == FaultKind::external) fault.external = sim::ExternalAction{.traits = verb};
   check_members(object, *verb, context.problems);
   read_action(*member, object, fault, context);
   if (const Value* pins = object.find("pins")) read_fault_pins(*pins, fault, context.problems);
@@ -230,7 +232,7 @@ const std::vector<std::string_view>& fault_keys() {
   static const std::vector<std::string_view> kKeys = [] {
     std::set<std::string_view> keys{"every", "for", "isolate", "pins", "restart", kRollingRestart};
     keys.insert(kCommonKeys.begin(), kCommonKeys.end());
-    for (const sim::FaultTraits& row : sim::all_faults()) {
+    for (const sim::FaultTraits& row : all_faults()) {
       keys.insert(row.name);
       keys.insert(row.members.begin(), row.members.end());
     }

@@ -2,11 +2,14 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <array>
 #include <vector>
 
 #include "scenarios/json/decode.h"
-#include "sim/kernel/kafka_invariants.h"
+#include "scenarios/on_kafka/faults.h"
+#include "scenarios/on_kafka/invariants.h"
+#include "scenarios/plan/upgrade.h"
 
 namespace scenarios {
 namespace {
@@ -21,6 +24,15 @@ constexpr auto kKafkaOnlyKeys = std::to_array<KafkaKey>({
     {kApplicationKey, Value::Kind::boolean, "false",
      "The scenario needs the program of --client, so its faults may name that program and its topics."},
 });
+
+struct FaultReader {
+  std::string_view name;
+  void (*read)(const Member& verb, const Value& object, sim::Fault& fault, const FaultContext& context);
+};
+constexpr auto kFaultReaders = std::to_array<FaultReader>({
+    {kUpgrade, read_upgrade},
+});
+static_assert(std::ranges::equal(kFaultReaders, kKafkaFaults, {}, &FaultReader::name, &sim::FaultTraits::name));
 
 bool has_its_type(const KafkaKey& key, const Value& value, Problems& problems) {
   const std::string what = fmt::format("\"{}\"", key.name);
@@ -54,8 +66,12 @@ void check_kafka_keys(const Value& object, Problems& problems) {
   check_keys(object, names, "\"on_kafka\"", problems);
 }
 
+void read_kafka_fault(const Member& verb, const Value& object, sim::Fault& fault, const FaultContext& context) {
+  std::ranges::find(kFaultReaders, traits_of(fault).name, &FaultReader::name)->read(verb, object, fault, context);
+}
+
 std::string refusal_of_kafka_invariant(std::string_view name) {
-  if (!sim::find_kafka_invariant(name)) return "";
+  if (!find_kafka_invariant(name)) return "";
   return fmt::format("\"{}\" is checked only on Kafka's own code; use run --on-kafka or test --on-kafka", name);
 }
 

@@ -6,13 +6,14 @@
 #include <string_view>
 
 #include "scenarios/json/json_value.h"
+#include "scenarios/on_kafka/clients.h"
 
 namespace scenarios {
 
 // The code of the model's refusal. A reader always reports it, and a caller that plays the scenario on Kafka drops it.
 inline constexpr std::string_view kNeedsKafka = "needs-kafka";
 
-inline constexpr std::string_view kOnKafka = "on_kafka", kApplicationKey = "application";
+inline constexpr std::string_view kOnKafka = "on_kafka";
 
 // A member of a scenario's "on_kafka". The player gets the members as they are written, and applies the defaults.
 struct KafkaKey {
@@ -27,7 +28,11 @@ std::string_view type_of(const KafkaKey& key);  // as JSON Schema calls it
 // `object` is the value of "on_kafka".
 void check_kafka_keys(const Value& object, Problems& problems);
 
-// Returns a message with its cure if `name` is in sim::kKafkaInvariants, and else an empty text.
+// As read_action(), for a row of kKafkaFaults.
+struct FaultContext;
+void read_kafka_fault(const Member& verb, const Value& object, sim::Fault& fault, const FaultContext& context);
+
+// Returns a message with its cure if `name` is in kKafkaInvariants, and else an empty text.
 std::string refusal_of_kafka_invariant(std::string_view name);
 
 }  // namespace scenarios

@@ -136,8 +136,9 @@ std::optional<Target> read_role(const Role& role, const Call& call, const Value&
 }
 
 // A program makes its own topics, groups and transactions, so the loader knows only the form of their names.
-bool is_of_application(const Call& call, const Names& names) {
-  if (call.role == kApplicationKey) return !call.has_parentheses;
+bool is_external(const Call& call, const Names& names) {
+  if (!call.has_parentheses && model::is_among(names.external_clients(), call.role)) return true;
+  if (!model::is_among(names.external_clients(), kApplicationKey)) return false;
   if (call.role == "coordinator" || call.role == kTransactionCoordinator) return call.arguments.size() <= 1;
   const auto role = std::ranges::find(kTargetRoles, call.role, &Role::word);
   if (role == kTargetRoles.end() || role->example.find("(t-0") == std::string_view::npos ||
@@ -164,8 +165,8 @@ std::optional<Target> read_target(const Value& value, const Names& names, Proble
                    "write a name or a role: \"b1\", \"controller\", \"leader(t-0)\"");
     return std::nullopt;
   }
-  if (names.needs_application() && is_of_application(*call, names))
-    return Target{.form = Target::Form::of_application, .rack = "", .text = std::string(trimmed(value.text))};
+  if (is_external(*call, names))
+    return Target{.form = Target::Form::external, .rack = "", .text = std::string(trimmed(value.text))};
   if ((call->role == kApplicationKey || call->role == kTransactionCoordinator) && !names.node(call->role)) {
     problems.error("unknown-node", value, quoted_name(call->role) + " exists only with your own program",
                    "add --on-kafka --client 'java ...', or use fencepost serve");
@@ -204,7 +205,8 @@ std::vector<std::string> members_of_group(const std::string& word, const Names& 
     if (word == "clients") members.push_back(producer.name);
   }
   for (const model::ConsumerConfig& consumer : config.consumers) members.push_back(consumer.name);
-  if (word == "clients" && names.needs_application()) members.emplace_back(kApplicationKey);
+  if (word == "clients")
+    members.insert(members.end(), names.external_clients().begin(), names.external_clients().end());
   return members;
 }
 
@@ -229,7 +231,7 @@ Names::Names(const model::ClusterConfig& config) : config_(config) {
 
 Names::Names(const sim::Plan& plan) : Names(plan.config) {
   add_racks(plan.places);
-  needs_application_ = plan.needs_application;
+  external_clients_ = plan.external_clients;
 }
 
 void Names::add_racks(const std::vector<std::string>& racks) {

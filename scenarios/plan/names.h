@@ -22,7 +22,7 @@ class Names {
   std::optional<model::TopicId> topic(std::string_view name) const;
   const std::vector<std::string>& racks() const { return racks_; }
   const model::ClusterConfig& config() const { return config_; }
-  bool needs_application() const { return needs_application_; }  // as in sim::Plan
+  const std::vector<std::string>& external_clients() const { return external_clients_; }  // as in sim::Plan
 
   // Report at `at` unless `name` is one. `name` is part of the value's text, or all of it.
   std::optional<model::NodeId> find_node(std::string_view name, const Value& at, Problems& problems) const;
@@ -45,7 +45,7 @@ class Names {
   const model::ClusterConfig& config_;
   std::vector<std::string> nodes_;  // by NodeId; empty for a ZooKeeper that is not there
   std::vector<std::string> racks_;  // each once
-  bool needs_application_ = false;
+  std::vector<std::string> external_clients_;
 };
 
 // "leader(t-0)": a role and what stands in its parentheses; no arguments for a plain word.

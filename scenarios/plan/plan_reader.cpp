@@ -333,9 +333,10 @@ void read_scenario(const Value& root, const LoadOptions& options, sim::Plan& pla
   for (const Member& member : late.members) parts.late_topics.push_back(topic_parts(member, problems));
   build_cluster(parts, plan, problems);
   read_defects(root.find_member("defects"), plan, problems);
-  plan.needs_application = part_or_null(part_or_null(root, kOnKafka), kApplicationKey).boolean;
+  if (part_or_null(part_or_null(root, kOnKafka), kApplicationKey).boolean)
+    plan.external_clients.emplace_back(kApplicationKey);
   const Names names(plan);
-  if (plan.needs_application && names.node(kApplicationKey))
+  if (needs_application(plan) && names.node(kApplicationKey))
     problems.error("bad-name", root, R"(with --client, "application" is your program)", "rename that client");
   std::vector<sim::Start> pinned;
   if (const Value* pins = root.find("pins")) pinned = read_boot_pins(*pins, names, plan, problems);

@@ -8,6 +8,7 @@
 #include "scenarios/json/quantities.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/value_tree.h"
+#include "scenarios/on_kafka/faults.h"
 #include "scenarios/plan/faults.h"
 #include "scenarios/plan/rolling_restart.h"
 #include "scenarios/plan/spoken.h"
@@ -122,7 +123,7 @@ std::string without_phrases(std::string_view words) {
 
 Parts fault_verbs() {
   Parts verbs{"isolate", "restart", kRollingRestart};
-  for (const sim::FaultTraits& row : sim::all_faults()) verbs.push_back(row.name);
+  for (const sim::FaultTraits& row : all_faults()) verbs.push_back(row.name);
   return verbs;
 }
 
@@ -176,7 +177,7 @@ std::string hint_for_repetition(Parts parts) {
   const std::optional<model::Duration> start = take_time(parts, "at");
   if (interval.us <= 0 || has_start != start.has_value()) return "give each time its own fault";
   const model::Duration first = start.value_or(model::seconds(10));
-  const sim::FaultTraits* row = sim::find_fault_kind(parts.front());
+  const sim::FaultTraits* row = find_fault_kind(parts.front());
   std::string fault = joined(parts);
   // A fault that has not ended cannot strike again.
   if ((row == nullptr || row->can_last()) && !model::is_among(parts, "for"))
@@ -195,7 +196,7 @@ std::string hint_for_bare_time(Parts parts, std::size_t place) {
     return write_one_of({joined(parts)});
   }
   const bool adds_time = parts.front() == "delay" || parts.front() == "slow_disk";
-  const sim::FaultTraits* row = sim::find_fault_kind(parts.front());
+  const sim::FaultTraits* row = find_fault_kind(parts.front());
   Parts keys{"at"};
   if (row == nullptr || row->can_last()) keys.emplace_back("for");
   if (adds_time && !model::is_among(parts, "by") && !model::is_among(parts, "factor")) keys = {"by"};
@@ -278,7 +279,7 @@ std::string hint_on_fault(std::string_view words) {
   for (const std::string_view example : kExamples) {
     if (example.substr(0, example.find(' ')) == verb) return hint_with_example(plain, std::string(example), kForms);
   }
-  const sim::FaultTraits* row = sim::find_fault_kind(verb);
+  const sim::FaultTraits* row = find_fault_kind(verb);
   const std::string example = std::string(verb) + (row == nullptr || row->can_last() ? " b1 for 10s" : " b1");
   return hint_with_example(plain, example, kForms);
 }

@@ -4,7 +4,9 @@
 
 #include <algorithm>
 
+#include "scenarios/json/json_edits.h"
 #include "scenarios/json/text_parts.h"
+#include "scenarios/json/value_tree.h"
 #include "scenarios/plan/kafka_only.h"
 #include "scenarios/plan/release.h"
 
@@ -25,22 +27,24 @@ void read_upgraded_servers(const Value& value, sim::Fault& fault, const FaultCon
   }
 }
 
-void read_target_release(const Value& to, sim::Fault& fault, const FaultContext& context) {
+std::string read_target_release(const Value& to, const FaultContext& context) {
   if (!to.is_string() || !can_be_release(to.text)) {
-    return context.problems.error(to.is_string() ? "unknown-version" : "wrong-type", to,
-                                  describe(to) + " is not a release of Kafka",
-                                  R"(write a release such as "3.9" or "4.4.0", in quotes)");
+    context.problems.error(to.is_string() ? "unknown-version" : "wrong-type", to,
+                           describe(to) + " is not a release of Kafka",
+                           R"(write a release such as "3.9" or "4.4.0", in quotes)");
+    return "";
   }
-  fault.release = kafka_version_of(to.text);
+  std::string name = kafka_version_of(to.text);
   const bool is_kraft = context.plan.config.is_kraft();
-  const std::optional<model::Release> release = model::release_of(fault.release);
+  const std::optional<model::Release> release = model::release_of(name);
   if (!is_kraft && (!release || release >= model::release_of("4.0.0"))) {
-    context.problems.error("wrong-mode", to, fmt::format("Kafka {} has no ZooKeeper mode", fault.release),
+    context.problems.error("wrong-mode", to, fmt::format("Kafka {} has no ZooKeeper mode", name),
                            "upgrade to 3.9, or begin in KRaft mode; Fencepost does not play the migration to KRaft");
   } else if (release && release < model::release_of(is_kraft ? "3.3.0" : "2.6.0")) {
     context.problems.error("out-of-range", to,
                            is_kraft ? "KRaft mode needs Kafka 3.3 or later" : "a play needs Kafka 2.6 or later");
   }
+  return name;
 }
 
 }  // namespace
@@ -60,14 +64,24 @@ bool can_be_release(const std::string& text) {
          numbers.front() <= least.front() + 1;
 }
 
-void read_upgrade(const Member& verb, const Value* to, sim::Fault& fault, const FaultContext& context) {
+void read_upgrade(const Member& verb, const Value& object, sim::Fault& fault, const FaultContext& context) {
+  const Value* to = need(object, "to", verb, "\"4.4\"", context.problems);
   context.problems.error_at_key(kNeedsKafka, verb, "mixed versions are not modelled",
                                 "use run --on-kafka or test --on-kafka");
   read_upgraded_servers(verb.value, fault, context);
-  if (to != nullptr) read_target_release(*to, fault, context);
+  const std::string release = to == nullptr ? "" : read_target_release(*to, context);
   std::string servers;
   for (const sim::Target& target : fault.who) servers += (servers.empty() ? "" : ", ") + target.text;
-  fault.text = fmt::format("upgrade {} to {}", servers.empty() ? kWholeCluster : servers, fault.release);
+  fault.text = fmt::format("upgrade {} to {}", servers.empty() ? kWholeCluster : servers, release);
+  const std::string subject = servers.empty() ? fmt::format(R"("{}": "{}", )", kUpgrade, kWholeCluster) : "";
+  fault.external = sim::ExternalAction{.traits = &traits_of(fault),
+                                       .written = fmt::format(R"({{{}"to": {}}})", subject, json_string(release)),
+                                       .played = fmt::format(R"({{"release": {}}})", json_string(release))};
+}
+
+std::string target_release(const sim::Fault& fault) {
+  if (!fault.external || !is_upgrade(fault)) return "";
+  return part_or_null(tree_of_json(fault.external->written), "to").text;
 }
 
 }  // namespace scenarios

@@ -11,8 +11,12 @@ namespace scenarios {
 
 inline constexpr std::string_view kUpgrade = "upgrade", kWholeCluster = "cluster";
 
-// Always reports kNeedsKafka. `to` is null if that member is missing.
-void read_upgrade(const Member& verb, const Value* to, sim::Fault& fault, const FaultContext& context);
+// Always reports kNeedsKafka. Leaves `fault.who` empty for the whole cluster.
+void read_upgrade(const Member& verb, const Value& object, sim::Fault& fault, const FaultContext& context);
+
+inline bool is_upgrade(const sim::Fault& fault) { return traits_of(fault).name == kUpgrade; }
+// Returns the release to which the fault upgrades, or an empty text for another fault.
+std::string target_release(const sim::Fault& fault);
 
 // Whether the text is a release that the model knows, or looks like a later one.
 bool can_be_release(const std::string& text);

@@ -11,7 +11,6 @@
 #include "scenarios/plan/own_invariants.h"
 #include "scenarios/plan/places.h"
 #include "scenarios/plan/settings.h"
-#include "scenarios/plan/upgrade.h"
 #include "scenarios/schema.h"
 #include "scenarios/write/cuts.h"
 #include "scenarios/write/typed_settings.h"
@@ -44,7 +43,6 @@ Value subject_value(const sim::Fault& fault, const model::ClusterConfig& config)
   if (fault.kind == alter_config) return string_value(config.topics[index(fault.alteration.topic)].name);
   if (fault.kind == move_controller) return tree_of_json("true");
   if (fault.kind == throttle) return throttle_value(*fault.throttle);
-  if (fault.kind == upgrade && fault.who.empty()) return string_value(std::string(kWholeCluster));
   if (fault.kind == heal && fault.from.empty()) return string_value("all");
   if (fault.from.empty())
     return fault.who.size() == 1 ? string_value(fault.who.front().text) : targets_value(fault.who);
@@ -77,7 +75,7 @@ Value fault_value(const sim::Fault& fault, const model::ClusterConfig& config) {
     member_in(member_in(entry, part), key) = std::move(value);
   };
   write_moment(fault, entry);
-  put(sim::name_of(fault.kind), subject_value(fault, config));
+  put(traits_of(fault).name, subject_value(fault, config));
   if (fault.one_way) put("one_way", tree_of_json("true"));
   if (fault.by.us != 0) put("by", time_value(fault.by));
   if (fault.jitter.us != 0) put("jitter", time_value(fault.jitter));
@@ -85,7 +83,7 @@ Value fault_value(const sim::Fault& fault, const model::ClusterConfig& config) {
   if (fault.kind == sim::FaultKind::clock_rate) put("rate", percent_value(fault.per_mille));
   if (fault.kind == sim::FaultKind::slow_disk && fault.per_mille != 0)
     put("factor", integer_value(fault.per_mille / 1'000));
-  if (!fault.release.empty()) put("to", string_value(fault.release));
+  if (fault.external) merge_patch(entry, tree_of_json(fault.external->written));
   if (fault.unclean) put("type", string_value("unclean"));
   if (fault.kind == sim::FaultKind::reassign) {
     std::vector<std::string> names;

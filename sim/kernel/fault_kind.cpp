@@ -1,4 +1,4 @@
-// To add a fault:
+// To add a fault of the model (scenarios/on_kafka/faults.h has the recipe for one that the model lacks):
 // 1. In sim/kernel, add the `FaultKind` (fault_kind.h) and its row (fault_kind.cpp). The loader's keys,
 //    `describe faults` and the playground's menu come from that row.
 // 2. Start and end the fault in sim/kernel/faults.cpp. A fault without effect must make the run vacuous. If it leaves a
@@ -6,7 +6,8 @@
 // 3. Read its value in scenarios/plan/fault_actions.cpp, and add it to scenarios/scenario.schema.json and
 //    scenarios/write/writer.cpp.
 // 4. Word its beginning and its end in reports/story/fault_words.cpp and plain_faults.cpp.
-// 5. To play it on Kafka's code, add it to kafka/player/fencepost_player/faults/table.py. Otherwise it is refused there.
+// 5. To play it on Kafka's code, add it to kafka/player/fencepost_player/faults/table.py. Otherwise it is refused
+// there.
 // 6. To let searches use the fault, generate it in sim/search/failures.cpp and fitting_fault.cpp.
 #include "sim/kernel/fault_kind.h"
 
@@ -384,31 +385,20 @@ constexpr auto kTraits = std::to_array<FaultTraits>({
      .undoing = "lets the application poll again",
      .vacuous_if = "the consumer was not running",
      .example = R"j({"at": "10s", "stall": "app", "for": "30s"})j"},
-    {.kind = FaultKind::upgrade,
-     .name = "upgrade",
-     .noun = "upgrade",
-     .subject = FaultSubject::nodes,
-     .members = {"to"},
-     .is_act = true,
-     .label = "Upgrade",
-     .summary = "The servers restart one at a time with another release.",
-     .description = "Only with --on-kafka: the servers restart one at a time with a newer or older release, each after "
-                    "the cluster has recovered. \"cluster\" means the controllers, then the brokers, and then raises "
-                    "the feature levels.",
-     .vacuous_if = "the servers run that release already, or a lasting fault blocks it",
-     .example = R"j({"at": "10s", "upgrade": "cluster", "to": "NEWEST"})j"},
+    {.kind = FaultKind::external,
+     .name = "external",
+     .noun = "fault",
+     .label = "",
+     .summary = "",
+     .description = "",
+     .vacuous_if = "",
+     .example = ""},
 });
 static_assert(kTraits.size() == kFaultKinds + 1 && std::ranges::is_sorted(kTraits, {}, &FaultTraits::kind));
 
 }  // namespace
 
-std::span<const FaultTraits> fault_table() { return all_faults().first(kFaultKinds); }
-std::span<const FaultTraits> all_faults() { return kTraits; }
+std::span<const FaultTraits> fault_table() { return std::span(kTraits).first(kFaultKinds); }
 const FaultTraits& traits_of(FaultKind kind) { return kTraits[static_cast<std::size_t>(kind)]; }
-
-const FaultTraits* find_fault_kind(std::string_view name) {
-  const auto row = std::ranges::find(kTraits, name, &FaultTraits::name);
-  return row == kTraits.end() ? nullptr : &*row;
-}
 
 }  // namespace sim

@@ -36,7 +36,7 @@ enum class FaultKind : std::uint8_t {
   fail_disk,
   hang_disk,
   stall,
-  upgrade,  // only Kafka's own code plays it
+  external,  // another engine carries it out, and Fault::external describes it
 };
 // The kinds that the model has.
 inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::stall) + 1;
@@ -74,9 +74,8 @@ struct FaultTraits {
 
   bool can_last() const { return !undoing.empty(); }
 };
-std::span<const FaultTraits> fault_table();                 // of the model, in the order of FaultKind
-std::span<const FaultTraits> all_faults();                  // and those that only Kafka's code has
-const FaultTraits* find_fault_kind(std::string_view name);  // null if there is none
+std::span<const FaultTraits> fault_table();  // of the model, in the order of FaultKind
+// All external faults share one row here. traits_of(const Fault&) returns a fault's own row.
 const FaultTraits& traits_of(FaultKind kind);
 inline std::string_view name_of(FaultKind kind) { return traits_of(kind).name; }
 

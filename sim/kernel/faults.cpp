@@ -132,7 +132,7 @@ bool hit(Engine& engine, const Fault& fault, model::NodeId node, std::int32_t ro
     case FaultKind::fail_disk:
     case FaultKind::hang_disk:
     case FaultKind::stall:
-    case FaultKind::upgrade:
+    case FaultKind::external:
       return false;  // not about single processes
   }
   return false;
@@ -299,7 +299,7 @@ void disturb(Engine& engine, std::size_t row, AppliedFault& applied, Nodes& held
     case FaultKind::add_voter:
     case FaultKind::remove_voter:
     case FaultKind::throttle:
-    case FaultKind::upgrade:
+    case FaultKind::external:
       return;  // acts
   }
 }
@@ -400,7 +400,7 @@ void undo(Engine& engine, const Control& control) {
     case FaultKind::add_voter:
     case FaultKind::remove_voter:
     case FaultKind::throttle:
-    case FaultKind::upgrade:
+    case FaultKind::external:
       return;  // these do not last
   }
 }

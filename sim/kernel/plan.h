@@ -48,7 +48,7 @@ struct Target {
     rack,
     followers,  // all replicas except the leader
     coordinator,
-    of_application,  // the user's program, or a role in its topics; only the player resolves it, from `text`
+    external,  // another engine resolves it, from `text`
   };
   Form form = Form::node;
   model::NodeId node = model::kNoNode;  // node, others
@@ -87,6 +87,14 @@ struct FaultWindow {
   bool operator==(const FaultWindow&) const = default;
 };
 
+// What another engine does for a FaultKind::external. The kernel only carries this.
+struct ExternalAction {
+  const FaultTraits* traits = nullptr;  // a row of that engine's table, which has static storage
+  // JSON objects with the fault's own members: as a scenario writes them, and as that engine takes them.
+  std::string written{}, played{};
+  bool operator==(const ExternalAction&) const = default;
+};
+
 struct Fault {
   FaultKind kind{};
   Time at;                              // if there is no trigger
@@ -118,9 +126,13 @@ struct Fault {
   std::string when_text;                // the JSON of its "when", if a file had one
   std::int32_t line = 0;                // where it stands in the scenario file; 0 unknown
   std::optional<FaultWindow> window{};  // from which `at` was drawn
-  std::string release{};                // upgrade; `who` is empty for the whole cluster
+  std::optional<ExternalAction> external{};
   bool operator==(const Fault&) const = default;
 };
+
+inline const FaultTraits& traits_of(const Fault& fault) {
+  return fault.external ? *fault.external->traits : traits_of(fault.kind);
+}
 
 // Whether a world that runs already can take it. Triggers and throttles are set up before the first event.
 inline bool can_be_added(const Fault& fault) {
@@ -275,10 +287,10 @@ struct Plan {
   LinkSettings links;
   std::vector<std::string> places;    // by NodeId: the rack where a node stands, empty: anywhere; none at all: no racks
   std::vector<model::NodeId> down{};  // brokers that do not run until a fault starts them, ascending
-  std::vector<model::NodeId> ephemeral{};  // servers that start with an empty disk every time, ascending
-  model::Shared<Session> session{};        // if the cluster has a real application
-  model::Duration write_shift{};           // `starts` already include it (shift_writes in fault_moment.h)
-  bool needs_application = false;          // a play of Kafka's code also runs the program of --client
+  std::vector<model::NodeId> ephemeral{};       // servers that start with an empty disk every time, ascending
+  model::Shared<Session> session{};             // if the cluster has a real application
+  model::Duration write_shift{};                // `starts` already include it (shift_writes in fault_moment.h)
+  std::vector<std::string> external_clients{};  // the names of the clients that only another engine runs
 
   std::string_view place_of(model::NodeId node) const {
     return places.empty() ? std::string_view() : places[static_cast<std::size_t>(config.machine_of(node))];

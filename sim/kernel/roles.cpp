@@ -83,7 +83,7 @@ void add_target(std::vector<model::NodeId>& found, const Target& target, const C
       if (target.rank >= 0 && rank < replicas.size()) add_once(found, replicas[rank]);
       return;
     }
-    case Target::Form::of_application:
+    case Target::Form::external:
       return;
     case Target::Form::rack:
       return add_rack(found, target.rack, cluster, side);

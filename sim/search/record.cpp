@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "model/invariants/invariant.h"
-#include "sim/kernel/kafka_invariants.h"
 #include "sim/run/exit_codes.h"
 
 namespace sim {
@@ -53,7 +52,8 @@ void Coverage::add(const Coverage& more) {
 std::vector<std::string> asked_invariants(const SearchRecord& record) {
   std::vector<std::string> names;
   for (const auto& [name, runs] : record.coverage.invariants) {
-    const bool is_own = model::find_invariant(name) == nullptr && !find_kafka_invariant(name);
+    // Only a search of the model checks the user's own invariants.
+    const bool is_own = !record.kafka && model::find_invariant(name) == nullptr;
     if (record.invariant.empty() ? is_own : name == record.invariant) names.push_back(name);
   }
   return names;

@@ -7,13 +7,14 @@
 
 #include "reports/describe/tables.h"
 #include "scenarios/loader.h"
+#include "scenarios/on_kafka/faults.h"
 #include "sim/kernel/plan.h"
 
 namespace faults_table_test {
 
 TEST_CASE("describe faults has one row for each kind, in their order, and then three shorthands") {
   const reports::Table table = reports::faults_table();
-  REQUIRE(table.rows.size() == sim::all_faults().size() + 3);
+  REQUIRE(table.rows.size() == scenarios::all_faults().size() + 3);
   for (std::size_t i = 0; i < sim::kFaultKinds; ++i) {
     CHECK(table.rows[i].name == sim::name_of(static_cast<sim::FaultKind>(i)));
     CHECK_FALSE(table.rows[i].name.empty());
@@ -30,24 +31,26 @@ TEST_CASE("the example of each kind of fault is one that a scenario may have, an
     const std::string mode = needs_kraft ? R"("mode": "kraft", "version": "4.0", "controllers": 4,
         "voters": ["c1", "c2", "c3"], "config": {"kraft.version": 1}, )"
                                          : "";
-    const auto load = [&](const std::string& fault) {
+    const bool needs_kafka = std::ranges::count(scenarios::kKafkaFaults, row.name, &sim::FaultTraits::name) > 0;
+    const auto load = [&](const std::string& fault, bool is_for_kafka) {
       scenarios::LoadOptions options;
-      options.is_for_kafka = row.name == "upgrade";
+      options.is_for_kafka = is_for_kafka;
       return scenarios::load_scenario("example.json",
                                       R"({"cluster": {)" + mode + R"("brokers": 3,
         "topics": {"t": {"partitions": [[1, 2, 3]]}}}, "clients": [{"consumer": "app"}], "until": "100s", "faults": [)" +
                                           fault + "]}",
                                       options);
     };
-    const auto result = load(example);
+    CHECK(load(example, false).ok() != needs_kafka);
+    const auto result = load(example, needs_kafka);
     for (const scenarios::Problem& problem : result.errors) FAIL_CHECK(scenarios::text_of(problem));
     REQUIRE(result.ok());
     const auto& faults = result.value->faults;
     const std::string kind = row.name == "isolate" ? "cut" : row.name.ends_with("restart") ? "stop" : row.name;
     CHECK(std::any_of(faults.begin(), faults.end(),
-                      [&](const sim::Fault& fault) { return sim::name_of(fault.kind) == kind; }));
+                      [&](const sim::Fault& fault) { return traits_of(fault).name == kind; }));
     if (example.find("\"for\"") != std::string::npos) continue;
-    const bool may_last = load(example.substr(0, example.size() - 1) + ", \"for\": \"1s\"}").ok();
+    const bool may_last = load(example.substr(0, example.size() - 1) + ", \"for\": \"1s\"}", needs_kafka).ok();
     CHECK(may_last == (row.why.find("Takes no \"for\"") == std::string::npos));
   }
 }

@@ -11,6 +11,7 @@
 #include "model/rules/gaps.h"
 #include "model/rules/rules.h"
 #include "scenarios/loader.h"
+#include "scenarios/on_kafka/invariants.h"
 #include "scenarios/plan/fact_patterns.h"
 #include "scenarios/plan/faults.h"
 #include "scenarios/plan/kafka_only.h"
@@ -18,7 +19,6 @@
 #include "scenarios/plan/state_words.h"
 #include "scenarios/schema.h"
 #include "sim/kernel/harm_measures.h"
-#include "sim/kernel/kafka_invariants.h"
 #include "tests/support/json.h"
 
 namespace schema_test {
@@ -148,7 +148,7 @@ Json on_kafka() {
 
 Json kafka_invariant_names() {
   Json::Items names;
-  for (const sim::InvariantWords& row : sim::kKafkaInvariants)
+  for (const scenarios::InvariantWords& row : scenarios::kKafkaInvariants)
     names.push_back(described(row.name, std::string(row.statement) + " Only with --on-kafka."));
   return {{"type", "string"}, {"oneOf", names}};
 }

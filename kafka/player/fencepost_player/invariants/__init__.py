@@ -4,7 +4,7 @@ The only input is a list of looks (looks.py), which a play saves in logs/looks.j
 or a bug of Kafka.
 
 A new invariant needs an edit that breaks it in tests/player/invariants_test.py. An invariant that the model lacks needs
-a row in sim/kernel/kafka_invariants.h, and such a scenario key needs one in scenarios/plan/kafka_only.cpp.
+a row in scenarios/on_kafka/invariants.h, and such a scenario key needs one in scenarios/plan/kafka_only.cpp.
 tests/jvm/planted_defects.py tries defects in Kafka's bytecode, and tests/jvm/drawn_verdicts.py looks for false alarms.
 
 The suite in scenarios/kafka has at most 18 scenarios for each mode, besides the bugs; tests/jvm/suite_coverage.py shows

@@ -9,7 +9,7 @@
 
 #include "model/invariants/invariant.h"
 
-namespace sim {
+namespace scenarios {
 
 struct InvariantWords {
   std::string_view name;
@@ -60,4 +60,4 @@ inline InvariantWords invariant_words(std::size_t row) {
   return {invariant.name, invariant.kind, invariant.statement};
 }
 
-}  // namespace sim
+}  // namespace scenarios
