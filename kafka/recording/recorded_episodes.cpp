@@ -13,8 +13,9 @@ namespace {
 
 class RecordedEpisodes {
  public:
-  RecordedEpisodes(const Recording& recording, const ObservedOutcome& outcome)
-      : config_(recording.setup.config), observed_(recording.observed), outcome_(outcome) {
+  RecordedEpisodes(const Recording& recording, const ObservedOutcome& outcome,
+                   const std::vector<model::NodeId>& reached)
+      : config_(recording.setup.config), observed_(recording.observed), outcome_(outcome), reached_(reached) {
     using enum ServerEvent::Kind;
     for (const ServerEvent& event : observed_.server_events) {
       std::vector<SilentWindow>& own = absences_[event.node];
@@ -196,8 +197,10 @@ class RecordedEpisodes {
       }
       for (const SilentWindow& absence : absences_[leader])
         leaderless.push_back({std::max(absence.from, term.from), std::min(absence.to, term.to)});
-      append_cut_off(
-          term, [&](const Impairments& now) { return is_unreachable_leader(config_, now, leader, topic); }, leaderless);
+      const auto is_cut_off = [&](const Impairments& now) {
+        return is_unreachable_leader(config_, now, leader, topic);
+      };
+      if (!model::is_among(reached_, leader)) append_cut_off(term, is_cut_off, leaderless);
       if (std::ssize(states[i].isr) < config_.topic_of(partition).min_insync_replicas) below_minimum.push_back(term);
     }
     add_outages(EpisodeKind::no_leader, leaderless, {partition});
@@ -207,6 +210,7 @@ class RecordedEpisodes {
   const model::ClusterConfig& config_;
   const Observed& observed_;
   const ObservedOutcome& outcome_;
+  const std::vector<model::NodeId>& reached_;
   std::map<model::NodeId, std::vector<SilentWindow>> absences_;
   std::vector<RecordedImpairment> impairments_;
   std::vector<Episode> episodes_;
@@ -214,8 +218,9 @@ class RecordedEpisodes {
 
 }  // namespace
 
-std::vector<Episode> recorded_episodes(const Recording& recording, const ObservedOutcome& outcome) {
-  return RecordedEpisodes(recording, outcome).all();
+std::vector<Episode> recorded_episodes(const Recording& recording, const ObservedOutcome& outcome,
+                                       const std::vector<model::NodeId>& reached) {
+  return RecordedEpisodes(recording, outcome, reached).all();
 }
 
 }  // namespace sim

@@ -58,10 +58,11 @@ void write_played_run(JsonWriter& json, const PlayedRun& run) {
 
 }  // namespace
 
-void add_recording(const sim::Recording& recording, bool is_verbose, PlayedRun& run) {
+void add_recording(const sim::Recording& recording, const std::vector<model::NodeId>& reached, bool is_verbose,
+                   PlayedRun& run) {
   const model::ClusterConfig& config = recording.setup.config;
   const sim::ObservedOutcome outcome = outcome_of(recording.setup, recording.observed);
-  std::vector<sim::Episode> episodes = recorded_episodes(recording, outcome);
+  std::vector<sim::Episode> episodes = recorded_episodes(recording, outcome, reached);
   // The answer names only the harms that the verdict has counted.
   const sim::Harms& harms = run.tested.summary.worst.impact.harms;
   std::erase_if(episodes,

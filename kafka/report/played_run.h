@@ -21,7 +21,9 @@ struct PlayedRun {
   std::vector<Line> timeline{};
   std::optional<sim::VirtualClock> clock{};
 };
-void add_recording(const sim::Recording& recording, bool is_verbose, PlayedRun& run);
+// `reached` is as in sim::recorded_episodes().
+void add_recording(const sim::Recording& recording, const std::vector<model::NodeId>& reached, bool is_verbose,
+                   PlayedRun& run);
 void add_story(const std::vector<scenarios::PlayEvent>& story, PlayedRun& run);
 
 // The answer, the timeline, the checks and the verdict. Of the options, the colour, the columns, -q and -v count.

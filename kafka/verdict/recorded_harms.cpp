@@ -4,6 +4,7 @@
 #include <array>
 
 #include "kafka/recording/recorded_episodes.h"
+#include "scenarios/on_kafka/clients.h"
 #include "sim/replay/outcome.h"
 #include "sim/run/impact/client_reach.h"
 #include "sim/run/ledger/record_set.h"
@@ -154,7 +155,8 @@ class RecordedHarms {
 
   void measure_cluster() {
     using enum sim::EpisodeKind;
-    const std::vector<sim::Episode> episodes = recorded_episodes(recording_, outcome_);
+    const std::vector<sim::Episode> episodes =
+        recorded_episodes(recording_, outcome_, reached_by_application(plan_, findings_));
     for (const sim::EpisodeKind kind : {no_leader, below_min_isr, no_controller}) {
       sim::Ranges times;
       bool lasts = false;
@@ -194,6 +196,23 @@ bool is_measured_by_play(const sim::Plan& plan, std::size_t harm) {
   const auto alters_minimum = [](const sim::Fault& one) { return one.alteration.min_insync_replicas.has_value(); };
   if (harm == harm_index("below_min_isr_us") && model::has_any(plan.faults, alters_minimum)) return false;
   return model::is_among(kPlayedHarms, harm);
+}
+
+std::vector<model::NodeId> reached_by_application(const sim::Plan& plan, const KafkaFindings& findings) {
+  if (!needs_application(plan)) return {};
+  std::vector<model::NodeId> brokers;
+  for (std::size_t i = 1; i <= plan.config.brokers.size(); ++i) brokers.push_back(model::node_id(i));
+  const auto is_application = [](const sim::Target& target) { return target.text == kApplicationKey; };
+  for (const sim::RecordedFault& fault : findings.faults) {
+    const sim::Fault& row = plan.faults[fault.applied.row];
+    if (row.kind != sim::FaultKind::cut) continue;
+    const bool is_source = model::has_any(row.from, is_application);
+    if (!is_source && !row.to.empty() && !model::has_any(row.to, is_application)) continue;
+    if (row.times > 1) return {};  // the findings have only the nodes of its first time
+    const std::vector<model::NodeId>& far_side = is_source ? fault.applied.to : fault.applied.from;
+    std::erase_if(brokers, [&](model::NodeId broker) { return model::is_among(far_side, broker); });
+  }
+  return brokers;
 }
 
 sim::Harms recorded_harms(const sim::Plan& plan, const sim::Recording& recording, const KafkaFindings& findings) {

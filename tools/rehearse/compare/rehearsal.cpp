@@ -125,7 +125,7 @@ Review review_of(const Recording& recording, const Plan& written, const Timing& 
       OutcomeJudge(recording.setup, LossSizes::ignored).compare(review.outcome, forecast.outcome);
   if (!comparison.agrees()) review.unpredicted = comparison.differences.front();
   review.has_predicted_harm = forecast.harm && has_harm(review.outcome, *forecast.harm, recording.setup.config);
-  review.episodes = recorded_episodes(recording, review.outcome);
+  review.episodes = recorded_episodes(recording, review.outcome, {});
   review.idle_faults = idle_faults_of(recording, retimed(written, timing));
   return review;
 }
