@@ -99,6 +99,8 @@ std::optional<KafkaCase> load_kafka_case(const std::string& path, const RunArgum
   const scenarios::Value played = scenarios::played_scenario(one.plan, one.origin, one.settings);
   sort_warnings(one, *std::move(file.plan), played);
   sort_settings(one, played);
+  if (const std::string warning = scenarios::warning_of_downgrade(one.plan); !warning.empty() && one.plays > 0)
+    one.summary.caveats.insert("warning: " + warning);
   return one;
 }
 

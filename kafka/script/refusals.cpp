@@ -9,6 +9,7 @@
 
 #include "kafka/script/timing.h"
 #include "scenarios/json/json_edits.h"
+#include "scenarios/json/text_parts.h"
 #include "scenarios/plan/release.h"
 #include "scenarios/plan/settings.h"
 #include "scenarios/plan/upgrade.h"
@@ -91,15 +92,30 @@ void refuse_in_faults(const sim::Plan& plan, RefusalList& refusals) {
   }
 }
 
+// Returns the first two numbers of a release, or of a feature level such as "3.9-IV0".
+std::pair<int, int> line_of(std::string_view text) {
+  const std::size_t dot = std::min(text.find('.'), text.size());
+  const std::string_view rest = text.substr(std::min(dot + 1, text.size()));
+  return {whole_number<int>(text.substr(0, dot)).value_or(0),
+          whole_number<int>(rest.substr(0, rest.find_first_of(".-"))).value_or(0)};
+}
+
+// The limits are MetadataVersion.MINIMUM_BOOTSTRAP_VERSION of Kafka 3, and MINIMUM_VERSION of Kafka 4. A level without
+// "-IV" means the last one of its release.
+void refuse_old_metadata(const std::string& release, const std::string& level, RefusalList& refusals) {
+  const std::string least = line_of(release) >= line_of("4.0") ? "3.3-IV3" : "3.3-IV0";
+  if (line_of(level) > line_of(least)) return;
+  if (line_of(level) == line_of(least) && (level.find("-IV") == std::string::npos || level >= least)) return;
+  refusals.add(kMetadataVersion,
+               fmt::format("start Kafka {} with the level {}, because it needs {} or later", release, level, least));
+}
+
 // Kafka cannot lower a feature level across changes of the metadata, nor inter.broker.protocol.version at all.
-void refuse_in_upgrades(const sim::Plan& plan, const Value& cluster, RefusalList& refusals) {
-  const auto line_of = [](const std::string& text) {
-    const std::optional<model::Release> level = feature_level_of(text);
-    return level ? level->line : INT32_MAX;
-  };
+void refuse_in_levels(const sim::Plan& plan, const Value& cluster, RefusalList& refusals) {
   const std::string key(feature_level_key(plan.config.is_kraft()));
   const Value* written = part_or_null(cluster, "config").find(key);
   std::string level = written != nullptr ? written->text : plan.version;
+  if (plan.config.is_kraft()) refuse_old_metadata(plan.version, level, refusals);
   std::string cure = "begin with a lower level, by --set " + key + "=RELEASE";
   std::vector<sim::Fault> upgrades = plan.faults;
   std::erase_if(upgrades, [](const sim::Fault& fault) { return !is_upgrade(fault); });
@@ -107,6 +123,7 @@ void refuse_in_upgrades(const sim::Plan& plan, const Value& cluster, RefusalList
                            [](const sim::Fault& one) { return std::pair(sim::has_trigger(one), one.at); });
   for (const sim::Fault& upgrade : upgrades) {
     const std::string release = target_release(upgrade);
+    if (plan.config.is_kraft()) refuse_old_metadata(release, level, refusals);
     if (line_of(release) < line_of(level))
       refusals.add("upgrade",
                    fmt::format("start Kafka {}, which does not support the {} of {}; {}", release, key, level, cure));
@@ -129,8 +146,22 @@ std::vector<std::string> refusals_of(const sim::Plan& plan, const Value& scenari
   if (scenario.find("pins") != nullptr) refusals.add("pins", kPins);
   refuse_in_cluster(plan, *scenario.find("cluster"), refusals);
   refuse_in_faults(plan, refusals);
-  refuse_in_upgrades(plan, *scenario.find("cluster"), refusals);
+  refuse_in_levels(plan, *scenario.find("cluster"), refusals);
   return refusals.take();
+}
+
+std::string warning_of_downgrade(const sim::Plan& plan) {
+  // Kafka 4.4 changed the layout of a formatted disk (KAFKA-19648), and its upgrade notes have had this rule since.
+  if (line_of(plan.version) < line_of("4.4")) return "";
+  for (const sim::Fault& fault : plan.faults) {
+    const std::string release = target_release(fault);
+    if (release.empty() || line_of(release) >= line_of(plan.version)) continue;
+    return fmt::format(
+        "Kafka does not support a server of {0} on a disk that {1} has formatted; to test a rollback, "
+        "begin with {0}",
+        release, plan.version);
+  }
+  return "";
 }
 
 }  // namespace scenarios
