@@ -30,7 +30,9 @@ bool has_kind(const ClusterFile& file, InputKind kind) {
 
 bool is_scenario(const std::string& text) {
   scenarios::LoadOptions options;
-  options.takes_session = options.is_for_kafka = true;
+  options.takes_session = true;
+  if (scenarios::load_scenario("", text, options).ok()) return true;
+  options.is_for_kafka = true;
   return scenarios::load_scenario("", text, options).ok();
 }
 

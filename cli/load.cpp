@@ -21,6 +21,7 @@
 #include "scenarios/json/suggest.h"
 #include "scenarios/loader.h"
 #include "scenarios/plan/own_invariants.h"
+#include "scenarios/plan/release.h"
 #include "scenarios/plan/settings.h"
 #include "scenarios/plan/spoken.h"
 #include "scenarios/plan/vacuous_expectations.h"
@@ -249,8 +250,10 @@ scenarios::Result<std::string> base_text(const std::string& path, const RunArgum
     problem.message = "these files give no cluster";
     return {{}, {problem}, {}};
   }
-  const bool lacks_kraft =
-      !arguments.version.empty() && scenarios::modes_of(arguments.version) == model::Modes::zookeeper;
+  const std::string version = arguments.is_on_kafka ? scenarios::played_version_of(arguments.version)
+                                                    : scenarios::kafka_version_of(arguments.version);
+  const model::Profile* profile = model::nearest_profile(version);
+  const bool lacks_kraft = profile != nullptr && !profile->kraft;
   return {scenarios::default_scenario(arguments.edits, lacks_kraft ? "zookeeper" : "kraft"), {}, {}};
 }
 

@@ -36,7 +36,7 @@ sim::Plan::Notes apply_options(const LoadOptions& options, Value& root, Problems
   const Value* cluster = root.find("cluster");
   expand_words(root);
   if (cluster == nullptr || !cluster->is_object() || root.find("session") != nullptr) return notes;
-  if (cluster->find("mode") == nullptr && implies_kraft(cluster->find("version"))) {
+  if (cluster->find("mode") == nullptr && implies_kraft(cluster->find("version"), options.is_for_kafka)) {
     Value mode = *cluster->find("version");  // the edits read the mode from the JSON
     mode.text = "kraft";
     member_in(member_in(root, "cluster"), "mode") = mode;

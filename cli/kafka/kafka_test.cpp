@@ -29,7 +29,7 @@ KafkaSuite kafka_suite_for(const RunArguments& run) {
     print_error(fmt::format("fencepost test: scenarios/kafka is missing; {}\n", kDataHint));
     return {};
   }
-  const std::string version = scenarios::kafka_version_of(run.version);
+  const std::string version = scenarios::played_version_of(run.version);
   KafkaSuite suite;
   std::vector<std::string> later;
   for (const std::string& file : find_scenarios({folder}).files) {

@@ -142,8 +142,8 @@ scenarios::Result<scenarios::PlayOrder> PlaySeries::first_fitting(std::int64_t p
 
 std::string PlaySeries::base_of(std::uint64_t seed) const {
   if (!given_.empty()) return given_;
-  const std::string version = scenarios::kafka_version_of(run_.version);
-  const auto release = model::release_of(version);
+  const std::string version = scenarios::played_version_of(run_.version);
+  const auto release = model::nearest_release(version);
   const bool needs_kraft =
       release >= model::release_of("4.0.0") || run_.edits.is_combined || !run_.edits.controllers.empty();
   const bool draws_kraft = needs_kraft || (release >= model::release_of("3.3.0") && seed % 2 == 0);

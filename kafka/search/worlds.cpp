@@ -29,7 +29,7 @@ class WorldDraw {
   WorldDraw(std::uint64_t seed, bool is_kraft, const std::string& version, Value& scenario)
       : dice_(seed),
         is_kraft_(is_kraft),
-        release_(model::release_of(version).value_or(model::Release{})),
+        release_(model::nearest_release(version).value_or(model::Release{})),
         scenario_(scenario) {}
 
   void add_cluster_and_clients() {

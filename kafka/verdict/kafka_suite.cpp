@@ -44,7 +44,7 @@ constexpr auto kSuiteRows = std::to_array<SuiteRow>({
 }  // namespace
 
 bool has_mode_of_scenario(std::string_view name, const std::string& version, std::string_view mode) {
-  const auto release = model::release_of(version);
+  const auto release = model::nearest_release(version);
   if (name.starts_with("zk-") || name.starts_with("bug-zk-"))
     return mode != "kraft" && release < model::release_of("4.0.0");
   return mode != "zookeeper" && release >= model::release_of("3.3.0");
@@ -52,7 +52,7 @@ bool has_mode_of_scenario(std::string_view name, const std::string& version, std
 
 std::string_view later_release_for(std::string_view name, const std::string& version) {
   const auto row = std::ranges::find(kSuiteRows, name, &SuiteRow::name);
-  return row != kSuiteRows.end() && model::release_of(version) < model::release_of(row->since) ? row->since : "";
+  return row != kSuiteRows.end() && model::nearest_release(version) < model::release_of(row->since) ? row->since : "";
 }
 
 std::string_view standing_of_bug(std::string_view name, const sim::Summary& summary) {

@@ -111,6 +111,12 @@ const Profile* find_profile(std::string_view version) {
   return find_in(kPatches, version);
 }
 
+const Profile* nearest_profile(std::string_view version) {
+  if (const Profile* known = find_profile(version)) return known;
+  const std::optional<Release> release = nearest_release(version);
+  return release ? find_profile(text_of(*release)) : nullptr;
+}
+
 const Change* find_change(std::string_view id) {
   const std::span<const Change> all = changes();
   const auto found = std::find_if(all.begin(), all.end(), [&](const Change& change) { return change.id == id; });

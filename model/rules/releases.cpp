@@ -15,6 +15,18 @@ constexpr auto kLines = std::to_array<ReleaseLine>({
     {"3.8", 1, 20}, {"3.9", 2, 21}, {"4.0", 2, 25}, {"4.1", 2, 27}, {"4.2", 2, 29}, {"4.3", 2, 30}, {"4.4", 0, 33},
 });
 
+// Returns the numbers between the dots, or none if a part is not a number.
+std::vector<std::uint32_t> numbers_in(std::string_view text) {
+  std::vector<std::uint32_t> numbers;
+  for (std::size_t from = 0; from <= text.size();) {
+    const std::string_view part = text.substr(from, text.find('.', from) - from);
+    const auto read = std::from_chars(part.data(), part.data() + part.size(), numbers.emplace_back());
+    if (read.ec != std::errc() || read.ptr != part.data() + part.size()) return {};
+    from += part.size() + 1;
+  }
+  return numbers;
+}
+
 }  // namespace
 
 std::span<const ReleaseLine> release_lines() { return kLines; }
@@ -36,6 +48,16 @@ std::optional<Release> release_of(std::string_view number) {
     return Release{index, patch};
   }
   return std::nullopt;
+}
+
+std::optional<Release> nearest_release(std::string_view number) {
+  if (const std::optional<Release> known = release_of(number)) return known;
+  std::vector<std::uint32_t> line = numbers_in(number);
+  if (line.size() != 2 && line.size() != 3) return std::nullopt;
+  line.resize(2);
+  const std::vector<std::uint32_t> newest = numbers_in(kLines.back().name);
+  if (line > newest && line.front() <= newest.front() + 1) return release_of(kLines.back().name);
+  return release_of(number.substr(0, number.rfind('.')));
 }
 
 std::vector<Release> releases() {

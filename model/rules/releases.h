@@ -26,6 +26,9 @@ struct Release {
 };
 // "3.7.1", or "3.7" for its last patch release. nullopt: there is no such release.
 std::optional<Release> release_of(std::string_view number);
+// As release_of(), but a later release of Kafka gives the last known one before it: 4.1.2 for "4.1.7", and the newest
+// for "4.5" or "5.0". nullopt: the number is neither known, nor a later patch, nor at most one major release ahead.
+std::optional<Release> nearest_release(std::string_view number);
 std::vector<Release> releases();              // all of them, oldest first
 std::string text_of(const Release& release);  // "3.7.1"
 

@@ -248,6 +248,8 @@ struct Profile {
 std::span<const Profile> profiles();
 // "3.7" and each patch release of it, such as "3.7.1". nullptr: there is no such release, or it is not known here.
 const Profile* find_profile(std::string_view version);
+// As find_profile(), but a later release has the profile of nearest_release().
+const Profile* nearest_profile(std::string_view version);
 
 // Rules::consumer_bound of every release. Only a planted defect lets consumers read past the high watermark.
 Offset consumer_bound(const Partition& partition, const Log& log);

@@ -37,7 +37,7 @@ bool FinishedRun::was_absent(model::NodeId broker) const {
 }
 
 bool FinishedRun::is_before(std::string_view release) const {
-  return model::release_of(plan.version) < model::release_of(release);
+  return model::nearest_release(plan.version) < model::release_of(release);
 }
 
 bool outlasts_tcp(const FinishedRun& run) {

@@ -15,7 +15,7 @@ namespace reports {
 namespace {
 
 const model::Profile& profile_or_newest(const std::string& version) {
-  const model::Profile* profile = model::find_profile(version);
+  const model::Profile* profile = model::nearest_profile(version);
   return profile != nullptr ? *profile : model::profiles().back();
 }
 

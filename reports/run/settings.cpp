@@ -91,7 +91,7 @@ std::vector<Setting> librdkafka_rows(std::vector<Setting> rows, const std::vecto
 
 // What a process of that version has by default.
 model::Profile defaults_of(const std::string& version) {
-  const model::Profile* profile = model::find_profile(version);
+  const model::Profile* profile = model::nearest_profile(version);
   return profile != nullptr ? *profile : model::Profile{};
 }
 

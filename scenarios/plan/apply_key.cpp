@@ -155,7 +155,7 @@ const model::Change* later_change(std::string_view version, std::string_view key
   if (version.empty()) return nullptr;
   const model::Change* change = model::change_that_brought(full_key<Owner>(key));
   if (change == nullptr && key.starts_with(kSetupTimeouts)) change = model::change_that_brought(key);
-  const std::optional<model::Release> release = model::release_of(version);
+  const std::optional<model::Release> release = model::nearest_release(version);
   return change == nullptr || !release || model::has(*release, *change) ? nullptr : change;
 }
 

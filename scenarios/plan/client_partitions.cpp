@@ -57,7 +57,7 @@ void warn_of_offsets_settings(const ClusterParts& parts, const model::ClusterCon
 
 bool enforces_offsets_replicas(const sim::Plan& plan) {
   const model::Change& change = *model::find_change("KIP-115");
-  const std::optional<model::Release> release = model::release_of(plan.version);
+  const std::optional<model::Release> release = model::nearest_release(plan.version);
   return release && model::has(*release, change) && std::ranges::count(plan.without, change.id) == 0;
 }
 

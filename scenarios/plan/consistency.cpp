@@ -11,7 +11,7 @@ namespace scenarios {
 namespace {
 
 bool has_change(std::string_view version, std::string_view id) {
-  const std::optional<model::Release> release = model::release_of(version);
+  const std::optional<model::Release> release = model::nearest_release(version);
   const model::Change* change = model::find_change(id);
   return release && change != nullptr && model::has(*release, *change);
 }

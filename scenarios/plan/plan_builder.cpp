@@ -31,7 +31,7 @@ constexpr std::int64_t kOffsetMax = 2'000'000'000;
 constexpr auto kModeWords = std::to_array<std::string_view>({"zookeeper", "kraft"});
 
 void read_mode(const ClusterParts& parts, sim::Plan& plan, Problems& problems) {
-  if (implies_kraft(parts.version)) plan.mode = "kraft";
+  if (implies_kraft(parts.version, parts.is_for_kafka)) plan.mode = "kraft";
   if (parts.mode == nullptr && parts.asked_mode.empty()) return;
   const Value& place = parts.mode != nullptr ? *parts.mode : *parts.whole;
   const auto mode =

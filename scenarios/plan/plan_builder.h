@@ -91,6 +91,7 @@ struct ClusterParts {
   std::size_t loads = 0;         // so many idle producers follow the others, for the loads of a recording
   bool plain_seconds = false;    // recordings write durations as numbers of seconds
   bool has_application = false;  // the machine of a real application follows the consumers
+  bool is_for_kafka = false;     // as in LoadOptions
   bool ignores_groups = false;   // the recording was made without the consumers' group.id
   // A client program's own defaults (VerifiableProducer has 0 for both); empty: the version's.
   std::optional<std::int32_t> producer_retries;

@@ -310,6 +310,7 @@ void read_scenario(const Value& root, const LoadOptions& options, sim::Plan& pla
   read_header(root, plan, problems);
   ClusterParts parts;
   parts.has_application = session != nullptr;
+  parts.is_for_kafka = options.is_for_kafka;
   parts.whole = &root;
   parts.asked_mode = options.mode;
   parts.asked_version = options.version;

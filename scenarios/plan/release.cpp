@@ -42,6 +42,8 @@ std::optional<Number> number_of(const std::string& text) {
 }
 
 std::string advice_on_version(const std::string& text, std::optional<bool> is_kraft) {
+  if (is_kraft && is_later_release(text))
+    return "the model knows Kafka " + range_of(is_kraft) + "; --on-kafka plays a later release";
   const std::string meant = meant_version(text);
   const std::string list = "Kafka " + range_of(is_kraft) +
                            ", with or without the patch number, and Confluent Platform " +
@@ -67,6 +69,11 @@ std::optional<Number> read_text_of_version(const Value& version, std::optional<b
 std::optional<Number> read_number(const ClusterParts& parts, std::string_view by_default, bool is_kraft,
                                   Problems& problems) {
   const std::string& asked = parts.asked_version;
+  const bool is_written = asked.empty() && parts.version != nullptr && parts.version->is_string();
+  const std::string& text = is_written ? parts.version->text : asked;
+  if (const auto nearest = model::nearest_release(text);
+      nearest && parts.is_for_kafka && is_later_release(text) && (is_kraft || !is_known_version(text)))
+    return Number{*nearest, text, {}};
   if (asked.empty() && parts.version != nullptr) return read_text_of_version(*parts.version, is_kraft, problems);
   std::optional<Number> number = number_of(asked.empty() ? std::string(by_default) : asked);
   if (!number) {
@@ -82,8 +89,7 @@ bool runs_in_mode(const Profile& profile, const std::string& name, const Cluster
   const std::string reason = is_kraft ? "KRaft mode is modelled from 3.3 on, the first production-ready release"
                                       : "ZooKeeper mode ended with 3.9";
   problems.error(
-      "wrong-mode", parts.version != nullptr ? *parts.version : *parts.whole,
-      "Kafka " + name + " does not run in " + (is_kraft ? "KRaft" : "ZooKeeper") + " mode",
+      "wrong-mode", parts.version != nullptr ? *parts.version : *parts.whole, refusal_of_mode(name, is_kraft),
       reason + (parts.asked_mode.empty() ? "" : "; --kafka-version takes another, and 3.3 to 3.9 run in both modes"));
   return false;
 }
@@ -136,6 +142,19 @@ bool is_known_version(const std::string& text) { return number_of(text).has_valu
 std::string kafka_version_of(const std::string& text) {
   const std::optional<Number> number = number_of(text);
   return number ? number->name : text;
+}
+
+bool is_later_release(const std::string& text) { return !model::release_of(text) && model::nearest_release(text); }
+
+std::string played_version_of(const std::string& text) {
+  return is_later_release(text) ? text : kafka_version_of(text);
+}
+
+std::string refusal_of_mode(const std::string& version, bool is_kraft) {
+  // Kafka has had KRaft mode since 2.8, at first as a preview.
+  if (is_kraft && model::nearest_release(kafka_version_of(version)) >= model::release_of("2.8.0"))
+    return "Fencepost does not run Kafka " + version + " in KRaft mode";
+  return "Kafka " + version + " does not run in " + (is_kraft ? "KRaft" : "ZooKeeper") + " mode";
 }
 
 std::string meant_version(std::string_view text) {
@@ -194,9 +213,11 @@ std::optional<ChosenRelease> read_release(const ClusterParts& parts, std::string
   return chosen;
 }
 
-bool implies_kraft(const Value* version) {
-  if (version == nullptr || !version->is_string() || !is_known_version(version->text)) return false;
-  return !model::find_profile(kafka_version_of(version->text))->zookeeper;
+bool implies_kraft(const Value* version, bool is_for_kafka) {
+  if (version == nullptr || !version->is_string()) return false;
+  const std::optional<Release> release = is_for_kafka ? model::nearest_release(played_version_of(version->text))
+                                                      : model::release_of(kafka_version_of(version->text));
+  return release && !model::find_profile(model::text_of(*release))->zookeeper;
 }
 
 }  // namespace scenarios

@@ -71,7 +71,7 @@ Complaint apply_acks(sim::Plan& plan, model::ClusterConfig& config, std::string_
   }
   for (std::size_t i = 0; i < config.producers.size(); ++i) {
     ProducerConfig& producer = config.producers[i];
-    const model::Profile* profile = model::find_profile(sim::version_of(plan, config.producer_id(i)));
+    const model::Profile* profile = model::nearest_profile(sim::version_of(plan, config.producer_id(i)));
     const bool is_usual =
         profile != nullptr ? profile->producer.enable_idempotence : ProducerConfig{}.enable_idempotence;
     if (producer.acks != model::Acks::all)
@@ -86,7 +86,7 @@ Complaint apply_to_brokers(const sim::Plan& plan, model::ClusterConfig& config, 
                            std::string_view text) {
   if (key == feature_level_key(config.is_kraft())) {
     // The loader has applied it (LoadOptions::settings).
-    return check_feature_level(text, model::release_of(plan.version).value(), config.is_kraft());
+    return check_feature_level(text, model::nearest_release(plan.version).value(), config.is_kraft());
   }
   if (const std::optional<Complaint> complaint = check_offsets_setting(config, key, text)) return *complaint;
   BrokerSettings probe;

@@ -2,10 +2,7 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
-
 #include "scenarios/json/json_edits.h"
-#include "scenarios/json/text_parts.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/plan/kafka_only.h"
 #include "scenarios/plan/release.h"
@@ -34,35 +31,23 @@ std::string read_target_release(const Value& to, const FaultContext& context) {
                            R"(write a release such as "3.9" or "4.4.0", in quotes)");
     return "";
   }
-  std::string name = kafka_version_of(to.text);
+  std::string name = played_version_of(to.text);
   const bool is_kraft = context.plan.config.is_kraft();
-  const std::optional<model::Release> release = model::release_of(name);
-  if (!is_kraft && (!release || release >= model::release_of("4.0.0"))) {
+  const std::optional<model::Release> release = model::nearest_release(name);
+  if (!is_kraft && release >= model::release_of("4.0.0")) {
     context.problems.error("wrong-mode", to, fmt::format("Kafka {} has no ZooKeeper mode", name),
                            "upgrade to 3.9, or begin in KRaft mode; Fencepost does not play the migration to KRaft");
-  } else if (release && release < model::release_of(is_kraft ? "3.3.0" : "2.6.0")) {
-    context.problems.error("out-of-range", to,
-                           is_kraft ? "KRaft mode needs Kafka 3.3 or later" : "a play needs Kafka 2.6 or later");
+  } else if (release < model::release_of(is_kraft ? "3.3.0" : "2.6.0")) {
+    context.problems.error(
+        "out-of-range", to,
+        is_kraft ? "Fencepost plays KRaft mode from Kafka 3.3 on" : "a play needs Kafka 2.6 or later");
   }
   return name;
 }
 
 }  // namespace
 
-bool can_be_release(const std::string& text) {
-  if (is_known_version(text)) return true;
-  std::vector<int> numbers;
-  for (std::size_t from = 0; from <= text.size();) {
-    const std::string part = text.substr(from, text.find('.', from) - from);
-    numbers.push_back(whole_number<int>(part).value_or(-1));
-    from += part.size() + 1;
-  }
-  const std::string newest = known_versions().back();
-  const std::vector<int> least{whole_number<int>(newest.substr(0, newest.find('.'))).value_or(0),
-                               whole_number<int>(newest.substr(newest.find('.') + 1)).value_or(0)};
-  return (numbers.size() == 2 || numbers.size() == 3) && std::ranges::count(numbers, -1) == 0 && numbers > least &&
-         numbers.front() <= least.front() + 1;
-}
+bool can_be_release(const std::string& text) { return is_known_version(text) || is_later_release(text); }
 
 void read_upgrade(const Member& verb, const Value& object, sim::Fault& fault, const FaultContext& context) {
   const Value* to = need(object, "to", verb, "\"4.4\"", context.problems);

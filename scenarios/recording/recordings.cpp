@@ -337,7 +337,7 @@ void remove_parts_of_kafka(Value& recording) {
   for (Value& row : faults) erase_member(row, "version");
 }
 
-Result<sim::Recording> read_recording(std::string_view name, std::string_view text, const std::string& version,
+Result<sim::Recording> read_recording(std::string_view name, std::string_view text, std::string version,
                                       bool is_for_kafka) {
   const Source source(name, text);
   Problems problems(source);
@@ -350,6 +350,9 @@ Result<sim::Recording> read_recording(std::string_view name, std::string_view te
   if (title != nullptr) recording.setup.name = title->text;
   if (json->is_object()) {
     if (const Value* recorded = json->find("version")) recording.kafka_version = recorded->text;
+    const std::string played = version.empty() ? recording.kafka_version : version;
+    if (const auto nearest = model::nearest_release(played); nearest && is_for_kafka && is_later_release(played))
+      version = model::text_of(*nearest);
     recording.not_supported = refusal_of(*json, version, reader);
     using Keys = std::span<const std::string_view>;
     check_keys(*json, json->find("scenario") != nullptr ? Keys(kRehearsalKeys) : Keys(kKeys), "a recording", problems);

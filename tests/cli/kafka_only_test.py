@@ -2,13 +2,14 @@
 """Upgrades and --client, with fake players: `kafka_only_test.py PROGRAM`; speaks TAP."""
 
 import json
+import re
 import shlex
 import sys
 from pathlib import Path
 
 import kafka_search_test as searcher
 import tap
-from on_kafka_test import NAME, PLACE, changed, played
+from on_kafka_test import NAME, PLACE, changed, played, ran, saved
 from tap import has, same
 
 CLIENT = "java -cp app.jar Main {bootstrap}"
@@ -41,6 +42,58 @@ def test_unsupported_upgrades():
     refused(65, f"{on_kafka} 4.4 --fault 'upgrade b1 to 3.9'", "does not support the metadata.version of 4.4")
     back = "--fault 'upgrade cluster to 4.4 at 5s' --fault 'upgrade cluster to 3.9 at 50s'"
     refused(65, f"{on_kafka} 3.9 {back}", "before a rollback")
+
+
+def test_old_metadata_version():
+    """A metadata.version that a release does not support is refused, at the start and in an upgrade"""
+    upgrade = "--fault 'upgrade cluster to 4.4'"
+    for version, level, fault, least in [
+        ("3.9", "3.3-IV2", upgrade, "3.3-IV3"),
+        ("4.4", "3.3-IV2", "--fault 'crash b1'", "3.3-IV3"),
+        ("3.9", "3.2", "--fault 'crash b1'", "3.3-IV0"),
+    ]:
+        command = f"test --on-kafka --kafka-version {version} --set metadata.version={level} {fault}"
+        refused(65, command, f"with the level {level}, because it needs {least} or later")
+    for version, level in [("3.9", "3.3-IV0"), ("4.4", "3.3-IV3"), ("4.4", "3.3")]:
+        played(NAME, "--kafka-version", version, "--set", f"metadata.version={level}")
+        assert PLACE.read("calls"), (version, level)
+
+
+def test_downgrade():
+    """An older server on a disk that Kafka 4.4 has formatted is played with a warning"""
+    scenario, warning = changed(faults=["upgrade b2 to 3.9 at 5s"], expect=[]), "on a disk that 4.4 has formatted"
+    has(played(scenario, "--kafka-version", "4.4", "--set", "metadata.version=3.9").text, warning)
+    assert "formatted" not in played(scenario, "--kafka-version", "4.1", "--set", "metadata.version=3.9").text
+
+
+def test_later_release():
+    """A release after the model's newest is played as written, and the model points to --on-kafka"""
+    cluster = json.loads(PLACE.read(changed()))["cluster"]
+    del cluster["mode"]
+    for version in ("4.4.1", "4.5", "5.0", "4.1.7"):
+        recording = {**saved("recording"), "version": version}
+        for arguments in ([NAME, "--kafka-version", version], [changed(cluster={**cluster, "version": version})]):
+            result = played(*arguments, recording=recording)
+            same((result.returncode, json.loads(PLACE.read("script.json"))["version"]), (0, version))
+            has(result.text, f"on Kafka {version}")
+        same(searcher.find(["none"], "--runs", "1", "--kafka-version", version).scripts[0]["version"], version)
+        played(changed(faults=[f"upgrade cluster to {version} at 5s"], expect=[]), "--kafka-version", "3.9")
+        same(json.loads(PLACE.read("script.json"))["steps"][0]["release"], version)
+    refused(64, f"test {NAME} --kafka-version 4.5", "--on-kafka")
+    refused(65, f"test {changed(cluster={**cluster, 'version': '4.4.1'})}", "--on-kafka plays a later release")
+    refused(64, f"test --on-kafka {NAME} --kafka-version 3.10", "takes a release of Kafka")
+
+
+def test_leader_reached_by_program():
+    """A cut between brokers leaves the leader reachable for a program, unless the cut hits the program too"""
+    row = {"from": ["b1"], "to": ["b2", "b3", "p1", "r1"]}
+    recording = {**saved("recording"), "application": []}
+    recording["faults"].insert(0, {"t": 1.0, "what": "cut", **row, "oneway": False})
+    findings = {"strikes": [{"at_ms": 1000, **row}]}
+    for sides, start in [("b1 from b2,b3,p1,r1", "3.0"), ("b1", "1.0")]:
+        scenario = changed(faults=[f"cut {sides} at 1s"], expect=[])
+        text = ran(scenario, "--client", CLIENT, recording=recording, findings=findings).text
+        same(re.findall(r"no reachable leader for \S+ s from (\S+) s", text), [start])
 
 
 def test_script():
@@ -89,8 +142,8 @@ def test_searched_program():
     """A finding with a program is repeated with --client, and its file has no command"""
     result = searcher.find(["breach"], "--client", CLIENT, "--jobs", "1")
     has(result.text, f"--on-kafka --client '{CLIENT}'")
-    saved = [each.read_text() for each in Path(searcher.PLACE.path("kafka-found")).glob("isr-complete-*")]
-    same({("app.jar" in text, json.loads(text)["on_kafka"]["application"]) for text in saved}, {(False, True)})
+    texts = [each.read_text() for each in Path(searcher.PLACE.path("kafka-found")).glob("isr-complete-*")]
+    same({("app.jar" in text, json.loads(text)["on_kafka"]["application"]) for text in texts}, {(False, True)})
 
 
 if __name__ == "__main__":

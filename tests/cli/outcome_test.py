@@ -276,7 +276,7 @@ def test_other_rules():
     same(judged(recording, "--kafka-version", "3.8", seeds=60)["outcome_agrees"], True)
     same(judged(SKIPPED, "--defect", "never-truncates")["outcome_agrees"], False)
     same(PLACE.run("conform", "recording.json", "--kafka-version", "9.9").returncode, 64)
-    has(PLACE.run("conform", "recording.json", "--kafka-version", "2.8").err, "does not run in KRaft mode")
+    has(PLACE.run("conform", "recording.json", "--kafka-version", "2.8").err, "not run Kafka 2.8 in KRaft mode")
 
 
 def test_mixed_versions():

@@ -161,7 +161,7 @@ def test_model_version():
     same((play["verdict"], play["exit"], play["kafka_version"], play["model_version"]), ("differs", 10, "3.9", "4.4"))
     has(
         played(scenario, recording, "--model-version", "2.8")["reasons"][0],
-        "--model-version: Kafka 2.8 does not run in KRaft",
+        "--model-version: Fencepost does not run Kafka 2.8 in KRaft",
     )
 
 

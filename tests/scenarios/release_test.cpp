@@ -52,7 +52,7 @@ TEST_CASE("a version that does not exist, or has no such mode, is refused with t
   CHECK(has(unknown, "not a known release"));
   CHECK(has(unknown, "0.10.2 to 3.9"));
   const std::string early = errors_of(load(R"("version": "2.8", "mode": "kraft", "controllers": 1)"));
-  CHECK(has(early, "does not run in KRaft mode"));
+  CHECK(has(early, "Fencepost does not run Kafka 2.8 in KRaft mode"));
   CHECK(has(early, "modelled from 3.3 on"));
   CHECK(has(errors_of(load(R"("version": "4.2", "mode": "zookeeper")")), "does not run in ZooKeeper mode"));
   CHECK(has(errors_of(load(R"("version": 3.9)")), "is a string"));

@@ -25,7 +25,7 @@ def _of_release(script: Script, release: str) -> Iterator[str]:
     if numbers < OLDEST_SERVER:
         yield f'"version": a rehearsal runs Kafka 2.6 or later, not {release}'
     elif script.is_kraft and numbers < _FIRST_KRAFT:
-        yield f'"mode": KRaft mode needs Kafka 3.3 or later, not {release}'
+        yield f'"mode": Fencepost plays KRaft mode from Kafka 3.3 on, not with {release}'
     elif not script.is_kraft and numbers >= _FIRST_WITHOUT_ZOOKEEPER:
         yield f'"mode": Kafka {release} has no ZooKeeper mode'
     elif script.has_dynamic_quorum and numbers < _FIRST_DYNAMIC_QUORUM:

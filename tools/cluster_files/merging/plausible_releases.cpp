@@ -79,10 +79,7 @@ class ReleaseDecider {
     problem.message = std::move(message);
     return false;
   }
-  bool refuse_version(bool is_kraft) {
-    return refuse("--kafka-version",
-                  "Kafka " + options_.version + " does not run in " + (is_kraft ? "KRaft" : "ZooKeeper") + " mode");
-  }
+  bool refuse_version(bool is_kraft) { return refuse("--kafka-version", refusal_of_mode(options_.version, is_kraft)); }
 
   bool apply_options() {
     const auto release = model::release_of(version_);
