@@ -52,9 +52,9 @@ class ControllerCheck:
             self._findings.observe("stored-epochs-grow")
         if leader_epoch < before:
             what = f"the leader epoch of {partition} falls from {before} to {leader_epoch}"
-            self._findings.breach("stored-epochs-grow", writer, what)
+            self._findings.breach("stored-epochs-grow", writer, what, partition=partition)
         if len(self._controllers) > 1:
             self._findings.observe("zombie-controller-writes-nothing")
         if epoch < self._epoch and not (self._leaders_write and leader_epoch == before):
             what = f"{writer} writes the state of {partition} with controller epoch {epoch} in epoch {self._epoch}"
-            self._findings.breach("zombie-controller-writes-nothing", writer, what)
+            self._findings.breach("zombie-controller-writes-nothing", writer, what, partition=partition)

@@ -113,6 +113,8 @@ class Judge:
             if duty.invariant not in undone:
                 self.findings.observe(duty.invariant)
             elif not duty.is_done and duty.invariant in overdue and self.requires_recovery():
-                self.findings.breach(duty.invariant, duty.node, duty.complaint)
+                self.findings.breach(
+                    duty.invariant, duty.node, duty.complaint, code=duty.code, partition=duty.partition
+                )
         self._leaders.finish()
         self.findings.first_errors.clear()  # they do not explain a later breach

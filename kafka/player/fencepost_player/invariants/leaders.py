@@ -22,6 +22,7 @@ from fencepost_player.invariants.stored import Stored
 
 NAMES = ["one-leader-per-epoch", "leader-epochs-fenced", "clean-election", "leader-in-isr"]
 KRAFT_NAMES = ["broker-epochs-grow", "inactive-brokers-lead-nothing"]
+UNCOMMITTED_LEADER = "uncommitted-leader"  # a code: a broker leads in an epoch that no committed record gives it
 
 
 class LeaderCheck:
@@ -63,11 +64,12 @@ class LeaderCheck:
             return
         self._findings.observe("leader-in-isr")
         if state.leader not in state.isr:
-            self._findings.breach("leader-in-isr", self._controller, f"{leader} leads {partition} outside its ISR")
+            what = f"{leader} leads {partition} outside its ISR"
+            self._findings.breach("leader-in-isr", self._controller, what, partition=partition)
         first = self._leaders.setdefault((partition, epoch), leader)
         if first != leader:
             what = f"{first} and {leader} both lead {partition} in leader epoch {epoch}"
-            self._findings.breach("one-leader-per-epoch", self._controller, what, partition)
+            self._findings.breach("one-leader-per-epoch", self._controller, what, partition, code="two-leaders")
         if before is not None and before.leader != state.leader:
             self._check_election(partition, before, state)
 
@@ -81,18 +83,18 @@ class LeaderCheck:
         leader, isr = self._name_of(state.leader), " ".join(self._stored.names(before.isr)) or "empty"
         healthy = sorted(set(self._stored.names(fit)) & self._stored.active - self._disturbed)
         if not self._allows_unclean(partition) and state.leader not in (before.last_known or []):
-            problem = "unclean elections are off"
+            code, problem = "not-allowed", "unclean elections are off"
         elif healthy:
-            problem = f"{healthy[0]} could lead"
+            code, problem = "not-needed", f"{healthy[0]} could lead"
         elif state.isr != [state.leader]:
-            problem = "the new ISR has other members too"
+            code, problem = "isr-too-large", "the new ISR has other members too"
         else:
             # With unclean elections off, the last known leader lacks only what a fault of its own disk has taken.
             if self._allows_unclean(partition):
                 self._excuses.note_unclean_election(partition, leader, state.leader_epoch)
             return
         what = f"{leader} is elected for {partition} from outside the ISR ({isr}), although {problem}"
-        self._findings.breach("clean-election", self._controller, what, partition)
+        self._findings.breach("clean-election", self._controller, what, partition, code=code)
 
     def _allows_unclean(self, partition: str) -> bool:
         unclean = (row for row in self._stored.requests if row.get("type") == "unclean")
@@ -126,9 +128,12 @@ class LeaderCheck:
             self._findings.observe("inactive-brokers-lead-nothing")
             serving = self._stored.names(state.isr if len(state.isr) > 1 else [state.leader])
             for broker in sorted(inactive.intersection(serving)):
-                place = "leads" if broker == self._name_of(state.leader) else "is in the ISR of"
+                leads = broker == self._name_of(state.leader)
+                code, place = ("leads", "leads") if leads else ("in-isr", "is in the ISR of")
                 what = f"{broker} is fenced or shutting down, but {place} {partition}"
-                self._findings.breach("inactive-brokers-lead-nothing", self._controller, what)
+                self._findings.breach(
+                    "inactive-brokers-lead-nothing", self._controller, what, code=code, partition=partition
+                )
 
     def finish(self) -> None:
         """A look can miss a commit that a broker has already read, so the brokers' claims are checked last."""
@@ -140,5 +145,5 @@ class LeaderCheck:
             stored = self._leaders.get((partition, epoch), "no broker")
             if stored != node:
                 what = f"{node} leads {partition} in leader epoch {epoch}, for which {stored} was committed"
-                self._findings.breach("one-leader-per-epoch", node, what)
+                self._findings.breach("one-leader-per-epoch", node, what, code=UNCOMMITTED_LEADER, partition=partition)
         self._findings.now = now

@@ -82,7 +82,7 @@ class QuorumCheck:
                 self._forgotten[node][offset, entry] = f"{damage.cause} of {node}"
             elif self._is_committed(offset, entry):
                 what = f"{damage.cause} takes the committed metadata record at offset {offset} from the voter {node}"
-                self._findings.breach("committed-metadata-stays", node, what)
+                self._findings.breach("committed-metadata-stays", node, what, code="not-synced")
 
     def _is_committed(self, offset: int, entry: Entry) -> bool:
         return offset in self._committed and self._committed[offset][0] == entry
@@ -100,7 +100,8 @@ class QuorumCheck:
                 self._check_candidate(node, epoch, state.voted)
             self._note_vote(node, epoch, state.voted)
         elif state.leader < 0 and epoch in self._votes[node]:  # before 4.0, a follower does not store its vote
-            self._findings.breach("vote-on-disk", node, f"{node} has forgotten its vote in epoch {epoch}")
+            what = f"{node} has forgotten its vote in epoch {epoch}"
+            self._findings.breach("vote-on-disk", node, what, code="vote-forgotten")
 
     def _note_leader(self, node: str, epoch: int, leader: int) -> None:
         self._findings.observe("one-quorum-leader-per-epoch")
@@ -152,7 +153,7 @@ class QuorumCheck:
         self._findings.observe("vote-on-disk")
         if state.epoch < epoch or (state.epoch == epoch and leader not in (state.voted, state.leader)):
             what = f"{self._name_of(leader)} wins epoch {epoch} with a vote that {voter} has not stored"
-            self._findings.breach("vote-on-disk", voter, what)
+            self._findings.breach("vote-on-disk", voter, what, code="vote-not-stored")
 
     def _check_complete(self, node: str, epoch: int, voters: list[str]) -> None:
         """A voter that has forgotten a record votes for a candidate without that record."""
@@ -178,4 +179,4 @@ class QuorumCheck:
             # A log has no segment for a moment while a snapshot replaces it.
             if is_committed and offset >= log.start and log.entries and log.entries.get(offset) != entry:
                 what = f"{node} truncates the committed metadata record at offset {offset}"
-                self._findings.breach("committed-metadata-stays", node, what)
+                self._findings.breach("committed-metadata-stays", node, what, code="truncated")

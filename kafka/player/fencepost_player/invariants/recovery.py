@@ -15,6 +15,9 @@ from fencepost_player.kafka_files.metadata_log import METADATA_LOG
 NAMES = ["partition-led", "isr-recovers"]
 KRAFT_NAMES = ["quorum-led", "fencing-follows-life"]
 ZOOKEEPER_NAMES = ["one-controller"]
+# The codes of the duties of the controller, and of the brokers.
+NO_CONTROLLER, WRONG_CONTROLLER, NOT_FOLLOWING = "no-controller", "wrong-controller", "not-following"
+NOT_ADMITTED, NOT_FENCED, NOT_STARTED = "not-admitted", "not-fenced", "not-started"
 
 
 class Recovery:
@@ -70,7 +73,7 @@ class Recovery:
         leader = self._script.name_of(newest.leader)
         has_leader = leader in stored.awake and newest.epoch == self._committed_epoch and leader in self._believers
         complaint = f"the quorum has no leader, although {len(running)} of {len(stored.voters)} voters run"
-        yield Duty("quorum-led", has_leader, self._suspect(running), complaint, deadline)
+        yield Duty("quorum-led", has_leader, self._suspect(running), complaint, deadline, code=NO_CONTROLLER)
         for name in (each.name for each in self._script.servers if has_leader and each.name in stored.awake):
             epoch, offset = stored.logs[name, METADATA_LOG].last_before(newest.epoch + 1) or (0, 0)
             is_behind = self._awaited_end > 0 and (offset + 1 < self._awaited_end or name in self._outside_quorum)
@@ -80,6 +83,7 @@ class Recovery:
                 name,
                 f"{name} does not follow the leader {leader}",
                 deadline,
+                code=NOT_FOLLOWING,
             )
 
     def _of_zookeeper(self) -> Iterator[Duty]:
@@ -88,7 +92,8 @@ class Recovery:
             acting = sorted(self._believers.intersection(brokers))
             complaint = f"/controller names {holder or 'nobody'}, and {' and '.join(acting) or 'nobody'} acts"
             deadline = deadlines.for_controller(self._script)
-            yield Duty("one-controller", acting == [holder], self._suspect(acting or brokers), complaint, deadline)
+            node, code = self._suspect(acting or brokers), WRONG_CONTROLLER if holder else NO_CONTROLLER
+            yield Duty("one-controller", acting == [holder], node, complaint, deadline, code=code)
 
     def of_brokers(self) -> Iterator[Duty]:
         invariant = "fencing-follows-life" if self._script.is_kraft else "one-controller"
@@ -96,9 +101,10 @@ class Recovery:
         for name in (each.name for each in self._script.servers if each.is_broker):
             is_awake = name in self._stored.awake
             problem = "runs, but is fenced or unregistered" if is_awake else "is down, but counts as live"
-            yield Duty(invariant, is_awake == (name in self._stored.active), name, f"{name} {problem}", deadline)
+            is_done, code = is_awake == (name in self._stored.active), NOT_ADMITTED if is_awake else NOT_FENCED
+            yield Duty(invariant, is_done, name, f"{name} {problem}", deadline, code=code)
             if is_awake and name in self._starting and self._stored.awaited_since is not None:
-                yield Duty(invariant, False, name, f"{name} has not finished its start", deadline)
+                yield Duty(invariant, False, name, f"{name} has not finished its start", deadline, code=NOT_STARTED)
 
     def _is_led(self, partition: str) -> bool:
         leader = self._stored.leader_of(partition)
@@ -110,13 +116,14 @@ class Recovery:
             candidates = stored.names(state.isr or state.eligible or state.last_known)
             for name in sorted(stored.awake.intersection(candidates))[:1]:
                 complaint = f"{partition} has no leader, although {name} runs and may lead"
-                yield Duty("partition-led", self._is_led(partition), name, complaint, deadline)
+                yield Duty("partition-led", self._is_led(partition), name, complaint, deadline, partition=partition)
             # A replica that has diverged through a breach may be unable to follow.
             can_follow = self._is_led(partition) and partition not in self._findings.broken_logs
             for name in sorted(stored.awake.intersection(stored.assignments.get(partition, []))) if can_follow else []:
                 complaint = f"{name} runs, but is not in the ISR of {partition}"
                 backlog = stored.logs[stored.leader_of(partition), partition].end - stored.logs[name, partition].end
-                yield Duty("isr-recovers", name in stored.names(state.isr), name, complaint, deadline, backlog)
+                is_member = name in stored.names(state.isr)
+                yield Duty("isr-recovers", is_member, name, complaint, deadline, backlog, partition=partition)
 
     def takes_writes(self, partition: str) -> bool:
         least = max(map(int, self._stored.values_of(partition, "min.insync.replicas", "1")))

@@ -16,6 +16,7 @@ from fencepost_player.releases.distribution import numbers_of
 from fencepost_player.script import ZOOKEEPER
 
 NAMES = ["timeouts-kept"]
+NOT_RESIGNED, NOT_SHRUNK = "not-resigned", "not-shrunk"  # the codes
 _FIRST_CHECK_OF_QUORUM = (3, 7)  # KAFKA-15489
 _PERIODS = 1.5  # both leaders act within this many timeouts
 _SLACK = 1.0  # seconds, for slow threads and a fetch that waits at the leader
@@ -53,7 +54,8 @@ class TimeoutCheck:
             timeout = deadlines.of_server(self._script.server(wait.node), wait.setting)
             if now - since > _PERIODS * timeout + self._slack:
                 what = f"{wait.what} for {now - since:.1f} s, despite {wait.setting}={timeout * 1000:.0f}"
-                self._findings.breach("timeouts-kept", wait.node, what)
+                code = NOT_SHRUNK if wait.partition else NOT_RESIGNED
+                self._findings.breach("timeouts-kept", wait.node, what, code=code, partition=wait.partition)
 
     def _note(self, fact: facts.Fact) -> None:
         if isinstance(fact, facts.QuorumRole):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from fencepost_player import facts
 from fencepost_player.invariants import deadlines, looks
@@ -13,6 +14,15 @@ from fencepost_player.script import ZOOKEEPER
 
 NAMES = ["metadata-arrives", "controller-knows-cluster", "only-assigned-replicas"]
 _NOTICE_OF_REGISTRATION = 1.0  # seconds, within which the controller may still take a returned broker for dead
+# The codes of the duties.
+NO_ANSWER, WRONG_METADATA, STRAY_REPLICA = "no-answer", "wrong-metadata", "stray-replica"
+HEARTBEAT_REFUSED, CHANGE_REFUSED = "heartbeat-refused", "change-refused"
+
+
+class _Flaw(NamedTuple):
+    code: str
+    complaint: str
+    partition: str = ""
 
 
 class ViewCheck:
@@ -73,48 +83,53 @@ class ViewCheck:
     def duties(self) -> Iterator[Duty]:
         """The stored metadata is complete, and the faults have ended."""
         deadline, controller = deadlines.for_metadata(self._script), self._stored.controller or ""
-        complaint = next(self._refused_by(controller), "")
-        yield Duty("controller-knows-cluster", not complaint, controller, complaint, deadline)
-        for name in self._stored.awake_brokers():
-            complaint = next(self._errors_of(name), "")
-            yield Duty("metadata-arrives", not complaint, name, complaint, deadline)
-            complaint = next(self._strays_of(name), "")
-            yield Duty("only-assigned-replicas", not complaint, name, complaint, deadline)
 
-    def _refused_by(self, controller: str) -> Iterator[str]:
+        def duty(invariant: str, node: str, flaws: Iterator[_Flaw]) -> Duty:
+            code, complaint, partition = next(flaws, _Flaw("", ""))
+            return Duty(invariant, not code, node, complaint, deadline, code=code, partition=partition)
+
+        yield duty("controller-knows-cluster", controller, self._refused_by(controller))
+        for name in self._stored.awake_brokers():
+            yield duty("metadata-arrives", name, self._errors_of(name))
+            yield duty("only-assigned-replicas", name, self._strays_of(name))
+
+    def _refused_by(self, controller: str) -> Iterator[_Flaw]:
         view = self._controllers.get(controller, looks.ControllerView(controller, {}, {}))
         for broker in self._stored.awake_brokers() if self._script.is_kraft else []:
             t, error = self._refusals.get(broker, (0.0, ""))
             is_refused = self._findings.now - t <= 2 * deadlines.of_heartbeat(self._script)
             if (answer := error if is_refused else view.heartbeats.get(broker, "nothing")) != "NONE":
-                yield f"the controller {controller} answers a heartbeat of {broker} with {answer}"
+                what = f"the controller {controller} answers a heartbeat of {broker} with {answer}"
+                yield _Flaw(HEARTBEAT_REFUSED, what)
         for topic in sorted(self._stored.topics):
             if (answer := view.topics.get(topic, "nothing")) != "NONE":
-                yield f"the controller {controller} answers a valid change of the topic {topic} with {answer}"
+                what = f"the controller {controller} answers a valid change of the topic {topic} with {answer}"
+                yield _Flaw(CHANGE_REFUSED, what)
 
-    def _errors_of(self, broker: str) -> Iterator[str]:
+    def _errors_of(self, broker: str) -> Iterator[_Flaw]:
         stored, view = self._stored, self._brokers.get(broker)
         if view is None:
-            yield f"{broker} does not answer a request for metadata"
+            yield _Flaw(NO_ANSWER, f"{broker} does not answer a request for metadata")
             return
         comparisons = [
-            ("the brokers", stored.names(view.brokers), [*stored.active]),
-            ("the topics", view.topics, [*stored.topics]),
+            ("the brokers", "", stored.names(view.brokers), [*stored.active]),
+            ("the topics", "", view.topics, [*stored.topics]),
         ]
         for partition, state in stored.partitions.items():
             leaders = stored.names([view.leaders.get(partition, -1)]), stored.names([state.leader])
-            comparisons.append((f"the leader of {partition}", *leaders))
-            comparisons.append(
-                (f"the ISR of {partition}", stored.names(view.isrs.get(partition)), stored.names(state.isr))
-            )
-        for subject, reported, committed in comparisons:
+            comparisons.append((f"the leader of {partition}", partition, *leaders))
+            isrs = stored.names(view.isrs.get(partition)), stored.names(state.isr)
+            comparisons.append((f"the ISR of {partition}", partition, *isrs))
+        for subject, partition, reported, committed in comparisons:
             if set(reported) != set(committed):
                 found, wanted = (" ".join(sorted(each)) or "none" for each in (reported, committed))
-                yield f"{broker} reports {subject} as {found}, but the committed metadata has {wanted}"
+                what = f"{broker} reports {subject} as {found}, but the committed metadata has {wanted}"
+                yield _Flaw(WRONG_METADATA, what, partition)
 
-    def _strays_of(self, broker: str) -> Iterator[str]:
+    def _strays_of(self, broker: str) -> Iterator[_Flaw]:
         if broker not in self._folders:
-            yield f"the replicas of {broker} are not known"
+            yield _Flaw(NO_ANSWER, f"the replicas of {broker} are not known")
         for partition in self._folders.get(broker, []):
             if broker not in self._stored.assignments.get(partition, []) and (broker, partition) not in self._untold:
-                yield f"{broker} keeps a replica of {partition}, which is not assigned to it"
+                what = f"{broker} keeps a replica of {partition}, which is not assigned to it"
+                yield _Flaw(STRAY_REPLICA, what, partition)
