@@ -8,31 +8,40 @@
 namespace scenarios {
 namespace {
 
+using Invariants = std::array<std::string_view, 8>;
+
+// A bug's signature in the player (search/signature.py) declares the same invariants as its row.
+constexpr Invariants kOfDeath{"no-fatal-fault", "nothing-impossible", "no-programming-error"};
+constexpr Invariants kOfLack{
+    "isr-complete",    "eligible-replicas-complete", "acked-record-not-lost", "committed-reads", "no-committed-rewrite",
+    "reads-match-log", "ack-names-offset",           "harms-permitted"};
+constexpr Invariants kOfDuplicate{"no-duplicate", "committed-order", "ack-names-offset", "harms-permitted"};
+
 struct SuiteRow {
   std::string_view name;
   std::string_view since;  // the first release that has the scenario's features
   // How a known bug fails: the invariants that it may break, and the one expectation, which comes first in the file.
-  std::array<std::string_view, 5> breaks{};
+  Invariants breaks{};
 };
 
 // The other expectations of a bug's file bound its harm, and must hold.
 constexpr auto kSuiteRows = std::to_array<SuiteRow>({
     {"bug-added-voter", "3.9.0", {"quorum-led"}},
-    {"bug-closed-metadata-log", "3.3.0", {"no-fatal-fault", "nothing-impossible"}},
-    {"bug-eligible-replica", "4.1.0", {"eligible-replicas-complete", "isr-complete", "acked-record-not-lost"}},
-    {"bug-expired-batch", "3.3.0", {"no-duplicate"}},
-    {"bug-leader-outside-voters", "3.9.0", {"fencing-follows-life"}},
+    {"bug-closed-metadata-log", "3.3.0", kOfDeath},
+    {"bug-eligible-replica", "4.1.0", kOfLack},
+    {"bug-expired-batch", "3.3.0", kOfDuplicate},
+    {"bug-leader-outside-voters", "3.9.0", {"fencing-follows-life", "isr-recovers"}},
     {"bug-missed-voter-change", "3.9.0", {"timeouts-kept", "one-leader-per-epoch"}},
-    {"bug-producer-snapshot", "3.3.0", {"no-duplicate"}},
-    {"bug-raised-min-isr", "4.1.0", {"eligible-replicas-complete", "isr-complete", "acked-record-not-lost"}},
-    {"bug-refused-isr-change", "3.3.0", {"isr-complete", "acked-record-not-lost"}},
+    {"bug-producer-snapshot", "3.3.0", kOfDuplicate},
+    {"bug-raised-min-isr", "4.1.0", kOfLack},
+    {"bug-refused-isr-change", "3.3.0", kOfLack},
     {"bug-removed-leader", "3.9.0", {"quorum-led"}},
-    {"bug-removed-voter-answers", "3.9.0", {"no-fatal-fault", "nothing-impossible"}},
+    {"bug-removed-voter-answers", "3.9.0", kOfDeath},
     {"bug-replica-after-snapshot", "3.3.0", {"only-assigned-replicas"}},
-    {"bug-skipped-epoch", "3.3.0", {"isr-complete", "acked-record-not-lost"}},
-    {"bug-unlisted-leader", "3.9.0", {"no-fatal-fault", "nothing-impossible"}},
+    {"bug-skipped-epoch", "3.3.0", kOfLack},
+    {"bug-unlisted-leader", "3.9.0", kOfDeath},
     {"bug-unreported-directory", "3.7.0", {"partition-led"}},
-    {"bug-zk-vanished-registration", "2.6.0", {"no-fatal-fault", "nothing-impossible"}},
+    {"bug-zk-vanished-registration", "2.6.0", kOfDeath},
     {"consumer-protocol-outlives-coordinator", "4.0.0"},  // KIP-848
     {"eligible-replica-leads", "4.1.0"},
     {"isolated-controller-resigns", "3.7.0"},  // KAFKA-15489

@@ -1,71 +1,196 @@
 #!/usr/bin/env python3
-"""The signatures of the documented bugs that no short scenario shows. Speaks TAP."""
+"""A documented bug explains the breach that its steps cause, and no unrelated breach. Speaks TAP."""
 
+import re
 import sys
+from collections import defaultdict
+from copy import deepcopy
+from dataclasses import replace
+from functools import cache
 
-from saved_looks import KRAFT, ZOOKEEPER, judge_after, state
+from bug_steps import CASES, EARLIER, EPOCH, LAST, OFFSET, SECOND_COPY, UNATTACHED, clue, death, error
+from saved_looks import KRAFT, ROOT, ZOOKEEPER, conditions, judge_after, judged, last, log, state
 
 import tap
 from fencepost_player import facts
-from fencepost_player.inspection.log_watch import logged_facts
 from fencepost_player.invariants import looks
 from fencepost_player.invariants.findings import Breach
-from fencepost_player.search.known_bugs import KnownBugs
+from fencepost_player.invariants.judge import names_for
+from fencepost_player.invariants.stored import Log
+from fencepost_player.search.known_bugs import SIGNATURES, KnownBugs
+from fencepost_player.search.searched_play import exception_of
+from fencepost_player.search.signature import OF_DEATH
 from tap import same
 
+RECOVERY = looks.RecoveryEnded([])
+DECLARED = {name for each in SIGNATURES.values() for name in each.invariants}
+INVARIANTS = {*names_for(is_kraft=True), *names_for(is_kraft=False), *DECLARED, "application-passes"}
 
-def cause(play, invariant, breach, new):
-    stored = judge_after(play).stored
+
+def ack_of(row):
+    return last(KRAFT, looks.Acknowledged, content=row[2])
+
+
+DUPLICATE = [SECOND_COPY, ack_of(EARLIER)]
+
+
+@cache
+def stored_after(play):
+    return judge_after(play).stored
+
+
+def after(case, steps):
+    """Returns a function that gives the cause of the case's breach, with changed members."""
+    saved = stored_after(case.play)
+    logs = {
+        key: replace(each, entries={**each.entries}, contents=each.contents.copy()) for key, each in saved.logs.items()
+    }
+    stored = deepcopy(saved, {id(saved.script): saved.script, id(saved.logs): defaultdict(Log, logs)})
     bugs = KnownBugs(stored)
-    for fact in [stored.partitions["t-0"], *new]:
-        stored.apply(fact)
-        bugs.note([fact])
-    return bugs.cause_of(invariant, breach)
+    for step in [stored.partitions["t-0"], *steps]:
+        stored.now += step if isinstance(step, int) else 0.01
+        new = [] if isinstance(step, int) else step if isinstance(step, list) else [step]
+        for fact in new:
+            stored.apply(fact)
+        bugs.note(new)
+
+    def cause(t=stored.now, **changes):
+        of = case._replace(**changes)
+        breach = Breach(t, of.node, "", None, of.partition, of.content, of.code or of.invariant, of.partition)
+        return bugs.cause_of(of.invariant, breach)
+
+    return cause
 
 
-def check(bug, play, invariant, breach, steps, cure):
-    """The signature needs each step, and ends with the cure."""
-    same(cause(play, invariant, breach, steps), bug)
-    for left_out in range(len(steps)):
-        same(cause(play, invariant, breach, steps[:left_out] + steps[left_out + 1 :]), None)
-    same(cause(play, invariant, breach, [*steps, cure]), None)
-    same(cause(play, "one-leader-per-epoch", breach, steps), None)
+def check(bug):
+    case, signature = CASES[bug], SIGNATURES[bug]
+    cause = after(case, case.steps)
+    same(cause(), bug)
+    same({name for name in INVARIANTS if cause(invariant=name)} - {*signature.invariants}, set())
+    same(cause(node=case.untainted), None)
+    same(cause(partition="other-0"), None)
+    same(cause(t=stored_after(case.play).now), None)
+    if signature.codes:
+        same(cause(code="another-condition"), None)
+    for left_out in range(len(case.steps)):
+        assert after(case, case.steps[:left_out] + case.steps[left_out + 1 :])() != bug, f"step {left_out} is needless"
+    if case.cure:
+        same(after(case, [*case.steps, *case.cure])(), None)
+    later = after(case, [*case.steps, RECOVERY, 600, *case.later])
+    same(later(), bug if case.later else None)
 
 
-def test_late_registration():
-    """A late registration needs two broker epochs of one process, and a refused heartbeat"""
-    steps = [
-        *(facts.BrokerRegistered(2, epoch) for epoch in (500, 501)),
-        looks.HeartbeatRefused("b2", "STALE_BROKER_EPOCH"),
-    ]
-    breach = Breach(0, "b2", "b2 runs, but is fenced or unregistered", None)
-    check("gap-late-registration", KRAFT, "fencing-follows-life", breach, steps, looks.ProcessStarted("b2"))
+def case_of(bug):
+    def case():
+        check(bug)
+
+    case.__doc__ = f"{bug} needs each step, and hides no other invariant, node, partition or time"
+    return case
+
+
+def test_suite_agrees():
+    """Each bug of the suite may break the same invariants in a test and in a search"""
+    text = (ROOT / "kafka/verdict/kafka_suite.cpp").read_text()
+    lists = dict(re.findall(r"constexpr Invariants (\w+)(\{.*?\})", text, re.S))
+    rows = dict(re.findall(r'\{"bug-([\w-]+)", "[\d.]+", (\w+|\{.*?\})\}', text, re.S))
+    same({f"bug-{bug}" for bug in rows}, {path.stem for path in (ROOT / "scenarios/kafka").glob("bug-*.json")})
+    for bug, names in rows.items():
+        same((bug, {*re.findall(r'"(.*?)"', lists.get(names, names))}), (bug, {*SIGNATURES[bug].invariants}))
+
+
+def causes(*new_looks, play=KRAFT):
+    """Of the breaches that the checks themselves find, as a search decides."""
+    judge, found = judge_after(play), {}
+    bugs = KnownBugs(judge.stored)
+    for new in new_looks:
+        new = new if isinstance(new, list) else [new]
+        judge.look(looks.Look(judge.findings.now, new))
+        bugs.note(new)
+        found = {**{name: bugs.cause_of(name, each) for name, each in judge.findings.breaches.items()}, **found}
+    return found
+
+
+def test_second_bug_after_missed_voter_change():
+    """A missed change of the voters explains a broker's uncommitted leadership, but no double vote and no loss"""
+    steps = CASES["missed-voter-change"].steps
+    claim = facts.BecameLeader("b2", "t-0", EPOCH + 1)
+    same(causes(*steps, claim, RECOVERY), {"one-leader-per-epoch": "missed-voter-change"})
+    same(causes(claim, *steps, RECOVERY), {"one-leader-per-epoch": None})
+    same(causes(*steps, claim, state(leader=2, epochs=0))["one-leader-per-epoch"], None)
+    votes = [looks.QuorumState("c2", 60, -1, voted) for voted in (101, 103)]
+    for harm, invariant in (
+        (votes, "one-vote-per-epoch"),
+        ([log("b1", removed=[OFFSET])], "acked-record-not-lost"),
+        (DUPLICATE, "no-duplicate"),
+    ):
+        found = causes(*steps, *harm)
+        same((invariant in found, set(found.values())), (True, {None}))
+
+
+def test_duplicate_of_another_broker():
+    """A refused sequence explains only the duplicates that this broker or its successor has appended"""
+
+    def cause(broker, *election):
+        steps = clue(broker, "producer snapshot loaded", OFFSET + 1), clue(broker, "sequence refused")
+        return causes(*steps, *election, *DUPLICATE)["no-duplicate"]
+
+    same(cause("b1"), "producer-snapshot")
+    same(cause("b3"), None)
+    same(cause("b3", facts.BecameLeader("b1", "t-0", EPOCH)), "producer-snapshot")
+
+
+def test_expired_batch_comes_first():
+    """An expired batch explains no duplicate after another renumbered batch has succeeded"""
+    case = CASES["expired-batch"]
+    same(after(case, [*case.steps, ack_of(EARLIER)])(), "expired-batch")
+    same(after(case, [*case.steps, ack_of(LAST)])(), None)
+
+
+def test_exception_before_death():
+    """The exception of a dying server is known before it is fatal, but another exception of that server is not"""
+    for bug, case in ((bug, each) for bug, each in CASES.items() if SIGNATURES[bug].invariants == OF_DEATH):
+        *steps, fatal = case.steps
+        own, other = replace(fatal, is_fatal=False), error(case.node, exception="java.lang.NullPointerException")
+        same(after(case, [*steps, own])(), None)
+        for ending, cause in (([own], bug), ([[fatal, other]], bug), ([own, other], None), ([[other, fatal]], None)):
+            same(after(case, [*steps, *ending])(invariant="no-programming-error"), cause)
 
 
 def test_unlisted_leader_on_older_release():
     """Kafka 3.9's exception does not name the leader, so the signature reads the member's stored leader"""
-    exception = "Expected to be Follower, but the current state is Unattached(epoch=4, votedKey=null, voters=[102])"
-    death = looks.ErrorLogged("b2", t=0, message="fatal fault", exception=exception, is_fatal=True)
     for leader, bug in [(101, "unlisted-leader"), (102, None), (-1, None)]:
-        steps = [looks.VotersRecord("b2", 0, [102]), looks.QuorumState("b2", 4, leader), death]
-        same(cause(KRAFT, "no-fatal-fault", Breach(0, "b2", "b2 logs a fatal fault", None), steps), bug)
+        steps = [looks.VotersRecord("b2", 0, [102]), looks.QuorumState("b2", 4, leader)]
+        same(after(CASES["unlisted-leader"], [*steps, death("b2", f"{UNATTACHED}votedKey=null)")])(), bug)
 
 
-def test_pending_isr_change():
-    """A pending ISR change needs a conflict in ZooKeeper, and ends with the partition's next change"""
-    line = "[2026-01-01 00:00:30,000] ERROR [Controller id=1] Failed to update ISR X for partition t-0, bad ZK version."
-    steps = [each for each in logged_facts("b1", [line]) if isinstance(each, looks.Clue)]
-    breach = Breach(0, "b2", "b2 runs, but is not in the ISR of t-0", None)
-    check("gap-pending-isr-change", ZOOKEEPER, "isr-recovers", breach, steps, state(ZOOKEEPER, isr=[1]))
+def test_places_of_duties():
+    """An overdue duty becomes a breach with its code, node and partition"""
+    for play, edit, invariant, place in (
+        (KRAFT, state(isr=[1, 3]), "isr-recovers", ("isr-recovers", "b2", "t-0")),
+        (KRAFT, state(leader=-1, isr=[2]), "partition-led", ("partition-led", "b2", "t-0")),
+        (KRAFT, looks.ReplicaFolders("b2", ["u-3"]), "only-assigned-replicas", ("stray-replica", "b2", "u-3")),
+        (KRAFT, conditions(down="b2"), "fencing-follows-life", ("not-fenced", "b2", "")),
+        (KRAFT, conditions(down="c3"), "quorum-led", ("no-controller", "c1", "")),
+        (ZOOKEEPER, facts.ControllerVacated(2), "one-controller", ("no-controller", "b2", "")),
+        (ZOOKEEPER, facts.ControllerElected(1, 3), "one-controller", ("wrong-controller", "b2", "")),
+    ):
+        breach = judged(play, edit).breaches[invariant]
+        same((breach.code, breach.node, breach.partition), place)
 
 
-def test_early_target_replicas():
-    """A replica may lack records only between the last leader epoch of a reassignment and its own removal"""
-    request = looks.OperatorAsked({"what": "reassign", "topic": "t", "partition": 0, "to": [3, 1]})
-    steps = [request, facts.AssignmentChanged("t-0", [3, 1, 2]), state(ZOOKEEPER, leader=1)]
-    breach = Breach(0, "b2", "b2 is in the ISR without the committed record", None, "t-0", "0:1")
-    check("gap-reassignment", ZOOKEEPER, "isr-complete", breach, steps, facts.AssignmentChanged("t-0", [3, 1]))
+def test_exception_of_finding():
+    """A finding takes its root cause from the node's own words, and not from the sentence of the breach"""
+    first = error("b1", exception="java.io.IOException: closed")
+    breach = Breach(0, "b1", "b1 meets a WrongException", first)
+    for new, name in (
+        ([], "IOException"),
+        ([death("b1", "a.KafkaException: x, caused by java.lang.OutOfMemoryError")], "OutOfMemoryError"),
+        ([looks.ClientFailed("b1", "TimeoutException", "late")], "TimeoutException"),
+        ([looks.ApplicationEnded("b1", "WrongException", exception="java.lang.AssertionError: 1")], "AssertionError"),
+    ):
+        same(exception_of(breach, new), name)
+    same(exception_of(replace(breach, error=None), []), "")
 
 
 if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))
+    sys.exit(tap.main([*map(case_of, SIGNATURES), *tap.cases_of(globals())]))

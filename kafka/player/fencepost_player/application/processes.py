@@ -92,7 +92,8 @@ class Application:
             deaths, code = run.process.take_deaths(), run.process.poll()
             for death in [] if run.is_stopping else deaths:
                 self._tell(host, shortened(death))
-                yield ApplicationEnded(_LOGS[host].removesuffix(".log"), f"in {_NAMES[host]}, {shortened(death)}")
+                what = f"in {_NAMES[host]}, {shortened(death)}"
+                yield ApplicationEnded(_LOGS[host].removesuffix(".log"), what, exception=shortened(death))
             if code is not None:
                 del self._runs[host]
                 yield from self._stopped() if run.is_stopping else self._exited(host, run, code)
@@ -113,7 +114,7 @@ class Application:
                 log.seek(max(run.log_start, log.seek(0, 2) - _TAIL))
                 error = last_error(log.read().decode(errors="replace").replace(f"{Path.cwd()}/", ""))
             what = f"{_NAMES[host]} exits with code {code}{f': {error}' if error else ''}"
-            yield ApplicationEnded(_LOGS[host].removesuffix(".log"), what)
+            yield ApplicationEnded(_LOGS[host].removesuffix(".log"), what, exception=error)
         elif host == CHECK or not self.has_check:
             result = f"{_NAMES[host]} exits with code 0; nothing else counts the application's records"
             yield ApplicationEnded(_LOGS[host].removesuffix(".log"), result=result)

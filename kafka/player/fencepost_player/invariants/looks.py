@@ -227,6 +227,7 @@ class ApplicationEnded(NodeFact):
     kind = "application_ended"
     complaint: str = ""
     result: str = ""
+    exception: str = ""  # the error in the program's own words
 
 
 @dataclass(frozen=True)

@@ -3,20 +3,20 @@
 from __future__ import annotations
 
 from fencepost_player import facts
-from fencepost_player.invariants import looks
-from fencepost_player.invariants.findings import Breach
+from fencepost_player.invariants import looks, recovery
 from fencepost_player.invariants.stored import Stored
-from fencepost_player.search.symptoms import names_any
+from fencepost_player.search.signature import Signature
 
 
-class NewDisk:
+class NewDisk(Signature):
     """A broker with a new disk was unfenced before the controller assigned its replica to that disk."""
 
+    invariants = ("partition-led",)
+
     def __init__(self, stored: Stored) -> None:
-        self._stored = stored
+        super().__init__(stored)
         self._states: dict[str, facts.PartitionState] = {}
         self._unassigned: set[tuple[str, str]] = set()  # brokers and partitions
-        self._passed_over: set[tuple[str, str]] = set()
 
     def note(self, fact: facts.Fact) -> None:
         if isinstance(fact, looks.DiskDamaged) and fact.is_replaced:
@@ -25,24 +25,21 @@ class NewDisk:
             before, self._states[fact.partition] = self._states.get(fact.partition, fact), fact
             active = {(name, fact.partition) for name in self._stored.active}
             if fact.leader >= 0:
-                self._passed_over -= {each for each in self._passed_over if each[1] == fact.partition}
+                self._cure(partition=fact.partition)
                 self._unassigned -= {
                     (name, fact.partition) for name in self._stored.names([*{*fact.isr} - {*before.isr}])
                 }
             elif (before.leader, before.isr) == (fact.leader, fact.isr):  # the record changes only a directory
-                self._passed_over |= self._unassigned & active
-
-    def explains(self, invariant: str, breach: Breach) -> bool:
-        return invariant == "partition-led" and names_any(
-            breach, {p for node, p in self._passed_over if node == breach.node}
-        )
+                self._taint((name for name, _ in self._unassigned & active), fact.partition)
 
 
-class UnreportedDirectory:
+class UnreportedDirectory(Signature):
     """A broker with a new disk published its first metadata before the reassignment that had given it the replica."""
 
+    invariants = ("partition-led",)
+
     def __init__(self, stored: Stored) -> None:
-        self._stored = stored
+        super().__init__(stored)
         self._committed_end = 0
         self._replicas: dict[str, list[str]] = {}
         # By broker and partition, an offset of the metadata log just after that reassignment:
@@ -63,23 +60,27 @@ class UnreportedDirectory:
                 self._added[name, fact.partition] = self._committed_end
                 self._on_old_disk.pop((name, fact.partition), None)
             self._replicas[fact.partition] = replicas
+        else:
+            return
+        # The cluster can recover while another replica leads.
+        self._cure()
+        for (node, partition), end in self._on_old_disk.items():
+            state = self._stored.partitions.get(partition)
+            if state and state.leader < 0 and self._first_offsets.get(node, end) + 1 < end:
+                self._taint([node], partition)
 
-    def explains(self, invariant: str, breach: Breach) -> bool:
-        first = self._first_offsets.get(breach.node, self._committed_end)
-        unreported = {p for (node, p), end in self._on_old_disk.items() if node == breach.node and first + 1 < end}
-        return invariant == "partition-led" and names_any(breach, unreported)
 
-
-class ReplicaAfterSnapshot:
+class ReplicaAfterSnapshot(Signature):
     """A running broker has loaded a snapshot instead of the record that removed its replica."""
 
+    invariants = ("only-assigned-replicas",)
+
     def __init__(self, stored: Stored) -> None:
-        self._stored = stored
+        super().__init__(stored)
         self._committed = range(0)  # the offsets of the latest look
         self._replicas: dict[str, list[str]] = {}
         self._removals: dict[tuple[str, str], range] = {}  # by broker and partition
         self._skipped_from = 0
-        self._kept: set[tuple[str, str]] = set()
 
     def note(self, fact: facts.Fact) -> None:
         if isinstance(fact, looks.MetadataCommitted):
@@ -88,37 +89,35 @@ class ReplicaAfterSnapshot:
             replicas = self._stored.names(fact.replicas)
             for name in set(self._replicas.get(fact.partition, [])) - set(replicas):
                 self._removals[name, fact.partition] = self._committed
-            self._kept -= {(name, fact.partition) for name in replicas}
+            for name in replicas:
+                self._cure(name, fact.partition)
             self._replicas[fact.partition] = replicas
         elif isinstance(fact, looks.ProcessStarted):  # a start looks for stray replicas
-            self._kept = {pair for pair in self._kept if pair[0] != fact.node}
+            self._cure(fact.node)
         elif isinstance(fact, looks.Clue) and fact.name == "records skipped from":
             self._skipped_from = fact.number + 1
         elif isinstance(fact, looks.Clue) and fact.name == "records skipped to":
-            own = ((pair, offsets) for pair, offsets in self._removals.items() if pair[0] == fact.node)
-            self._kept.update(pair for pair, at in own if self._skipped_from < at.stop and at.start < fact.number)
-
-    def explains(self, invariant: str, breach: Breach) -> bool:
-        kept = {partition for node, partition in self._kept if node == breach.node}
-        return invariant == "only-assigned-replicas" and names_any(breach, kept)
+            for (node, partition), at in self._removals.items():
+                if node == fact.node and self._skipped_from < at.stop and at.start < fact.number:
+                    self._taint([node], partition)
 
 
-class LateRegistration:
+class LateRegistration(Signature):
     """The controller has given one process of a broker two broker epochs, and refuses the heartbeats with the first."""
 
+    invariants = ("fencing-follows-life",)
+    codes = (recovery.NOT_ADMITTED, recovery.NOT_STARTED)
+
     def __init__(self, stored: Stored) -> None:
+        super().__init__(stored)
         self._name_of = stored.script.name_of
         self._epochs: dict[str, set[int | None]] = {}
-        self._refused: set[str] = set()
 
     def note(self, fact: facts.Fact) -> None:
         if isinstance(fact, looks.ProcessStarted):
             self._epochs.pop(fact.node, None)
-            self._refused.discard(fact.node)
+            self._cure(fact.node)
         elif isinstance(fact, facts.BrokerRegistered):
             self._epochs.setdefault(self._name_of(fact.broker), set()).add(fact.broker_epoch)
         elif isinstance(fact, looks.HeartbeatRefused) and fact.error == "STALE_BROKER_EPOCH":
-            self._refused.update([fact.node] if len(self._epochs.get(fact.node, ())) > 1 else [])
-
-    def explains(self, invariant: str, breach: Breach) -> bool:
-        return invariant == "fencing-follows-life" and breach.node in self._refused
+            self._taint([fact.node] if len(self._epochs.get(fact.node, ())) > 1 else [])

@@ -2,31 +2,24 @@
 
 A name is that of a report in docs/bugs, of a gap in `fencepost describe fidelity`, or of a ticket of Kafka.
 
-A signature requires the steps that lead to Kafka's flawed decision, on the node and the record of the breach. Each has
-a planted defect with the same symptom, which it must not hide (tests/jvm/known_bugs_test.py).
+A signature requires the steps that lead to Kafka's flawed decision. It explains only its declared invariants, and only
+where and while those steps have left a taint (signature.py). It must hide neither an unrelated breach
+(tests/player/signatures_test.py) nor a planted defect with the same symptom (tests/jvm/known_bugs_test.py).
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
-from typing import Protocol
+import math
+from collections.abc import Mapping
 
 from fencepost_player.facts import Fact
 from fencepost_player.invariants.findings import Breach
-from fencepost_player.invariants.outcomes import OF_APPLICATION
+from fencepost_player.invariants.looks import RecoveryEnded
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.search import controller_bugs, quorum_bugs, replication_bugs, zookeeper_bugs
+from fencepost_player.search.signature import Signature, Taint
 
-
-class Signature(Protocol):
-    def note(self, fact: Fact) -> None:
-        """`Stored` has all facts of the look already."""
-
-    def explains(self, invariant: str, breach: Breach, /) -> bool:
-        """The breach belongs to the latest look."""
-
-
-SIGNATURES: Mapping[str, Callable[[Stored], Signature]] = {
+SIGNATURES: Mapping[str, type[Signature]] = {
     "skipped-epoch": replication_bugs.SkippedEpoch,
     "eligible-replica": replication_bugs.EligibleReplica,
     "raised-min-isr": replication_bugs.RaisedMinIsr,
@@ -59,13 +52,23 @@ SIGNATURES: Mapping[str, Callable[[Stored], Signature]] = {
 class KnownBugs:
     def __init__(self, stored: Stored) -> None:
         self._signatures = {name: make(stored) for name, make in SIGNATURES.items()}
+        self._has_recovered = False  # in the latest look, whose own breaches are still from before the recovery
 
     def note(self, facts: list[Fact]) -> None:
+        """Takes the facts of one look."""
         for signature in self._signatures.values():
+            if self._has_recovered:
+                signature.taints.clear()
             for fact in facts:
                 signature.note(fact)
+        self._has_recovered = any(isinstance(each, RecoveryEnded) and not each.overdue for each in facts)
 
     def cause_of(self, invariant: str, breach: Breach) -> str | None:
-        if invariant == OF_APPLICATION:  # its cause is in code that the signatures know nothing about
-            return None
-        return next((name for name, each in self._signatures.items() if each.explains(invariant, breach)), None)
+        """The breach belongs to the latest look."""
+        return next((name for name, each in self._signatures.items() if _explains(each, invariant, breach)), None)
+
+
+def _explains(signature: Signature, invariant: str, breach: Breach) -> bool:
+    is_declared = invariant in signature.invariants and (not signature.codes or breach.code in signature.codes)
+    since = signature.taints.get(Taint(invariant, breach.node, breach.partition), math.inf)
+    return is_declared and since <= breach.t and signature.confirms(invariant, breach)

@@ -8,34 +8,36 @@ from collections import defaultdict
 from typing import ClassVar
 
 from fencepost_player import facts
-from fencepost_player.invariants import deadlines, looks
+from fencepost_player.invariants import deadlines, leaders, looks, recovery, timeouts
 from fencepost_player.invariants.findings import Breach
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.kafka_files.metadata_log import METADATA_LOG
-from fencepost_player.search.symptoms import OF_DEATH
+from fencepost_player.search.signature import Death, Signature, StoppingServers
 
 
-class _VoterOutsideItsOwnSet:
+class _VoterOutsideItsOwnSet(Signature):
     """The quorum has no leader, and a majority needs a voter whose own log says that it is no voter."""
 
+    invariants = ("quorum-led",)
+    codes = (recovery.NO_CONTROLLER,)
+
     def __init__(self, stored: Stored) -> None:
-        self._stored = stored
+        super().__init__(stored)
         self._records: defaultdict[str, list[looks.VotersRecord]] = defaultdict(list)  # that each log still has
         self._committed_end = 0
 
     def note(self, fact: facts.Fact) -> None:
         if isinstance(fact, looks.VotersRecord):
             self._records[fact.node].append(fact)
+            self._taint({*self._stored.voters, *self._stored.names(fact.voters)})  # the breach names any voter
         elif isinstance(fact, looks.MetadataCommitted):
             self._committed_end = fact.entries[-1][0] + 1
         elif isinstance(fact, looks.LogChanged) and fact.log == METADATA_LOG and fact.removed:
             truncated = {offset for offset in fact.removed if offset >= fact.start}
             self._records[fact.node] = [each for each in self._records[fact.node] if each.offset not in truncated]
 
-    def _needed_outsiders(self, invariant: str, breach: Breach) -> list[looks.VotersRecord]:
+    def _needed_outsiders(self) -> list[looks.VotersRecord]:
         stored, running = self._stored, self._stored.awake_voters()
-        if invariant != "quorum-led" or "has no leader" not in breach.what:
-            return []
         newest = (record for name in running for record in self._records[name][-1:])
         outsiders = [record for record in newest if record.node not in stored.names(record.voters)]
         return outsiders if 2 * (len(running) - len(outsiders)) <= len(stored.voters) else []
@@ -44,43 +46,39 @@ class _VoterOutsideItsOwnSet:
 class RemovedLeader(_VoterOutsideItsOwnSet):
     """That voter has an uncommitted removal of itself, and the longest log."""
 
-    def explains(self, invariant: str, breach: Breach) -> bool:
-        return any(record.offset >= self._committed_end for record in self._needed_outsiders(invariant, breach))
+    def confirms(self, _invariant: str, _breach: Breach) -> bool:
+        return any(record.offset >= self._committed_end for record in self._needed_outsiders())
 
 
 class AddedVoter(_VoterOutsideItsOwnSet):
     """That voter has not read its committed addition, and still follows its last leader."""
 
-    def explains(self, invariant: str, breach: Breach) -> bool:
+    def confirms(self, _invariant: str, _breach: Breach) -> bool:
         return any(
             record.offset < self._committed_end and self._stored.quorum_states[record.node].leader >= 0
-            for record in self._needed_outsiders(invariant, breach)
+            for record in self._needed_outsiders()
         )
 
 
-class _DeathOverNonVoter:
+class _DeathOverNonVoter(Death):
     """A member dies of an exception about a node that its own log does not list as a voter."""
 
     # The pattern's group is the id of that node. Without a group, the node is the stored leader.
     exception: ClassVar[str]
 
     def __init__(self, stored: Stored) -> None:
-        self._stored = stored
+        super().__init__(stored)
         self._voters: dict[str, list[int]] = {}
-        self._victims: set[str] = set()
 
     def note(self, fact: facts.Fact) -> None:
         if isinstance(fact, looks.VotersRecord):
             self._voters[fact.node] = fact.voters
-        elif isinstance(fact, looks.ErrorLogged) and fact.is_fatal and fact.node in self._voters:
-            found = re.search(self.exception, fact.exception)
-            state = self._stored.quorum_states.get(fact.node)
-            other = int(found[1] or (state.leader if state else -1)) if found else -1
-            if other >= 0 and other not in self._voters[fact.node]:
-                self._victims.add(fact.node)
+        super().note(fact)
 
-    def explains(self, invariant: str, breach: Breach) -> bool:
-        return invariant in OF_DEATH and breach.node in self._victims
+    def _is_of_bug(self, error: looks.ErrorLogged) -> bool:
+        found, state = re.search(self.exception, error.exception), self._stored.quorum_states.get(error.node)
+        other = int(found[1] or (state.leader if state else -1)) if found else -1
+        return other >= 0 and other not in self._voters.get(error.node, [other])
 
 
 class RemovedVoterAnswers(_DeathOverNonVoter):
@@ -94,37 +92,37 @@ class UnlistedLeader(_DeathOverNonVoter):
     )
 
 
-class ClosedMetadataLog:
+class ClosedMetadataLog(Death):
     """A server that is shutting down still reads the metadata log, which it has closed."""
 
-    def __init__(self, _stored: Stored) -> None:
-        self._stopping: set[str] = set()
-        self._victims: set[str] = set()
+    def __init__(self, stored: Stored) -> None:
+        super().__init__(stored)
+        self._stopping = StoppingServers()
 
     def note(self, fact: facts.Fact) -> None:
-        if isinstance(fact, looks.FaultStruck) and fact.what == "stop":
-            self._stopping.update(fact.who)
-        elif isinstance(fact, looks.ProcessStarted):
-            self._stopping.discard(fact.node)
-        elif isinstance(fact, looks.ErrorLogged) and fact.is_fatal and fact.node in self._stopping:
-            is_read = "Failed to read records" in fact.exception or "MetadataLoader" in fact.message
-            self._victims.update([fact.node] if is_read and "ClosedChannelException" in fact.exception else [])
+        self._stopping.note(fact)
+        super().note(fact)
 
-    def explains(self, invariant: str, breach: Breach) -> bool:
-        return invariant in OF_DEATH and breach.node in self._victims
+    def _is_of_bug(self, error: looks.ErrorLogged) -> bool:
+        is_read = "Failed to read records" in error.exception or "MetadataLoader" in error.message
+        return error.node in self._stopping.names and is_read and "ClosedChannelException" in error.exception
 
 
-class MissedVoterChange:
+class MissedVoterChange(Signature):
     """A member has stored a change of the voters at an offset that it had truncated, and has then led the quorum.
 
-    That leader counts the old voters, so nobody can tell what is committed until the cluster has recovered."""
+    That leader counts the old voters, so it leads without a majority, and brokers obey its uncommitted elections."""
 
-    def __init__(self, _stored: Stored) -> None:
+    invariants = ("timeouts-kept", "one-leader-per-epoch")
+    codes = (timeouts.NOT_RESIGNED, leaders.UNCOMMITTED_LEADER)
+
+    def __init__(self, stored: Stored) -> None:
+        super().__init__(stored)
         self._truncating: set[str] = set()
         self._removed_ends: dict[str, int] = {}
         self._unaware: set[str] = set()
         self._leading: set[str] = set()  # of the unaware members
-        self._has_led = False
+        self._has_led = False  # since the last recovery
 
     def note(self, fact: facts.Fact) -> None:
         if isinstance(fact, looks.ProcessStarted):
@@ -144,24 +142,38 @@ class MissedVoterChange:
             self._has_led |= leads
         elif isinstance(fact, looks.RecoveryEnded) and not fact.overdue:
             self._has_led = bool(self._leading & self._unaware)
+        elif isinstance(fact, facts.BecameLeader) and self._has_led:
+            self._taint([fact.node], fact.partition, only=["one-leader-per-epoch"])
+        self._cure(partition="")
+        self._taint(self._leading & self._unaware, only=["timeouts-kept"])
 
-    def explains(self, invariant: str, _breach: Breach) -> bool:
-        return self._has_led and invariant not in OF_DEATH
 
+class LeaderOutsideVoters(Signature):
+    """The removal of the leader was committed after the request had timed out, and that node still leads.
 
-class LeaderOutsideVoters:
-    """The removal of the leader was committed after the request had timed out, and that node still leads."""
+    A broker then finds no controller for a new connection, which its heartbeats and its changes of an ISR need."""
+
+    invariants = ("fencing-follows-life", "isr-recovers")
+    codes = (recovery.NOT_ADMITTED, recovery.NOT_STARTED, "isr-recovers")
 
     def __init__(self, stored: Stored) -> None:
-        self._stored = stored
+        super().__init__(stored)
         self._expiry = math.inf  # of the request that removes the leader
         self._missing = 0  # copies of that record, for a majority of the new voters
         self._is_late = False
+        self._disturbed: set[str] = set()  # since the last recovery
 
     def note(self, fact: facts.Fact) -> None:
         stored = self._stored
         if isinstance(fact, facts.LeaderChange):
             self._expiry, self._missing, self._is_late = math.inf, 0, False
+            self._cure()
+        elif isinstance(fact, looks.FaultStruck):
+            self._disturbed.update(fact.who, fact.sources, fact.to)
+        elif isinstance(fact, looks.ProcessStarted):
+            self._disturbed.add(fact.node)
+        elif isinstance(fact, looks.RecoveryEnded) and not fact.overdue:
+            self._disturbed.clear()
         elif isinstance(fact, looks.VotersRecord) and stored.controller not in stored.names(fact.voters):
             if fact.node == stored.controller:
                 timeout = deadlines.of_server(stored.script.server(fact.node), "controller.quorum.request.timeout.ms")
@@ -169,6 +181,14 @@ class LeaderOutsideVoters:
             elif fact.node in stored.names(fact.voters):
                 self._missing -= 1
                 self._is_late |= self._missing == 0 and stored.now >= self._expiry
+        if self._is_late and not isinstance(fact, looks.LogChanged):
+            self._taint_disconnected()
 
-    def explains(self, invariant: str, _breach: Breach) -> bool:
-        return self._is_late and invariant in ("fencing-follows-life", "controller-knows-cluster", "isr-recovers")
+    def _taint_disconnected(self) -> None:
+        stored = self._stored
+        brokers = [name for name in self._brokers() if self._disturbed & {name, stored.controller}]
+        self._taint(brokers, only=["fencing-follows-life"])
+        # A leader may open its connection for changes of an ISR only now, so it needs no fault.
+        for partition, state in stored.partitions.items():
+            outside = {*stored.assignments.get(partition, [])} - {*stored.names(state.isr)}
+            self._taint(outside, partition, only=["isr-recovers"])

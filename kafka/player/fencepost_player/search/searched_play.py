@@ -10,12 +10,12 @@ from pathlib import Path
 from fencepost_player.application.processes import Application
 from fencepost_player.cluster.cluster import Cluster
 from fencepost_player.errors import RehearsalError
-from fencepost_player.facts import Fact, Row
+from fencepost_player.facts import Fact, NodeFact, Row
 from fencepost_player.inspection.findings_file import sentence_of
 from fencepost_player.inspection.inspection import Inspection
 from fencepost_player.invariants.findings import Breach
 from fencepost_player.invariants.judge import Judge
-from fencepost_player.invariants.looks import ErrorLogged
+from fencepost_player.invariants.looks import ApplicationEnded, ClientFailed, ErrorLogged
 from fencepost_player.invariants.outcomes import OF_APPLICATION
 from fencepost_player.machines.virtual.machine import VirtualMachine
 from fencepost_player.player import Player
@@ -23,7 +23,7 @@ from fencepost_player.progress import Progress
 from fencepost_player.script import APPLICATION, Script, Search
 from fencepost_player.search.episodes import Episodes
 from fencepost_player.search.known_bugs import KnownBugs
-from fencepost_player.search.symptoms import OF_DEATH
+from fencepost_player.search.signature import OF_DEATH
 
 # The budgets count thread switches, so that a play ends alike on every machine.
 _SWITCHES_PER_SECOND = 1_500  # of the time for drawing; no episode begins after their sum
@@ -186,20 +186,30 @@ class SearchedPlay:
 
     def _row_of(self, invariant: str, breach: Breach, look: list[Fact]) -> Row:
         """Faults cause many harmless errors, so the first error of a node is quoted only for want of a better cause."""
-        fatal = [
-            each.exception
-            for each in look
-            if isinstance(each, ErrorLogged) and each.is_fatal and each.node == breach.node
-        ]
+        own = [each for each in look if isinstance(each, NodeFact) and each.node == breach.node]
+        fatal = next(
+            (each.exception for each in own if isinstance(each, ErrorLogged) and each.is_fatal and each.exception), ""
+        )
         sentence = breach.what
-        if any(fatal):
-            sentence += f": {next(filter(None, fatal))}"
+        if fatal:
+            sentence += f": {fatal}"
         elif not breach.log and breach.error is not None and (breach.error.exception or invariant in _GIVING_UP):
             sentence = sentence_of(breach, breach.t if self._zero is None else self._zero)
-        exceptions = _EXCEPTION.findall(sentence) if invariant in _GIVING_UP else []
         return {
             "invariant": invariant,
             "what": sentence,
-            "exception": "".join(exceptions[-1:]),
+            "exception": exception_of(breach, own) if invariant in _GIVING_UP else "",
             "episode": self._episodes.count if self._episodes else 0,
         }
+
+
+def exception_of(breach: Breach, facts_of_node: list[NodeFact]) -> str:
+    """The simple name of the root cause with which the node has given up in this look, or an empty text."""
+    errors = [each for each in facts_of_node if isinstance(each, ErrorLogged) and each.is_fatal]
+    errors += [breach.error] if breach.error else []
+    texts = [
+        *(each.exception for each in facts_of_node if isinstance(each, (ClientFailed, ApplicationEnded))),
+        *(each.exception for each in errors),
+        *(each.message for each in errors),
+    ]
+    return next((names[-1] for names in map(_EXCEPTION.findall, texts) if names), "")
