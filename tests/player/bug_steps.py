@@ -58,6 +58,8 @@ def zk_state(**changes: Any) -> facts.PartitionState:
 LAST, EARLIER = stored_record(1), stored_record(2)
 OFFSET, CONTENT, EPOCH = LAST[0], LAST[2], state().leader_epoch
 END = last(KRAFT, looks.MetadataCommitted).entries[-1][0] + 50  # of the metadata log
+LEADER = last(KRAFT, facts.LeaderChange).leader  # of the quorum
+FOLLOWERS = sorted({101, 102, 103} - {LEADER})
 SECOND_COPY = log("b1", appended=[(OFFSET + 1, *EARLIER[1:])])
 WIPE = looks.DiskDamaged("b1", "the new disk", is_replaced=True)
 UNATTACHED = "Expected to be Follower, but the current state is Unattached(epoch=4, "
@@ -143,10 +145,10 @@ CASES = {
     "leader-outside-voters": Case(
         KRAFT,
         [
-            looks.VotersRecord("c3", END, [101, 102]),
-            looks.VotersRecord("c1", END, [101, 102]),
+            looks.VotersRecord(f"c{LEADER - 100}", END, FOLLOWERS),
+            looks.VotersRecord(f"c{FOLLOWERS[0] - 100}", END, FOLLOWERS),
             60,
-            looks.VotersRecord("c2", END, [101, 102]),
+            looks.VotersRecord(f"c{FOLLOWERS[1] - 100}", END, FOLLOWERS),
             looks.FaultStruck("pause", ["b2"]),
         ],
         **FENCED,

@@ -146,6 +146,13 @@ def test_expired_batch_comes_first():
     same(after(case, [*case.steps, ack_of(LAST)])(), None)
 
 
+def test_rewrite_by_revived_replica():
+    """A revived replica explains the committed offsets that it fills again, but not those of another broker"""
+    case = CASES["gap-revived-replica"]
+    same(after(case, case.steps)(invariant="no-committed-rewrite"), "gap-revived-replica")
+    same(after(case, case.steps)(invariant="no-committed-rewrite", node="b3"), None)
+
+
 def test_exception_before_death():
     """The exception of a dying server is known before it is fatal, but another exception of that server is not"""
     for bug, case in ((bug, each) for bug, each in CASES.items() if SIGNATURES[bug].invariants == OF_DEATH):
@@ -170,7 +177,7 @@ def test_places_of_duties():
         (KRAFT, state(leader=-1, isr=[2]), "partition-led", ("partition-led", "b2", "t-0")),
         (KRAFT, looks.ReplicaFolders("b2", ["u-3"]), "only-assigned-replicas", ("stray-replica", "b2", "u-3")),
         (KRAFT, conditions(down="b2"), "fencing-follows-life", ("not-fenced", "b2", "")),
-        (KRAFT, conditions(down="c3"), "quorum-led", ("no-controller", "c1", "")),
+        (KRAFT, looks.QuorumState("c1", 60), "quorum-led", ("no-controller", "c1", "")),
         (ZOOKEEPER, facts.ControllerVacated(2), "one-controller", ("no-controller", "b2", "")),
         (ZOOKEEPER, facts.ControllerElected(1, 3), "one-controller", ("wrong-controller", "b2", "")),
     ):

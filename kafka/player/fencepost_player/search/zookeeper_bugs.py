@@ -157,7 +157,7 @@ class RevivedReplica(Signature):
                 self._taint(self._brokers(), fact.partition, only=OF_LACK)  # they lack what that replica accepts
 
     def confirms(self, invariant: str, breach: Breach) -> bool:
-        if invariant not in OF_LACK:
+        if invariant not in OF_LACK or invariant == "no-committed-rewrite":  # its new log begins at offset 0
             return (breach.node, breach.partition) in self._revived
         logs = (self._stored.logs[each] for each in self._revived if each[1] == breach.partition)
         return any(log.contents[breach.content] for log in logs)
