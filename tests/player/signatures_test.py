@@ -19,7 +19,7 @@ from fencepost_player.invariants.judge import names_for
 from fencepost_player.invariants.stored import Log
 from fencepost_player.search.known_bugs import SIGNATURES, KnownBugs
 from fencepost_player.search.searched_play import exception_of
-from fencepost_player.search.signature import OF_DEATH
+from fencepost_player.search.signature import OwnException
 from tap import same
 
 RECOVERY = looks.RecoveryEnded([])
@@ -154,9 +154,10 @@ def test_rewrite_by_revived_replica():
 
 
 def test_exception_before_death():
-    """The exception of a dying server is known before it is fatal, but another exception of that server is not"""
-    for bug, case in ((bug, each) for bug, each in CASES.items() if SIGNATURES[bug].invariants == OF_DEATH):
+    """A bug's exception is known even if it is not fatal, but another exception of that server is not"""
+    for bug, case in ((bug, each) for bug, each in CASES.items() if issubclass(SIGNATURES[bug], OwnException)):
         *steps, fatal = case.steps
+        case = case._replace(invariant="no-fatal-fault", node=fatal.node, partition="")
         own, other = replace(fatal, is_fatal=False), error(case.node, exception="java.lang.NullPointerException")
         same(after(case, [*steps, own])(), None)
         for ending, cause in (([own], bug), ([[fatal, other]], bug), ([own, other], None), ([[other, fatal]], None)):

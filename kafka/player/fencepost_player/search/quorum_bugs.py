@@ -12,7 +12,7 @@ from fencepost_player.invariants import deadlines, leaders, looks, recovery, tim
 from fencepost_player.invariants.findings import Breach
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.kafka_files.metadata_log import METADATA_LOG
-from fencepost_player.search.signature import Death, Signature, StoppingServers
+from fencepost_player.search.signature import OwnException, Signature, StoppingServers
 
 
 class _VoterOutsideItsOwnSet(Signature):
@@ -60,7 +60,7 @@ class AddedVoter(_VoterOutsideItsOwnSet):
         )
 
 
-class _DeathOverNonVoter(Death):
+class _DeathOverNonVoter(OwnException):
     """A member dies of an exception about a node that its own log does not list as a voter."""
 
     # The pattern's group is the id of that node. Without a group, the node is the stored leader.
@@ -92,7 +92,7 @@ class UnlistedLeader(_DeathOverNonVoter):
     )
 
 
-class ClosedMetadataLog(Death):
+class ClosedMetadataLog(OwnException):
     """A server that is shutting down still reads the metadata log, which it has closed."""
 
     def __init__(self, stored: Stored) -> None:

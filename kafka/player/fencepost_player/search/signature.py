@@ -76,10 +76,10 @@ class Signature:
         return [each.name for each in self._stored.script.servers if each.is_broker]
 
 
-class Death(Signature):
-    """A process dies of the bug's exception. The server may log that exception before it calls it fatal."""
+class OwnException(Signature):
+    """A server logs the bug's exception, and may die of it. The exception can appear before it is called fatal."""
 
-    invariants = OF_DEATH
+    invariants: ClassVar[tuple[str, ...]] = OF_DEATH
 
     def __init__(self, stored: Stored) -> None:
         super().__init__(stored)
@@ -91,7 +91,7 @@ class Death(Signature):
 
     def note(self, fact: Fact) -> None:
         if isinstance(fact, looks.ProcessStarted):
-            self._cure(fact.node)
+            self._cure(fact.node, partition="")
         elif isinstance(fact, looks.ErrorLogged) and fact.exception:
             if self._is_of_bug(fact):
                 self._taint([fact.node], only=OF_DEATH if fact.is_fatal else ["no-programming-error"])

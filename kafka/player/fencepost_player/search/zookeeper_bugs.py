@@ -6,7 +6,7 @@ from fencepost_player import facts
 from fencepost_player.invariants import looks, recovery, views
 from fencepost_player.invariants.findings import Breach
 from fencepost_player.invariants.stored import Stored
-from fencepost_player.search.signature import OF_LACK, Death, Signature, StoppingServers
+from fencepost_player.search.signature import OF_LACK, OwnException, Signature, StoppingServers
 
 
 def _targets_of_reassignments(stored: Stored, partition: str) -> list[list[str]]:
@@ -186,11 +186,11 @@ class MissedVacancy(Signature):
             self._taint(self._brokers())  # the breach names any broker
 
 
-class KeptRequestBatch(Signature):
+class KeptRequestBatch(OwnException):
     """A controller was deposed while it changed the state of a replica, and such a change has now failed on the
     requests that were left over."""
 
-    invariants = ("partition-led", "isr-recovers", "only-assigned-replicas")
+    invariants = ("partition-led", "isr-recovers", "only-assigned-replicas", "no-programming-error")
 
     def __init__(self, stored: Stored) -> None:
         super().__init__(stored)
@@ -206,22 +206,26 @@ class KeptRequestBatch(Signature):
         elif isinstance(fact, looks.ErrorLogged):
             if "Controller moved to another broker when moving some replicas" in fact.message:
                 self._interrupted.add(fact.node)
-            if fact.node in self._interrupted and "batch is not empty" in fact.exception:
+            if self._is_of_bug(fact):
                 for partition, replicas in self._stored.assignments.items():  # the error names no replica
                     self._taint(replicas, partition, only=["partition-led", "isr-recovers"])
                     self._taint(self._brokers(), partition, only=["only-assigned-replicas"])
+        super().note(fact)
+
+    def _is_of_bug(self, error: looks.ErrorLogged) -> bool:
+        return error.node in self._interrupted and "batch is not empty" in error.exception
 
     def confirms(self, invariant: str, breach: Breach) -> bool:
         """A request that was never sent leaves a removed replica in place, or a replica without its present role."""
         state = self._stored.partitions.get(breach.partition)
         if invariant == "only-assigned-replicas" or state is None:
-            return True
+            return super().confirms(invariant, breach)
         untold = self._stored.leader_of(breach.partition) if invariant == "partition-led" else breach.node
         is_gone = untold not in self._stored.awake
         return is_gone or self._epochs.get(untold, {}).get(breach.partition) != state.leader_epoch
 
 
-class VanishedRegistration(Death):
+class VanishedRegistration(OwnException):
     """The old registration of a starting broker has ended, and the broker has read the owner of the missing znode."""
 
     def __init__(self, stored: Stored) -> None:
