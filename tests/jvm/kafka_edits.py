@@ -44,8 +44,12 @@ REFUSES_FEATURES = f"{CONTROLLER}.FeatureControlManager updateFeatures throw jav
 SKIPPED_EPOCH_FIX = "org.apache.kafka.server.replica.Replica resetReplicaState parameter 2 1"
 
 
-def write_classes(version: str, edit: str, folder: str) -> str:
+def java_with_asm(version: str) -> list[str]:
+    """The beginning of a command that runs a source file of bytecode/ with the jars of that Kafka release."""
     asm = [f"--add-exports=java.base/jdk.internal.org.objectweb.asm{part}=ALL-UNNAMED" for part in ("", ".tree")]
-    java = [find_jdk(installed_homes()).tool("java"), *asm, "-cp", f"{from_maven(version).jars[0].parent}/*"]
-    subprocess.run([*java, HERE / "bytecode/EditMethod.java", folder, *edit.split()], check=True)
+    return [find_jdk(installed_homes()).tool("java"), *asm, "-cp", f"{from_maven(version).jars[0].parent}/*"]
+
+
+def write_classes(version: str, edit: str, folder: str) -> str:
+    subprocess.run([*java_with_asm(version), HERE / "bytecode/EditMethod.java", folder, *edit.split()], check=True)
     return folder
