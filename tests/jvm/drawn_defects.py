@@ -154,6 +154,8 @@ class Round:
         for disks in place.glob("*/disks"):
             shutil.rmtree(disks)
         outcome, reason = outcome_of(json.loads(done.stdout)) if done.stdout else (UNDECIDED, done.stderr.strip())
+        if outcome == UNDECIDED and (failure := next(place.glob("*/failure.txt"), None)):
+            reason = failure.read_text().partition("\n")[0]
         numbers = [number for number, byte in enumerate(reached.read_bytes()) if byte]
         return Play(outcome, reason, children_cpu_ms() - before, numbers)
 
