@@ -6,8 +6,8 @@
 // 3. Read its value in scenarios/plan/fault_actions.cpp, and add it to scenarios/scenario.schema.json and
 //    scenarios/write/writer.cpp.
 // 4. Word its beginning and its end in reports/story/fault_words.cpp and plain_faults.cpp.
-// 5. To play it on Kafka's code, add it to kafka/player/fencepost_player/faults/table.py. Otherwise it is refused
-// there.
+// 5. To play it on Kafka's code, add it to kafka/player/fencepost_player/faults/table.py.
+//    Otherwise it is refused there.
 // 6. To let searches use the fault, generate it in sim/search/failures.cpp and fitting_fault.cpp.
 #include "sim/kernel/fault_kind.h"
 
