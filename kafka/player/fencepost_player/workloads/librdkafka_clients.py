@@ -42,7 +42,11 @@ class _Client:
 
     def _delivered(self, value: int, error: Any, message: Any) -> None:
         partition = -1 if message.partition() is None else message.partition()
-        self._report(f"{f'error {error.name()}' if error else 'ack'} {partition} {value}")
+        if error:
+            self._report(f"error {error.name()} {partition} {value}")
+        else:
+            offset = message.offset()  # None or a negative constant if the answer has no offset
+            self._report(f"ack {partition} {value} {-1 if offset is None else max(offset, -1)}")
 
     def _produce(self, start: float) -> None:
         task, turns = self._task, self._partitions or [-1]
