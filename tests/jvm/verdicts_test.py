@@ -19,6 +19,8 @@ FIXED = Path(__file__).resolve().parents[2] / "scenarios/kafka/fixed"
 CASES = Path(__file__).resolve().with_name("scenarios") / "verdicts"
 CAUGHT_BY = {
     "13563": "commits-progress",
+    "13636": "commit-not-forgotten",
+    "13794": "no-programming-error",
     "13972": "only-assigned-replicas",
     "14417": "clients-survive",
     "14946": "no-fatal-fault",

@@ -105,7 +105,7 @@ def test_metadata_log():
 
 
 def error(text, is_fatal=False):
-    return looks.ErrorLogged("b2", 0, text, is_fatal=is_fatal)
+    return list(logged_facts("b2", [f"[2026-01-01 00:00:20,000] {'FATAL' if is_fatal else 'ERROR'} {text}"]))
 
 
 def ends(play, *edits):

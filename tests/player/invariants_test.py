@@ -97,6 +97,8 @@ GROUP_EDITS = {
     "commits-progress": [looks.StoredCommits("b2", "g", {"t-0": 1, "t-1": 1})],
 }
 OMISSIONS = {"writes-answered": last(KRAFT, looks.Acknowledged), "reads-progress": last(KRAFT, looks.Read)}
+# commits_test.py and exceptions_test.py break these.
+ELSEWHERE = ["commit-not-forgotten", "resumes-at-commit", "stale-commit-refused", "no-programming-error"]
 
 
 def test_unedited():
@@ -110,7 +112,7 @@ def test_unedited():
 
 def test_edits():
     """Each invariant has an edit that breaks it"""
-    same({*KRAFT_EDITS, *ZOOKEEPER_EDITS, *GROUP_EDITS, *OMISSIONS}, {*names_for(True), *names_for(False)})
+    same({*KRAFT_EDITS, *ZOOKEEPER_EDITS, *GROUP_EDITS, *OMISSIONS, *ELSEWHERE}, {*names_for(True), *names_for(False)})
     for play, edits in ((KRAFT, KRAFT_EDITS), (ZOOKEEPER, ZOOKEEPER_EDITS), (GROUP, GROUP_EDITS)):
         same([name for name, added in edits.items() if name not in broken(play, *added)], [])
     for name, omitted in OMISSIONS.items():

@@ -150,7 +150,7 @@ class DiskWatch:
         written = {client.topic for client in clients} - {OFFSETS_TOPIC}
         topics = [topic for topic in script.topics if topic.name in written]
         partitions = [f"{topic.name}-{number}" for topic in topics for number in range(len(topic.assignment))]
-        groups = (each.config["group.id"] for each in script.consumers if each.subscribes)
+        groups = (each.config["group.id"] for each in script.consumers if each.config.get("group.id"))
         partitions += sorted({partition_of_group(script, group) for group in groups})
         self._logs = [_Log(node, METADATA_LOG) for node in members]
         self._logs += [_Log(node, partition) for node in brokers for partition in partitions]

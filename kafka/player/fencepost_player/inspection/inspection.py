@@ -14,9 +14,10 @@ from fencepost_player.faults.table import KINDS
 from fencepost_player.inspection import ending, survey
 from fencepost_player.inspection.append_times import AppendTimes
 from fencepost_player.inspection.application_topics import ApplicationTopics
+from fencepost_player.inspection.commit_watch import CommitWatch
 from fencepost_player.inspection.disk_watch import DiskWatch, entries_of
 from fencepost_player.inspection.findings_file import findings_of
-from fencepost_player.inspection.log_watch import LogWatch
+from fencepost_player.inspection.log_watch import LogWatch, client_failure
 from fencepost_player.inspection.recovery_watch import RecoveryWatch
 from fencepost_player.invariants import deadlines, looks
 from fencepost_player.invariants.duties import DutyClock
@@ -41,6 +42,7 @@ class Inspection:
         self._appends = AppendTimes(cluster.script)
         self._unread_lines: list[tuple[str, list[str]]] = []
         self._errors = LogWatch(cluster.script, logs)
+        self._commits = CommitWatch(cluster.script)
         self._survey = survey.Survey(cluster, self._judge.stored)
         self.recovery = RecoveryWatch(judge, self._survey, self._save_and_judge)
         self._workloads = workloads_of(cluster.script)
@@ -158,7 +160,8 @@ class Inspection:
         if self._player:  # a failed boot explains itself, and decides nothing
             errors, self._unread_lines = list(self._errors.changes(self._unread_lines)), []
             self._appends.note(of_disks, self._player.agenda.now())
-        of_servers = [*self._faults(), *of_disks, *(each.fact for each in facts), *errors]
+        commits = self._commits.changes(self._cluster.observer.changed_paths)
+        of_servers = [*self._faults(), *of_disks, *(each.fact for each in facts), *errors, *commits]
         look = [*of_servers, *self._answers(), *self._processes(), *self._survey.take_answers()]
         self._save_and_judge(look if self._topics is None else list(self._topics.visible(look)))
         if self._judge.blindness:
@@ -204,7 +207,7 @@ class Inspection:
                 if event.kind == "died":
                     raise RehearsalError(f"{name} failed: {' '.join(event.words)}")
                 if event.kind == "fatal":
-                    yield looks.ClientFailed(name, event.words[0], " ".join(event.words[1:]))
+                    yield client_failure(name, event.words[0], " ".join(event.words[1:]))
                 else:
                     yield from workload.facts(event)
 

@@ -1,4 +1,7 @@
-"""Reports the errors that the servers log, the resets that the consumers log, and the clues to documented bugs."""
+"""Turns the lines of Kafka's logs into facts: errors, commits, resets, and the clues to documented bugs.
+
+The checks depend on Kafka's wording only through this module and kafka_files/.
+"""
 
 from __future__ import annotations
 
@@ -7,14 +10,39 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from fencepost_player.facts import Fact
-from fencepost_player.invariants.looks import Clue, ErrorLogged, HeartbeatRefused, PositionReset
+from fencepost_player.invariants.group_facts import DONE, REFUSED, UNKNOWN, CommitEnded, CommitNotFound
+from fencepost_player.invariants.log_facts import Cause, CauseLogged, ProgrammingErrorLogged
+from fencepost_player.invariants.looks import ClientFailed, Clue, ErrorLogged, HeartbeatRefused, PositionReset
 from fencepost_player.kafka_files.logged_errors import entries_of, exception_in, quote
-from fencepost_player.kafka_files.text_log import GrowingFile
+from fencepost_player.kafka_files.stack_traces import Thrown, is_kafka, programming_errors
+from fencepost_player.kafka_files.text_log import GrowingFile, time_of_line
 from fencepost_player.script import Script
 from fencepost_player.workloads.clients import hosts_of_clients
 
 _REFUSAL = re.compile(r"sent a heartbeat request but received error (\w+)")
 _RESET = re.compile(r"clientId=([^,\]]+).*\] (?:Resetting offset|Truncation detected) for partition (\S+)")
+_CAUSES = {
+    "fatal fault": Cause.FAULT_HANDLER,
+    "NodeExistsException": Cause.ID_TAKEN,
+    "unable to register with the controller quorum": Cause.REGISTRATION_TIMEOUT,
+    "Timed out while waiting for": Cause.STARTUP_TIMEOUT,
+    "ZooKeeperClientTimeoutException": Cause.CONNECTION_TIMEOUT,
+    "for FeatureCache to be updated": Cause.CONNECTION_TIMEOUT,
+    "SessionExpiredException": Cause.SESSION_EXPIRED,
+}
+_INVALID_SESSION_TIMEOUT = "session timeout is not within the range"  # a consumer throws it as a plain KafkaException
+_MISUSE = ("IllegalStateException", "ConcurrentModificationException")  # the clients' Javadoc has these for wrong calls
+_APPLICATION_LOGS = ("application", "application-check")
+
+_CLIENT = re.compile(r"clientId=([^,\]]+)")
+_COMMITTED = re.compile(
+    r"\] (?:Committed|OffsetCommit completed successfully for) offset (\d+)(?: for)? partition (\S+)"
+)
+_COMMIT_FAILED = re.compile(r"\] Offset commit failed on partition (\S+) at offset (\d+): (.*)")
+_AUTO_COMMIT_FAILED = re.compile(r"[Aa]uto-commit of offsets \{(.*)\} (?:failed|timed out)(.*)")
+_OFFSET = re.compile(r"([^\s=]+)=OffsetAndMetadata\{offset=(\d+)")
+_FENCING = re.compile(r"not aware of this member|generation id is not valid|member epoch is stale|group\.instance\.id")
+_NO_COMMIT = re.compile(r"\] Found no committed offset for partition (\S+)")
 # Each clue has a marker, which is quick to find, and a pattern.
 _CLUES = {
     "isr request lost": ("in-flight ALTER_PARTITION", "Cancelled in-flight ALTER_PARTITION"),
@@ -41,14 +69,33 @@ def _clues(node: str, text: str) -> Iterator[Fact]:
             yield Clue(node, name, found.get("partition", ""), int(found.get("number", -1)))
 
 
+def _is_of_kafka(thrown: Thrown) -> bool:
+    """Tells a failure of Kafka's clients from a failure of the program that calls them."""
+    if not thrown.frames:
+        return is_kafka(thrown.logger)
+    if all(map(is_kafka, thrown.frames)):
+        return True
+    return is_kafka(thrown.frames[0]) and ".internals." in thrown.frames[0] and thrown.exception not in _MISUSE
+
+
+def logged_programming_errors(node: str, lines: list[str]) -> Iterator[Fact]:
+    text = "\n".join(lines)
+    for thrown in programming_errors(lines) if "java." in text or "scala." in text else []:
+        if node not in _APPLICATION_LOGS or _is_of_kafka(thrown):
+            yield ProgrammingErrorLogged(node, thrown.exception, thrown.place, quote(thrown.message))
+
+
 def logged_facts(node: str, lines: list[str]) -> Iterator[Fact]:
     text = "\n".join(lines)
     yield from _clues(node, text)
+    yield from logged_programming_errors(node, lines)
     if not any(marker in text for marker in (" ERROR ", " FATAL ", "heartbeat request")):
         return
     for entry in entries_of(lines):
         if entry.is_error:
-            yield ErrorLogged(node, entry.time, quote(entry.message.strip()), exception_in(entry.rest), entry.is_fatal)
+            message, exception = quote(entry.message.strip()), exception_in(entry.rest)
+            yield ErrorLogged(node, entry.time, message, exception, entry.is_fatal)
+            yield from (CauseLogged(node, each) for words, each in _CAUSES.items() if words in f"{message} {exception}")
         if refusal := _REFUSAL.search(entry.message):
             yield HeartbeatRefused(node, refusal[1])
 
@@ -59,15 +106,47 @@ def logged_resets(lines: list[str]) -> Iterator[Fact]:
             yield PositionReset(found[1], found[2])
 
 
+def _commits_in(line: str) -> list[tuple[str, str, str]]:
+    """The partition, offset and outcome of each. The classic consumer can log one failure in two lines."""
+    if found := _COMMITTED.search(line):
+        return [(found[2], found[1], DONE)]
+    if found := _COMMIT_FAILED.search(line):
+        return [(found[1], found[2], REFUSED if _FENCING.search(found[3]) else UNKNOWN)]
+    if found := _AUTO_COMMIT_FAILED.search(line):
+        return [(*each, REFUSED if _FENCING.search(found[2]) else UNKNOWN) for each in _OFFSET.findall(found[1])]
+    return []
+
+
+def logged_commits(lines: list[str]) -> Iterator[Fact]:
+    for line in lines:
+        if "ommit" in line and (client := _CLIENT.search(line)):
+            for partition, offset, outcome in _commits_in(line):
+                yield CommitEnded(client[1], time_of_line(line) or 0, partition, int(offset), outcome)
+            if found := _NO_COMMIT.search(line):
+                yield CommitNotFound(client[1], found[1])
+
+
+def client_failure(client: str, exception: str, message: str) -> Fact:
+    is_session_invalid = _INVALID_SESSION_TIMEOUT in message
+    return ClientFailed(client, "InvalidSessionTimeoutException" if is_session_invalid else exception, message)
+
+
 class LogWatch:
     def __init__(self, script: Script, logs: Path) -> None:
         self._client_files = {host: GrowingFile(logs / f"{host}.log") for host in hosts_of_clients(script).values()}
+        programs = _APPLICATION_LOGS if script.needs_application else ()
+        self._program_files = {name: GrowingFile(logs / f"{name}.log") for name in programs}
         self._folder = f"{Path.cwd()}/"  # it differs between two plays, and is gone afterwards
 
     def changes(self, lines_of_servers: list[tuple[str, list[str]]]) -> Iterator[Fact]:
         for node, lines in lines_of_servers:
             yield from logged_facts(node, [line.replace(self._folder, "") for line in lines])
         for host, file in self._client_files.items():
-            if lines := [line for line in file.new_lines() if " INFO " in line]:
+            lines = file.new_lines()
+            yield from logged_programming_errors(host, lines)
+            yield from logged_commits(lines)
+            if lines := [line for line in lines if " INFO " in line]:
                 yield from logged_resets(lines)
                 yield from _clues(host, "\n".join(lines))
+        for name, file in self._program_files.items():
+            yield from logged_programming_errors(name, file.new_lines())

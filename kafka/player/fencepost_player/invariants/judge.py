@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from fencepost_player.facts import TopicDeleted, UnknownRecord
 from fencepost_player.invariants import (
     client_duties,
+    commits,
     controller,
     leaders,
     log_shape,
@@ -32,7 +33,7 @@ _OF_METADATA = {*quorum.NAMES, *log_shape.KRAFT_NAMES, *controller.NAMES}
 
 def names_for(is_kraft: bool) -> list[str]:
     checks = (leaders, log_shape, records, positions, recovery, views, client_duties, processes, timeouts)
-    common = [name for each in checks for name in each.NAMES]
+    common = [name for each in checks for name in each.NAMES] + commits.NAMES
     if not is_kraft:
         return [*controller.NAMES, *recovery.ZOOKEEPER_NAMES, *common]
     of_kraft = [*leaders.KRAFT_NAMES, *log_shape.KRAFT_NAMES, *records.KRAFT_NAMES, *recovery.KRAFT_NAMES]
@@ -49,6 +50,7 @@ class Judge:
         self.clients = client_duties.ClientDuties(stored, self.recovery, excuses, findings)
         self._views = views.ViewCheck(stored, findings)
         self._processes = processes.ProcessCheck(stored, excuses, findings)
+        self._commits = commits.CommitCheck(stored, excuses, findings)
         self._quorum = quorum.QuorumCheck(stored, findings)
         self._controller = controller.ControllerCheck(script, findings)
         self._leaders = leaders.LeaderCheck(stored, excuses, findings)
@@ -79,7 +81,7 @@ class Judge:
         # The leaders come before the records, because an unclean election excuses the loss in the same look.
         for check in (self._leaders, self._shape, self._records, self._positions, self._timeouts):
             check.check(look.facts)
-        for duties in (self.recovery, self._views, self.clients):
+        for duties in (self.recovery, self._views, self.clients, self._commits):
             duties.check(look.facts)
         for end in (fact for fact in look.facts if isinstance(fact, RecoveryEnded)):
             self._finish(end.overdue)

@@ -1,34 +1,28 @@
-"""Checks that no server and no client gives up, unless Kafka intends that."""
+"""Checks that no server and no client gives up or logs a programming error, unless Kafka intends that."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import NamedTuple
 
 from fencepost_player.facts import Fact, Started
 from fencepost_player.invariants import deadlines
 from fencepost_player.invariants.excuses import Excuses
 from fencepost_player.invariants.findings import Findings
+from fencepost_player.invariants.harmless_exceptions import HARMLESS
+from fencepost_player.invariants.log_facts import Cause, CauseLogged, ProgrammingErrorLogged
 from fencepost_player.invariants.looks import ClientFailed, ErrorLogged, Exited, FaultStruck, ProcessStarted
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.kafka_files.offsets_topic import partition_of_group
 from fencepost_player.script import ZOOKEEPER
 
-NAMES = ["nothing-impossible", "no-fatal-fault", "clients-survive"]
+NAMES = ["nothing-impossible", "no-fatal-fault", "no-programming-error", "clients-survive"]
 
-
-class _Timeout(NamedTuple):
-    key: str
-    logged: str  # a part of the error with which the server gives up
-
-
-_TIMEOUTS = [
-    _Timeout("initial.broker.registration.timeout.ms", "unable to register with the controller quorum"),
-    _Timeout("server.max.startup.time.ms", "Timed out while waiting for"),
-    _Timeout("zookeeper.connection.timeout.ms", "ZooKeeperClientTimeoutException"),
-    _Timeout("zookeeper.connection.timeout.ms", "for FeatureCache to be updated"),
-    _Timeout("zookeeper.session.timeout.ms", "SessionExpiredException"),
-]
+_TIMEOUTS = {
+    Cause.REGISTRATION_TIMEOUT: "initial.broker.registration.timeout.ms",
+    Cause.STARTUP_TIMEOUT: "server.max.startup.time.ms",
+    Cause.CONNECTION_TIMEOUT: "zookeeper.connection.timeout.ms",
+    Cause.SESSION_EXPIRED: "zookeeper.session.timeout.ms",
+}
 
 # The Javadoc of KafkaProducer, of KafkaConsumer and of these exceptions foresees them, for a wrong configuration or for
 # a position that no longer exists.
@@ -50,7 +44,6 @@ _FORESEEN = {
     "UnsupportedVersionException",
 }
 _FORESEEN_AFTER_LOSS = {"OutOfOrderSequenceException", "UnknownProducerIdException"}
-_INVALID_SESSION_TIMEOUT = "session timeout is not within the range"  # a consumer throws it as a plain KafkaException
 
 
 @dataclass
@@ -62,10 +55,13 @@ class _Life:
     was_obstructed: bool = False  # a fault has stood between the process and the controller or ZooKeeper
     has_started: bool = False
     is_stopping: bool = False
-    errors: set[str] = field(default_factory=set)
+    is_giving_up: bool = False  # with an excuse
+    causes: set[Cause] = field(default_factory=set)
 
-    def has_logged(self, words: str) -> bool:
-        return any(words in text for text in self.errors)
+    @property
+    def is_start_cancelled(self) -> bool:
+        """Kafka calls it a fatal error if SIGTERM cancels its start."""
+        return self.is_stopping and not self.has_started and Cause.FAULT_HANDLER not in self.causes
 
 
 class ProcessCheck:
@@ -86,6 +82,8 @@ class ProcessCheck:
                 self._judge("nothing-impossible", fact.node, f"{fact.node} exits by itself with code {fact.code}")
             elif isinstance(fact, ClientFailed):
                 self._check_client(fact)
+            elif isinstance(fact, ProgrammingErrorLogged):
+                self._check_exception(fact)
 
     def finish(self) -> None:
         for name in NAMES if self._script.clients else NAMES[:-1]:
@@ -102,20 +100,28 @@ class ProcessCheck:
             for life in (self._lives[name] for name in fact.who if name in self._lives):
                 life.is_stopping |= fact.what == "stop"
                 life.was_obstructed |= fact.what == "pause"
+        elif isinstance(fact, CauseLogged):
+            self._lives[fact.node].causes.add(fact.cause)
         elif isinstance(fact, ErrorLogged):
-            self._lives[fact.node].errors.add(f"{fact.message} {fact.exception}")
             first = self._findings.first_errors.get(fact.node)
             if first is None or (fact.exception and not first.exception):
                 self._findings.first_errors[fact.node] = fact
 
     def _check_fatal(self, error: ErrorLogged) -> None:
-        life = self._lives[error.node]
-        # Kafka calls it a fatal error if SIGTERM cancels its start.
-        if not (life.is_stopping and not life.has_started and "fatal fault" not in error.message):
+        if not self._lives[error.node].is_start_cancelled:
             self._judge("no-fatal-fault", error.node, f'{error.node} logs "{error.message}"', is_reported=False)
+
+    def _check_exception(self, error: ProgrammingErrorLogged) -> None:
+        life = self._lives.get(error.node)
+        is_excused = life is not None and (life.is_giving_up or life.is_start_cancelled or self._excuse(error.node))
+        if not is_excused and (error.exception, error.frame) not in HARMLESS:
+            place = f" in {'.'.join(error.frame.split('.')[-2:])}" if error.frame else ""
+            what = f"{error.node} logs {error.exception}{place}{': ' if error.message else ''}{error.message}"
+            self._findings.breach("no-programming-error", error.node, what, code=f"{error.exception} {error.frame}")
 
     def _judge(self, invariant: str, node: str, what: str, is_reported: bool = True) -> None:
         excuse = self._excuse(node)
+        self._lives[node].is_giving_up |= excuse is not None
         if excuse is None:
             self._findings.breach(invariant, node, what)
         elif is_reported:
@@ -127,16 +133,16 @@ class ProcessCheck:
             return "because its disk has failed"
         if life.has_started or node == ZOOKEEPER:
             return None
-        if life.is_in_old_session and life.has_logged("NodeExistsException"):
+        if life.is_in_old_session and Cause.ID_TAKEN in life.causes:
             return "because it was started during its old ZooKeeper session"
         server = self._script.server(node)
-        for timeout in _TIMEOUTS:
-            seconds = deadlines.of_server(server, timeout.key)
+        for cause, key in _TIMEOUTS.items():
+            seconds = deadlines.of_server(server, key)
             # The controller refuses a new process until the session of the old one has expired.
             is_refused = life.is_in_old_session and deadlines.of_session(self._script) >= seconds
             has_waited = self._findings.now - life.start >= seconds and (life.was_obstructed or is_refused)
-            if has_waited and life.has_logged(timeout.logged):
-                return f"because it could not start within {timeout.key}"
+            if has_waited and cause in life.causes:
+                return f"because it could not start within {key}"
         return None
 
     def _has_lost_records(self, *partitions: str) -> bool:
@@ -148,7 +154,7 @@ class ProcessCheck:
             foreseen |= _FORESEEN_AFTER_LOSS
         if self._has_lost_records(partition_of_group(self._script, client.config.get("group.id", ""))):
             foreseen.add("GroupIdNotFoundException")  # with KIP-848, a member does not create its group again
-        if failure.exception in foreseen or _INVALID_SESSION_TIMEOUT in failure.message:
+        if failure.exception in foreseen:
             self._findings.report(failure.node, f"{failure.node} ends with a {failure.exception}")
         else:
             what = f"{failure.node} is in a fatal state: {failure.exception}: {failure.message}"

@@ -1,8 +1,29 @@
-"""Says where Kafka stores a group and its commits."""
+"""Says where Kafka stores a group and its commits, and reads those records. The group coordinator has the schemas."""
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
+from fencepost_player.kafka_files.binary import Reader
+from fencepost_player.kafka_files.record_batches import Record
 from fencepost_player.script import OFFSETS_TOPIC, Script
+
+_OFFSET_COMMIT, _GROUP_METADATA, _MEMBER_METADATA = (0, 1), 2, 5  # the versions of a key
+_FIRST_FLEXIBLE = 4  # of GroupMetadataValue
+
+
+class Commit(NamedTuple):
+    group: str
+    partition: str
+    offset: int  # -1: the commit is deleted
+
+
+class Members(NamedTuple):
+    """Replaces the earlier record with the same group and key."""
+
+    group: str
+    key: str | None  # the id of one member with KIP-848; None: the record has all members of a classic group
+    clients: list[str]  # their client ids
 
 
 def is_offsets_log(log: str) -> bool:
@@ -21,3 +42,38 @@ def partition_of_group(script: Script, group: str) -> str:
     listed = (len(topic.assignment) for topic in script.topics if topic.name == OFFSETS_TOPIC)
     configured = (int(each.config.get("offsets.topic.num.partitions", 50)) for each in script.servers if each.is_broker)
     return partition_of_key(OFFSETS_TOPIC, next(listed, max(configured)), group)
+
+
+def change_in(record: Record) -> Commit | Members | None:
+    """None: the record has another subject, such as an assignment."""
+    key, value = Reader(record.key), Reader(record.value)
+    kind = key.integer(2)
+    if kind not in (*_OFFSET_COMMIT, _GROUP_METADATA, _MEMBER_METADATA):
+        return None
+    group, version = key.sized(2).decode(), value.integer(2) if record.value else None
+    if kind == _GROUP_METADATA:
+        return Members(group, None, [] if version is None else _classic_clients(value, version))
+    name = key.sized(2).decode()
+    if kind in _OFFSET_COMMIT:
+        return Commit(group, f"{name}-{key.integer(4)}", -1 if version is None else value.integer(8))
+    if version is None:
+        return Members(group, name, [])
+    _instance, _rack, client = (value.compact_text() for _ in range(3))
+    return Members(group, name, [client])
+
+
+def _classic_clients(value: Reader, version: int) -> list[str]:
+    is_flexible = version >= _FIRST_FLEXIBLE
+
+    def sized(size: int) -> bytes:
+        return value.take(value.compact_count()) if is_flexible else value.sized(size)
+
+    _type, _generation, _protocol, _leader = sized(2), value.take(4), sized(2), sized(2)
+    _timestamp, clients = value.take(8 if version >= 2 else 0), []
+    for _ in range(value.compact_count() if is_flexible else value.integer(4)):
+        _member, _instance = sized(2), sized(2) if version >= 3 else b""
+        clients.append(sized(2).decode())
+        _host, _timeouts, _subscription, _assignment = sized(2), value.take(8 if version else 4), sized(4), sized(4)
+        if is_flexible:
+            value.tagged_fields()
+    return clients

@@ -1,0 +1,83 @@
+"""Reports the commits of the scenario's groups, as the brokers store them."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator
+
+from fencepost_player.cluster.settings import data_folder
+from fencepost_player.errors import RehearsalError
+from fencepost_player.facts import Fact
+from fencepost_player.invariants.group_facts import CommitsCompressed, CommitStored
+from fencepost_player.kafka_files.offsets_topic import Commit, Members, change_in, partition_of_group
+from fencepost_player.kafka_files.record_batches import Batch, LogTail, Record
+from fencepost_player.script import Script
+
+
+class _Replica:
+    def __init__(self, node: str, log: str) -> None:
+        self._node, self.log, self.folder = node, log, data_folder(node) / log
+        self._rewind()
+
+    def _rewind(self) -> None:
+        self._tail = LogTail(self.folder)
+        self._last: Batch | None = None
+        self._members: defaultdict[str, dict[str | None, list[str]]] = defaultdict(dict)  # by group and Members.key
+        self._empty_since: dict[str, float] = {}
+
+    def new_commits(self) -> Iterator[CommitStored]:
+        """Repeats the whole log after a truncation. Raises RehearsalError for compressed records."""
+        batches = self._tail.read(self._last.base_offset if self._last else 0)
+        if self._last in batches:
+            batches = batches[batches.index(self._last) + 1 :]
+        elif self._last is not None:
+            self._rewind()
+            batches = self._tail.read(0)
+        for batch in batches:
+            self._last = batch
+            for record in [] if batch.is_control else batch.records():
+                change = change_in(record)
+                if isinstance(change, Members):
+                    self._change_members(change, record.time)
+                elif change is not None:
+                    yield self._fact(batch, record, change)
+
+    def _clients(self, group: str) -> list[str]:
+        return sorted({client for clients in self._members[group].values() for client in clients})
+
+    def _change_members(self, change: Members, time: float) -> None:
+        had_members = bool(self._clients(change.group))
+        self._members[change.group][change.key] = change.clients
+        if self._clients(change.group):
+            self._empty_since.pop(change.group, None)
+        elif had_members:
+            self._empty_since[change.group] = time
+
+    def _fact(self, batch: Batch, record: Record, commit: Commit) -> CommitStored:
+        members, empty_since = self._clients(commit.group), self._empty_since.get(commit.group)
+        return CommitStored(
+            self._node, self.log, batch.leader_epoch, record.offset, record.time, *commit, members, empty_since
+        )
+
+
+class CommitWatch:
+    def __init__(self, script: Script) -> None:
+        self._groups = {each.config["group.id"] for each in script.consumers if each.config.get("group.id")}
+        logs = sorted({partition_of_group(script, group) for group in self._groups})
+        self._replicas = [_Replica(each.name, log) for each in script.servers if each.is_broker for log in logs]
+        self._seen: set[tuple[object, ...]] = set()
+
+    def changes(self, changed_paths: set[str] | None) -> Iterator[Fact]:
+        """None: any file may have changed."""
+        for replica in self._replicas:
+            if changed_paths is None or str(replica.folder) in changed_paths:
+                try:
+                    yield from filter(self._is_new, replica.new_commits())
+                except RehearsalError:
+                    yield CommitsCompressed(replica.log)
+
+    def _is_new(self, commit: CommitStored) -> bool:
+        key = commit.log, commit.place, commit.t
+        is_new = key not in self._seen and commit.group in self._groups
+        self._seen.add(key)
+        return is_new

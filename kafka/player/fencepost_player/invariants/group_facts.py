@@ -1,0 +1,58 @@
+"""The facts about the commits of the scenario's consumers."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from fencepost_player.facts import Fact, NodeFact
+
+DONE, REFUSED, UNKNOWN = "done", "refused", "unknown"
+NO_COMMIT = -1
+
+
+@dataclass(frozen=True)
+class CommitEnded(NodeFact):
+    """A consumer has logged the outcome of a commit, automatic or not. A consumer that dies first logs nothing."""
+
+    kind = "commit_ended"
+    t: float  # of the line, in wall-clock seconds
+    partition: str
+    offset: int
+    outcome: str  # DONE; REFUSED, because the member is fenced; or UNKNOWN
+
+
+@dataclass(frozen=True)
+class CommitNotFound(NodeFact):
+    """The coordinator has told the consumer that its group has no commit."""
+
+    kind = "commit_not_found"
+    partition: str
+
+
+@dataclass(frozen=True)
+class CommitStored(NodeFact):
+    """The first copy of a record in the offsets topic. The record may never be replicated."""
+
+    kind = "commit_stored"
+    log: str
+    leader_epoch: int
+    log_offset: int
+    t: float  # the record's timestamp, in wall-clock seconds
+    group: str
+    partition: str
+    offset: int  # NO_COMMIT: the record is a tombstone
+    members: list[str]  # the client ids that the group has at this place in the log
+    empty_since: float | None = None  # when the group lost its last member; None: it has members, or never had any
+
+    @property
+    def place(self) -> tuple[int, int]:
+        """Orders the records of a log, even those that a new leader has replaced."""
+        return self.leader_epoch, self.log_offset
+
+
+@dataclass(frozen=True)
+class CommitsCompressed(Fact):
+    """The player cannot read this partition of the offsets topic."""
+
+    kind = "commits_compressed"
+    log: str

@@ -1,0 +1,35 @@
+"""What the checks know of the errors in Kafka's logs. inspection/log_watch.py alone reads the wording."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from enum import Enum
+
+from fencepost_player.facts import NodeFact
+
+
+class Cause(str, Enum):
+    FAULT_HANDLER = "fault handler"  # KRaft's handler of fatal faults ends the process
+    ID_TAKEN = "id taken"  # in ZooKeeper
+    REGISTRATION_TIMEOUT = "registration timeout"
+    STARTUP_TIMEOUT = "startup timeout"
+    CONNECTION_TIMEOUT = "connection timeout"  # with ZooKeeper
+    SESSION_EXPIRED = "session expired"  # in ZooKeeper
+
+
+@dataclass(frozen=True)
+class CauseLogged(NodeFact):
+    """An error of the server names this reason to give up."""
+
+    kind = "cause_logged"
+    cause: Cause
+
+
+@dataclass(frozen=True)
+class ProgrammingErrorLogged(NodeFact):
+    """The log has an exception that means a programming error, perhaps as a cause. `node` may be a host of clients."""
+
+    kind = "programming_error_logged"
+    exception: str  # the simple name of its class
+    frame: str  # the first one in Kafka, as "package.Class.method"; without a stack trace, the logger
+    message: str
