@@ -75,5 +75,14 @@ def test_defects():
     assert result["exit"] in (10, 11), result["exit"]
 
 
+def test_group_defects():
+    """A coordinator that accepts any member's commit, and loads no commit, breaks the promises about groups"""
+    folder, group = PLACE.path("coordinator"), "kafka.coordinator.group"
+    write_classes("3.9", f"{group}.GroupCoordinator validateOffsetCommit return empty", folder)
+    write_classes("3.9", f"{group}.GroupMetadata initializeOffsets return void", folder)
+    found = broken(case("removed-member-commits"), "--classpath", folder)
+    same(found, {"stale-commit-refused", "resumes-at-commit", "no-programming-error"})
+
+
 if __name__ == "__main__":
     sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

@@ -41,7 +41,10 @@ _COMMITTED = re.compile(
 _COMMIT_FAILED = re.compile(r"\] Offset commit failed on partition (\S+) at offset (\d+): (.*)")
 _AUTO_COMMIT_FAILED = re.compile(r"[Aa]uto-commit of offsets \{(.*)\} (?:failed|timed out)(.*)")
 _OFFSET = re.compile(r"([^\s=]+)=OffsetAndMetadata\{offset=(\d+)")
-_FENCING = re.compile(r"not aware of this member|generation id is not valid|member epoch is stale|group\.instance\.id")
+_FENCING = re.compile(
+    r"not aware of this member|generation id is not valid|member epoch is stale|group\.instance\.id"
+    r"|has already rebalanced|not part of an active group"
+)
 _NO_COMMIT = re.compile(r"\] Found no committed offset for partition (\S+)")
 # Each clue has a marker, which is quick to find, and a pattern.
 _CLUES = {
@@ -113,7 +116,8 @@ def _commits_in(line: str) -> list[tuple[str, str, str]]:
     if found := _COMMIT_FAILED.search(line):
         return [(found[1], found[2], REFUSED if _FENCING.search(found[3]) else UNKNOWN)]
     if found := _AUTO_COMMIT_FAILED.search(line):
-        return [(*each, REFUSED if _FENCING.search(found[2]) else UNKNOWN) for each in _OFFSET.findall(found[1])]
+        outcome = REFUSED if _FENCING.search(found[2]) else UNKNOWN
+        return [(partition, offset, outcome) for partition, offset in _OFFSET.findall(found[1])]
     return []
 
 

@@ -3,4 +3,8 @@
 from __future__ import annotations
 
 # The reason, by the exception and its first frame in Kafka. Each reason comes from Kafka's source.
-HARMLESS: dict[tuple[str, str], str] = {}
+HARMLESS: dict[tuple[str, str], str] = {
+    ("NullPointerException", "kafka.network.Acceptor.$anonfun$closeAll"): (
+        "A server that ends before it listens has no channel to close, and closeAll swallows the exception."
+    ),
+}
