@@ -74,7 +74,8 @@ def test_application():
         ("IllegalStateException", [SENDER, "Shop.main"], False),
         ("NullPointerException", ["Shop.onCompletion", SENDER], False),
     ):
-        facts = list(logged_programming_errors("application", trace(f"java.lang.{exception}", *frames)))
+        later = ["12:00 WARN Retrying", *trace("java.io.IOException", "Shop.main")]
+        facts = list(logged_programming_errors("application", [*trace(f"java.lang.{exception}", *frames), *later]))
         same(bool(code(facts)), counts)
 
 

@@ -14,7 +14,7 @@ from fencepost_player.invariants.group_facts import DONE, REFUSED, UNKNOWN, Comm
 from fencepost_player.invariants.log_facts import Cause, CauseLogged, ProgrammingErrorLogged
 from fencepost_player.invariants.looks import ClientFailed, Clue, ErrorLogged, HeartbeatRefused, PositionReset
 from fencepost_player.kafka_files.logged_errors import entries_of, exception_in, quote
-from fencepost_player.kafka_files.stack_traces import Thrown, is_kafka, programming_errors
+from fencepost_player.kafka_files.stack_traces import Thrown, programming_errors
 from fencepost_player.kafka_files.text_log import GrowingFile, time_of_line
 from fencepost_player.script import Script
 from fencepost_player.workloads.clients import hosts_of_clients
@@ -32,6 +32,7 @@ _CAUSES = {
 }
 _INVALID_SESSION_TIMEOUT = "session timeout is not within the range"  # a consumer throws it as a plain KafkaException
 _MISUSE = ("IllegalStateException", "ConcurrentModificationException")  # the clients' Javadoc has these for wrong calls
+_CLIENT_PACKAGES = ("org.apache.kafka.clients.", "org.apache.kafka.common.")
 _APPLICATION_LOGS = ("application", "application-check")
 
 _CLIENT = re.compile(r"clientId=([^,\]]+)")
@@ -74,11 +75,10 @@ def _clues(node: str, text: str) -> Iterator[Fact]:
 
 def _is_of_kafka(thrown: Thrown) -> bool:
     """Tells a failure of Kafka's clients from a failure of the program that calls them."""
-    if not thrown.frames:
-        return is_kafka(thrown.logger)
-    if all(map(is_kafka, thrown.frames)):
+    names = thrown.frames or [thrown.logger]
+    if all(each.startswith(_CLIENT_PACKAGES) for each in names):
         return True
-    return is_kafka(thrown.frames[0]) and ".internals." in thrown.frames[0] and thrown.exception not in _MISUSE
+    return names[0].startswith(_CLIENT_PACKAGES) and ".internals." in names[0] and thrown.exception not in _MISUSE
 
 
 def logged_programming_errors(node: str, lines: list[str]) -> Iterator[Fact]:

@@ -116,7 +116,9 @@ class ProcessCheck:
         is_excused = life is not None and (life.is_giving_up or life.is_start_cancelled or self._excuse(error.node))
         if not is_excused and (error.exception, error.frame) not in HARMLESS:
             place = f" in {'.'.join(error.frame.split('.')[-2:])}" if error.frame else ""
-            what = f"{error.node} logs {error.exception}{place}{': ' if error.message else ''}{error.message}"
+            first = self._findings.first_errors.get(error.node)  # which the breach quotes anyway
+            is_quoted = error.message in (first.exception if first else "")
+            what = f"{error.node} logs {error.exception}{place}{'' if is_quoted else f': {error.message}'}"
             self._findings.breach("no-programming-error", error.node, what, code=f"{error.exception} {error.frame}")
 
     def _judge(self, invariant: str, node: str, what: str, is_reported: bool = True) -> None:

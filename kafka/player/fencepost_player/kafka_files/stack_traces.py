@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from itertools import takewhile
+from itertools import dropwhile, takewhile
 from typing import NamedTuple
 
 _CLASSES = (
@@ -30,11 +30,7 @@ class Thrown(NamedTuple):
     @property
     def place(self) -> str:
         """The first frame in Kafka, or else the logger. It may be empty."""
-        return next(filter(is_kafka, self.frames), self.logger)
-
-
-def is_kafka(name: str) -> bool:
-    return name.startswith(_KAFKA)
+        return next((each for each in self.frames if each.startswith(_KAFKA)), self.logger)
 
 
 def programming_errors(lines: list[str]) -> Iterator[Thrown]:
@@ -52,5 +48,6 @@ def programming_errors(lines: list[str]) -> Iterator[Thrown]:
 def _frames(lines: list[str]) -> list[str]:
     """A message can have several lines, so the frames need not follow at once."""
     trace = takewhile(lambda line: not line.lstrip().startswith(("[", "Caused by: ", "Suppressed: ", "...")), lines)
-    names = (_COUNTER.sub("", frame[1]) for frame in map(_FRAME.match, trace) if frame)
+    frames = takewhile(bool, dropwhile(lambda frame: frame is None, map(_FRAME.match, trace)))
+    names = (_COUNTER.sub("", frame[1]) for frame in frames if frame)
     return [name for name in names if not name.startswith(_RUNTIME)]
