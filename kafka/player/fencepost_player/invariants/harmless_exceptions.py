@@ -7,4 +7,11 @@ HARMLESS: dict[tuple[str, str], str] = {
     ("NullPointerException", "kafka.network.Acceptor.$anonfun$closeAll"): (
         "A server that ends before it listens has no channel to close, and closeAll swallows the exception."
     ),
+    ("IllegalStateException", "kafka.controller.ZkReplicaStateMachine.logInvalidTransition"): (
+        "The controller skips a replica that is in another state, and makes the exception only to log it. An ordinary "
+        "reassignment asks twice for the state NewReplica."
+    ),
+    ("IllegalStateException", "kafka.controller.ZkPartitionStateMachine.logInvalidTransition"): (
+        "The controller skips a partition that is in another state, and makes the exception only to log it."
+    ),
 }
