@@ -14,4 +14,8 @@ HARMLESS: dict[tuple[str, str], str] = {
     ("IllegalStateException", "kafka.controller.ZkPartitionStateMachine.logInvalidTransition"): (
         "The controller skips a partition that is in another state, and makes the exception only to log it."
     ),
+    (
+        "IllegalStateException",
+        "org.apache.kafka.clients.producer.internals.TransactionManager.handleCachedTransactionRequestResult",
+    ): "A closing producer cannot abort after a commit has timed out. Sender.run expects that, and closes by force.",
 }
