@@ -19,6 +19,8 @@ FIXED = Path(__file__).resolve().parents[2] / "scenarios/kafka/fixed"
 CASES = Path(__file__).resolve().with_name("scenarios") / "verdicts"
 CAUGHT_BY = {
     "13563": "commits-progress",
+    "13636": "commit-not-forgotten",
+    "13794": "no-programming-error",
     "13972": "only-assigned-replicas",
     "14417": "clients-survive",
     "14946": "no-fatal-fault",
@@ -71,6 +73,15 @@ def test_defects():
         "lagging-follower-waits", "--classpath", write_classes("4.4", LAG_BY_WRONG_CLOCK, PLACE.path("clock"))
     )
     assert result["exit"] in (10, 11), result["exit"]
+
+
+def test_group_defects():
+    """A coordinator that accepts any member's commit, and loads no commit, breaks the promises about groups"""
+    folder, group = PLACE.path("coordinator"), "kafka.coordinator.group"
+    write_classes("3.9", f"{group}.GroupCoordinator validateOffsetCommit return empty", folder)
+    write_classes("3.9", f"{group}.GroupMetadata initializeOffsets return void", folder)
+    found = broken(case("removed-member-commits"), "--classpath", folder)
+    same(found, {"stale-commit-refused", "resumes-at-commit", "no-programming-error"})
 
 
 if __name__ == "__main__":
