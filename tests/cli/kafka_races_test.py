@@ -21,7 +21,7 @@ def test_races():
     has(ran(window, "--acks", "1", findings=appends).text, "race 3 VACUOUS", "The worst race")
     for arguments, play, code in (
         (["--acks", "1"], {}, 12),  # no write to aim at
-        (["--acks", "1"], {"findings": appends, "recording": with_loss(1)}, 11),
+        (["--acks", "1"], with_loss(1, appends), 11),
         ([], {"findings": appends}, 0),
     ):
         same((played(window, *arguments, **play).returncode, len(PLACE.read("calls").splitlines())), (code, 3))

@@ -46,7 +46,7 @@ endforeach
 
 # The player of `rehearse`, without Java.
 player_areas = ['excuses', 'invariants', 'metadata', 'overlaps', 'parts', 'releases', 'saved_logs', 'search']
-foreach area : player_areas + ['programs', 'signatures', 'start_errors', 'virtual']
+foreach area : player_areas + ['history', 'programs', 'signatures', 'start_errors', 'virtual']
   test(
     'player_' + area,
     python,

@@ -45,10 +45,12 @@ def breach(name):
     return {"invariants": [row]}
 
 
-def with_loss(count):
+def with_loss(count, findings=()):
+    """The arguments of played() for a play that has lost records."""
     recording = saved("recording")
     recording["clients"]["p1"]["partitions"]["0"]["acked_but_missing"] = dict.fromkeys(["b1", "b2", "b3"], count)
-    return recording
+    counts = saved("findings")["counts"] | {"records_lost": count}
+    return {"recording": recording, "findings": {**dict(findings), "counts": counts}}
 
 
 def played(*arguments, findings=(), recording=None, failure=None, command="test"):
@@ -107,7 +109,7 @@ def test_expectations():
         (12, {"never": "isr_change_refused"}),
     ]:
         same((expectation, played(changed(expect=[expectation])).returncode), (expectation, code))
-    same(played(NAME, recording=with_loss(1)).returncode, 11)
+    same(played(NAME, **with_loss(1)).returncode, 11)
     same(played(NAME, findings={"writes_wait": True}).returncode, 12)
     same(played(NAME, "--expect", "reads_stopped <= 1m", findings={"reads_wait": True}).returncode, 12)
 
@@ -201,7 +203,7 @@ def played_bug(*arguments, invariant=None, lost=0):
     shutil.copy(PLACE.program, program)
     struck = {"strikes": saved("findings")["strikes"] * 4}
     with mock.patch.object(PLACE, "program", str(program)):
-        return played(*arguments, findings=struck | (breach(invariant) if invariant else {}), recording=with_loss(lost))
+        return played(*arguments, **with_loss(lost, struck | (breach(invariant) if invariant else {})))
 
 
 def test_known_bug():
@@ -361,7 +363,7 @@ def test_run():
     has(PLACE.read("calls"), "--inspect", "--keep-disks --log kafka.log=DEBUG --log state.change.logger=TRACE")
     answer, timeline, verdict = (" ".join(part.split()) for part in result.out.split("\n\n"))
     has(answer, "Kafka 4.4.0, KRaft", "Writes and reads stopped for 8.6 s from 3.0 s on.", "None of 129 acknowledged")
-    has(timeline, "3.000 FAULT crash b1 c1 4.617 c3 leads the metadata quorum", "19.000 ACT start b1 c1")
+    has(timeline, "3.000 FAULT crash b1 c1 4.614 c2 leads the metadata quorum", "19.000 ACT start b1 c1")
     has(timeline, "10.626 c3 t-0 leader b2 · leader epoch 1 · isr b2 b3", "11.613 p1 writes and reads resume")
     assert not any(word in answer + timeline for word in ("because", "heartbeat")), "a play shows no reasons"
     has(verdict, "PASS 8 of 8 expectations · ", f"logs and disks: my plays/{NAME}-1")
@@ -374,10 +376,10 @@ def test_run():
 
 def test_verdict_has_the_longest_stop():
     """The line of the verdict has room for a loss and for the longest stop"""
-    recording = with_loss(3)
-    for reader in recording["readers"].values():
+    play = with_loss(3)
+    for reader in play["recording"]["readers"].values():
         reader["late"] = [{"partition": "t-0", "from": 3, "to": 20, "longest_wait": 17, "longest_stall": 17}]
-    verdict = " ".join(played(NAME, recording=recording).out.split("also:")[0].split())
+    verdict = " ".join(played(NAME, **play).out.split("also:")[0].split())
     has(verdict, "3 records lost, reads stopped for 17.000 s")
     same(verdict.count(" · "), 2)
 
@@ -407,7 +409,7 @@ def test_run_verdicts():
     """`run` has the verdicts of `test`, also for a play that ends early"""
     for code, words, play in [
         (10, "isr-complete violated at 7.250 s", {"findings": breach("isr-complete")}),
-        (11, "1 acknowledged record of p1 was lost", {"recording": with_loss(1)}),
+        (11, "1 acknowledged record of p1 was lost", with_loss(1)),
         (12, "The play left no recording", {"failure": "b1 ended during the boot"}),
     ]:
         same(played(NAME, **play).returncode, code)
@@ -477,7 +479,7 @@ def test_python():
         assert fencepost.on_kafka(NAME, seeds="1:2", classpath=[Path("play")])
         result = fencepost.on_kafka(NAME, expect="writes_stopped <= 1s")
         assert not result
-        has(repr(result), "writes_stopped <= 1 s: 8.613 s", "again:")
+        has(repr(result), "writes_stopped <= 1 s: 8.614 s", "again:")
         try:
             fencepost.on_kafka(NAME, settings={"cleanup.policy": "compact"})
         except fencepost.ScenarioError as error:

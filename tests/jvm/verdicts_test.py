@@ -5,6 +5,7 @@ Speaks TAP."""
 
 import json
 import re
+import shlex
 import sys
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -17,6 +18,8 @@ from tap import has, same
 
 FIXED = Path(__file__).resolve().parents[2] / "scenarios/kafka/fixed"
 CASES = Path(__file__).resolve().with_name("scenarios") / "verdicts"
+PROMISES, PROGRAMS = CASES.with_name("promises"), Path(__file__).resolve().with_name("applications")
+APPEND_INFO = "org.apache.kafka.storage.internals.log.ProducerAppendInfo"
 CAUGHT_BY = {
     "13563": "commits-progress",
     "13972": "only-assigned-replicas",
@@ -59,6 +62,36 @@ def test_earlier_fault():
     """A fault that took no record excuses no later loss"""
     for result in results(*map(str, sorted(CASES.glob("loss-after-*.json"))), "--jobs", "0"):
         has(broken_in(result), "acked-record-not-lost")
+
+
+def with_program(name, program, *arguments):
+    source, _, words = program.partition(" ")
+    client = f"java -cp {{kafka}} {shlex.quote(str(PROGRAMS / source))} {{bootstrap}} {words}"
+    (result,) = results(str(PROMISES / f"{name}.json"), "--client", client, *arguments)
+    return result
+
+
+def test_deletions():
+    """Deleted records are not missing, and a deleted setting restores the default"""
+    same(with_program("deleted-records", "Trim.java 5 6 6")["exit"], 0)
+    same(with_program("deleted-setting", "DropMinimum.java")["exit"], 0)
+
+
+def test_bugs_with_programs():
+    """Two fixed bugs that need an operator's program break an invariant, and pass on their fixed release"""
+    for name, program, invariant in (
+        ("retention-reset", "Reconfigure.java", "log-start-has-cause"),
+        ("diverged-follower", "Trim.java 54 50 10", "isr-recovers"),
+    ):
+        has(broken_in(with_program(name, program)), invariant)
+        same(with_program(name, program, "--kafka-version", "3.9.1")["exit"], 0)
+
+
+def test_late_duplicate():
+    """A broker that ignores sequence numbers stores a request again that arrives after its retry was acknowledged"""
+    scenario, edit = str(PROMISES / "late-duplicate.json"), f"{APPEND_INFO} checkSequence return void"
+    same(broken(scenario, "--classpath", write_classes("4.4", edit, PLACE.path("unchecked"))), {"no-duplicate"})
+    same(results(scenario)[0]["exit"], 0)
 
 
 def test_defects():

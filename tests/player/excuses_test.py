@@ -4,7 +4,23 @@
 import sys
 from dataclasses import replace
 
-from saved_looks import GROUP, KRAFT, ZOOKEEPER, broken, conditions, judge_after, judged, last, log, saved, state
+from saved_looks import (
+    GROUP,
+    KRAFT,
+    ZOOKEEPER,
+    ack,
+    broken,
+    conditions,
+    judge_after,
+    judged,
+    last,
+    log,
+    p1,
+    read,
+    saved,
+    state,
+    written,
+)
 
 import tap
 from fencepost_player import facts
@@ -13,8 +29,8 @@ from fencepost_player.invariants import looks
 from fencepost_player.kafka_files.metadata_log import METADATA_LOG
 from tap import has, same
 
-LAST = OFFSET, EPOCH, CONTENT = last(KRAFT, looks.LogChanged, log="t-0", node="b1").appended[-1]
-COMMITTED, RAFT_EPOCH, _ = last(KRAFT, looks.MetadataCommitted).entries[-1]
+LAST = OFFSET, EPOCH, CONTENT, *_ = last(KRAFT, looks.LogChanged, log="t-0", node="b1").appended[-1]
+COMMITTED, RAFT_EPOCH, *_ = last(KRAFT, looks.MetadataCommitted).entries[-1]
 BROKERS, LEADER_EPOCH = ("b1", "b2", "b3"), state().leader_epoch
 OF_RECORDS = {"isr-complete", "acked-record-not-lost", "committed-reads", "repeatable-reads", "log-matching"}
 EXIT = looks.Exited("b2", 1)
@@ -22,14 +38,6 @@ EXIT = looks.Exited("b2", 1)
 
 def power_loss(node, *changes):
     return [looks.DiskDamaged(node, "the power loss"), *changes]
-
-
-def written(record, *nodes):
-    return [log(node, appended=[record]) for node in nodes or BROKERS]
-
-
-def ack(content):
-    return looks.Acknowledged("p1", "t-0", content)
 
 
 def lost(*edits, **options):
@@ -55,13 +63,13 @@ def test_leader_without_records():
     leads = [state(leader=1), facts.BecameLeader("b1", "t-0", LEADER_EPOCH + 1)]
     same(lost(damage, truncations), {"isr-complete"})
     same(judged(KRAFT, [*damage, conditions(down="b1")]).states["acked-record-not-lost"], "held")
-    later = (OFFSET, LEADER_EPOCH + 1, "0:999")
-    abandoned = [damage, leads, truncations, written(later), ack("0:999"), looks.Read("r1", "t-0", OFFSET, "0:999")]
+    later = (OFFSET, LEADER_EPOCH + 1, p1(999))
+    abandoned = [damage, leads, truncations, written(later), ack(999), read(OFFSET, 999)]
     same(lost(*abandoned), set())
     reports = judged(KRAFT, power_loss("b3", log("b3", removed=[0])), *abandoned).reports.values()
     assert any(what.startswith("b1 leads without") and what.endswith("power loss of b1") for _, what in reports)
     same(lost(*abandoned, log("b2", removed=[OFFSET])), {"isr-complete"})
-    retry = [written((OFFSET + 1, LEADER_EPOCH + 1, CONTENT), "b1"), ack(CONTENT)]
+    retry = [written((OFFSET + 1, LEADER_EPOCH + 1, CONTENT), "b1"), ack(CONTENT.value)]
     same(lost(*abandoned, *retry), set())
 
 
@@ -73,13 +81,13 @@ def test_unclean_election():
     alone = [
         looks.FaultStruck("pause", ["b1"]),
         state(isr=[1]),
-        written((OFFSET + 1, EPOCH, "0:997"), "b1"),
-        ack("0:997"),
+        written((OFFSET + 1, EPOCH, p1(997)), "b1"),
+        ack(997),
     ]
-    zombie = [written((OFFSET + 2, EPOCH, "0:998"), "b1"), ack("0:998")]
+    zombie = [written((OFFSET + 2, EPOCH, p1(998)), "b1"), ack(998)]
     election = state(leader=2, isr=[2])
     same(lost(*alone, election, *zombie, script=unclean), set())
-    later = [written((OFFSET + 1, LEADER_EPOCH + 1, "0:999"), "b2"), ack("0:999"), log("b2", removed=[OFFSET + 1])]
+    later = [written((OFFSET + 1, LEADER_EPOCH + 1, p1(999)), "b2"), ack(999), log("b2", removed=[OFFSET + 1])]
     same(lost(*alone, election, *later, script=unclean), {"isr-complete", "acked-record-not-lost"})
     same(lost(*alone, election, log("b2", removed=[OFFSET]), script=unclean), {"isr-complete", "acked-record-not-lost"})
     last_known = state(leader=-1, isr=[], last_known=[2])
@@ -181,9 +189,9 @@ java.lang.IllegalStateException: later""".splitlines()
 
 def test_duplicate_after_fork():
     """A retry may be stored twice only if a fault has left the leader without its first copy"""
-    first, retry = [OFFSET, EPOCH, "0:998"], [OFFSET + 1, LEADER_EPOCH + 2, "0:998"]
+    first, retry = [OFFSET, EPOCH, p1(998)], [OFFSET + 1, LEADER_EPOCH + 2, p1(998)]
     fork = [power_loss("b2", log("b2", removed=[OFFSET])), facts.BecameLeader("b2", "t-0", LEADER_EPOCH)]
-    fork += [written(first, "b2"), written(retry), ack("0:998")]
+    fork += [written(first, "b2"), written(retry), ack(998)]
     assert "no-duplicate" not in broken(KRAFT, *fork)
     assert "no-duplicate" in broken(KRAFT, log("b2", removed=[OFFSET]), *fork[1:])
     assert "no-duplicate" in broken(KRAFT, *fork[:2], log("b1", removed=[OFFSET], appended=[first]), *fork[2:])
@@ -191,12 +199,25 @@ def test_duplicate_after_fork():
 
 def test_hole_after_fork():
     """A replica may have a hole only at an offset that the partition has abandoned"""
-    new, later = [OFFSET, LEADER_EPOCH, "0:998"], [OFFSET + 1, LEADER_EPOCH, "0:999"]
+    new, later = [OFFSET, LEADER_EPOCH, p1(998)], [OFFSET + 1, LEADER_EPOCH, p1(999)]
     loss = [power_loss("b1", log("b1", removed=[OFFSET])), facts.BecameLeader("b1", "t-0", LEADER_EPOCH)]
     hole = [[log(node, removed=[OFFSET]) for node in ("b2", "b3")], written(new, "b1", "b3"), written(later)]
-    assert "isr-complete" not in broken(KRAFT, *loss, *hole, ack("0:998"))
-    beyond = [written([OFFSET + 2, LEADER_EPOCH, "0:996"], "b1", "b3"), written([OFFSET + 3, LEADER_EPOCH, "0:997"])]
-    assert "isr-complete" in broken(KRAFT, *loss, *hole, *beyond, ack("0:996"))
+    assert "isr-complete" not in broken(KRAFT, *loss, *hole, ack(998))
+    beyond = [written([OFFSET + 2, LEADER_EPOCH, p1(996)], "b1", "b3"), written([OFFSET + 3, LEADER_EPOCH, p1(997)])]
+    assert "isr-complete" in broken(KRAFT, *loss, *hole, *beyond, ack(996))
+
+
+def test_abandoned_offset():
+    """An abandoned offset excuses no record of a later leader epoch"""
+    later = LEADER_EPOCH + 1
+    healed = [
+        power_loss("b1", log("b1", removed=[OFFSET])),
+        [state(leader=1), facts.BecameLeader("b1", "t-0", later)],
+        [log(node, removed=[OFFSET]) for node in BROKERS[1:]],
+        *(edit for n in range(3) for edit in (written((OFFSET + n, later, p1(990 + n))), ack(990 + n))),
+    ]
+    same(lost(*healed), set())
+    same(lost(*healed, 600, [log(n, removed=[OFFSET]) for n in BROKERS]), {"isr-complete", "acked-record-not-lost"})
 
 
 if __name__ == "__main__":

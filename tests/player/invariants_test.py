@@ -4,7 +4,23 @@
 import sys
 from dataclasses import replace
 
-from saved_looks import GROUP, KRAFT, ZOOKEEPER, broken, conditions, judge_after, judged, last, log, saved, state
+from saved_looks import (
+    GROUP,
+    KRAFT,
+    ZOOKEEPER,
+    ack,
+    broken,
+    conditions,
+    judge_after,
+    judged,
+    last,
+    log,
+    p1,
+    read,
+    saved,
+    state,
+    written,
+)
 
 import tap
 from fencepost_player import facts
@@ -14,15 +30,12 @@ from fencepost_player.invariants.duties import Duty, DutyClock
 from fencepost_player.invariants.judge import names_for
 from fencepost_player.kafka_files.metadata_log import METADATA_LOG
 from fencepost_player.kafka_files.offsets_topic import partition_of_group
+from fencepost_player.kafka_files.stored_records import Record
 from tap import has, same
 
 
 def vote(node, epoch, voted=-1, leader=-1):
     return looks.QuorumState(node, epoch, leader, voted)
-
-
-def read(offset, content):
-    return looks.Read("r1", "t-0", offset, content)
 
 
 def view(play=KRAFT, **changes):
@@ -34,9 +47,9 @@ def with_config(play, config):
     return replace(script, servers=[replace(each, config=each.config | config) for each in script.servers])
 
 
-OFFSET, EPOCH, CONTENT = last(KRAFT, looks.LogChanged, log="t-0", node="b1").appended[-1]
-COMMITTED, RAFT_EPOCH, _ = last(KRAFT, looks.MetadataCommitted).entries[-1]
-NEW, ACK = [OFFSET + 1, EPOCH, "0:999"], looks.Acknowledged("p1", "t-0", "0:999")
+OFFSET, EPOCH, CONTENT, *_ = last(KRAFT, looks.LogChanged, log="t-0", node="b1").appended[-1]
+COMMITTED, RAFT_EPOCH, *_ = last(KRAFT, looks.MetadataCommitted).entries[-1]
+NEW, ACK = [OFFSET + 1, EPOCH, p1(999)], ack(999)
 SHORTER_C1 = log("c1", METADATA_LOG, range(COMMITTED - 5, COMMITTED + 9))
 C1_WINS = looks.ElectionRecord("c1", 50, 101, [101, 102])
 CONTROLLER = last(KRAFT, looks.ControllerView)
@@ -64,16 +77,29 @@ KRAFT_EDITS = {
     "leader-epochs-fenced": [facts.BecameFollower("b3", "t-0", 0)],
     "clean-election": [state(isr=[1]), state(leader=2, isr=[2])],
     "leader-in-isr": [state(isr=[2, 3])],
-    "epoch-order": [log("b1", appended=[[OFFSET + 1, EPOCH - 1, "0:999"]])],
-    "log-matching": [log("b1", appended=[NEW]), log("b2", appended=[[OFFSET + 1, EPOCH, "0:998"]])],
+    "epoch-order": [log("b1", appended=[[OFFSET + 1, EPOCH - 1, p1(999)]])],
+    "log-matching": [log("b1", appended=[NEW]), log("b2", appended=[[OFFSET + 1, EPOCH, p1(998)]])],
     "isr-complete": [log("b3", removed=[OFFSET])],
     "eligible-replicas-complete": [state(isr=[1], eligible=[3]), log("b3", removed=[OFFSET])],
     "acked-record-not-lost": [log("b1", removed=[OFFSET])],
     "acks-all-earned": [state(isr=[1]), log("b1", appended=[NEW]), ACK],
-    "no-duplicate": [log("b1", appended=[NEW, [OFFSET + 2, EPOCH, "0:999"]]), ACK],
-    "committed-reads": [log("b1", appended=[NEW]), read(OFFSET + 1, "0:999")],
-    "repeatable-reads": [read(0, CONTENT)],
-    "reads-without-gaps": [read(OFFSET + 2, "0:999")],
+    "no-duplicate": [log("b1", appended=[NEW, [OFFSET + 2, EPOCH, p1(999)]]), ACK],
+    "committed-order": [log("b1", appended=[NEW, [OFFSET + 2, EPOCH, p1(998)]])],
+    "ack-names-offset": [written(NEW), ack(999, OFFSET)],
+    "no-committed-rewrite": [log("b1", "t-0", [0, 1], [[0, EPOCH, p1(1)], [1, EPOCH, p1(0)]])],
+    "producer-epochs-fenced": [log("b1", appended=[[*NEW, "", 7, 1], [OFFSET + 2, EPOCH, p1(1000), "", 7, 0]])],
+    "log-start-has-cause": [replace(log("b1", removed=[0]), start=1)],
+    "topics-stay": [facts.ConfigDeleted("t", "min.insync.replicas")],
+    "harms-permitted": [
+        written(NEW),
+        written([OFFSET + 2, EPOCH, p1(1000)]),
+        looks.ProcessStarted("r1"),
+        read(OFFSET + 2, 1000),
+    ],
+    "reads-match-log": [read(OFFSET + 1, 999)],
+    "committed-reads": [log("b1", appended=[NEW]), read(OFFSET + 1, 999)],
+    "repeatable-reads": [read(0, CONTENT.value)],
+    "reads-without-gaps": [read(OFFSET + 2, 999)],
     "nothing-impossible": [looks.Exited("b2", 1)],
     "no-fatal-fault": [looks.ErrorLogged("c1", 0, "Encountered fatal fault", is_fatal=True)],
     "clients-survive": [looks.ClientFailed("p1", "KafkaException", "Unexpected error in InitProducerIdResponse")],
@@ -109,8 +135,11 @@ def test_unedited():
 
 
 def test_edits():
-    """Each invariant has an edit that breaks it"""
-    same({*KRAFT_EDITS, *ZOOKEEPER_EDITS, *GROUP_EDITS, *OMISSIONS}, {*names_for(True), *names_for(False)})
+    """Each invariant has an edit that breaks it; that of writes-succeed needs another script"""
+    same(
+        {*KRAFT_EDITS, *ZOOKEEPER_EDITS, *GROUP_EDITS, *OMISSIONS, "writes-succeed"},
+        {*names_for(True), *names_for(False)},
+    )
     for play, edits in ((KRAFT, KRAFT_EDITS), (ZOOKEEPER, ZOOKEEPER_EDITS), (GROUP, GROUP_EDITS)):
         same([name for name, added in edits.items() if name not in broken(play, *added)], [])
     for name, omitted in OMISSIONS.items():
@@ -141,7 +170,7 @@ def test_deposed_leader():
     record = [COMMITTED + 20, RAFT_EPOCH, "old"]
     committed = [
         log("b1", METADATA_LOG, appended=[record]),
-        looks.MetadataCommitted([record, [COMMITTED + 21, 50, "new"]]),
+        looks.MetadataCommitted([Record(*record), Record(COMMITTED + 21, 50, "new")]),
     ]
     removal = log("b1", METADATA_LOG, [COMMITTED + 20])
     assert "committed-metadata-stays" not in broken(KRAFT, *committed, vote("b1", 49), removal)
@@ -169,8 +198,8 @@ def test_recovery_in_the_middle():
     has(broken(KRAFT, early, script=endless), "metadata-arrives")
     restart = [looks.ProcessStarted("b2"), last(KRAFT, facts.QuorumRole, node="b2")]
     same(broken(KRAFT, restart, early, answers, script=endless), {"fencing-follows-life"})
-    refusals = [looks.GivenUp("p1")] * 1000
-    has(judged(KRAFT, late, answers, refusals, script=endless).breaches["writes-answered"].what, "is acknowledged")
+    refusals = [looks.GivenUp("p1", p1(script.producers[0].count + n)) for n in range(1000)]
+    has(judged(KRAFT, late, answers, refusals, script=endless).breaches["writes-succeed"].what, "is acknowledged")
 
 
 def test_copy_takes_its_time():
@@ -189,9 +218,9 @@ def test_reset():
     line = "[2026-01-01 00:00:01,000] INFO [Consumer clientId=r1, groupId=null] {} for partition t-0 at 7 (Logger)"
     for words in ("Resetting offset", "Truncation detected"):
         reset = list(logged_resets([line.format(words)]))
-        assert "reads-without-gaps" not in broken(KRAFT, reset, read(OFFSET, CONTENT))
-        assert "reads-without-gaps" in broken(KRAFT, reset, read(OFFSET, CONTENT), read(OFFSET, CONTENT))
-    assert "reads-without-gaps" not in broken(KRAFT, looks.ProcessStarted("r1"), read(OFFSET, CONTENT))
+        assert "reads-without-gaps" not in broken(KRAFT, reset, read(OFFSET, CONTENT.value))
+        assert "reads-without-gaps" in broken(KRAFT, reset, read(OFFSET, CONTENT.value), read(OFFSET, CONTENT.value))
+    assert "reads-without-gaps" not in broken(KRAFT, looks.ProcessStarted("r1"), read(OFFSET, CONTENT.value))
 
 
 def test_views():
@@ -257,7 +286,7 @@ def test_voter_with_new_disk():
 def test_snapshot():
     """A member follows the leader if a snapshot of that epoch has replaced its whole log"""
     emptied = looks.LogChanged("b2", METADATA_LOG, COMMITTED + 9, list(range(COMMITTED + 9)), [])
-    same(broken(KRAFT, emptied), {"quorum-led"})
+    same(broken(KRAFT, emptied), {"quorum-led", "log-start-has-cause"})
     same(broken(KRAFT, replace(emptied, snapshot=(COMMITTED + 9, RAFT_EPOCH))), set())
 
 

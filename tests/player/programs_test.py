@@ -122,18 +122,20 @@ def test_last_error():
 
 
 def test_topics():
-    """The invariants read the program's topics until they are compacted or deleted"""
+    """The invariants read the program's topics until they are compacted or deleted, and a new topic has a new name"""
 
-    def created(topic):
-        return mock.Mock(spec=facts.PartitionState, partition=f"{topic}-0")
+    def created(topic, topic_id="old"):
+        return [facts.TopicCreated(topic, topic_id=topic_id), facts.PartitionState(f"{topic}-0", 1, 0, 0, [1])]
 
     topics = ApplicationTopics(mock.Mock(producers=[], clients=[], servers=[]))
-    same(topics.note(map(created, ("a", "b", "c"))), [])
-    same(topics.read_partitions(), ["a-0", "b-0", "c-0"])
-    changes = [facts.ConfigChanged("b", "cleanup.policy", "compact,delete"), facts.TopicDeleted("c"), created("c")]
-    same(topics.note(changes), [TopicCompacted("b")])
-    same(topics.read_partitions(), ["a-0"])
-    same([each.partition for each in topics.visible(map(created, ("a", "b", "c")))], ["a-0", "b-0"])
+    first = [*created("a"), *created("b"), *created("c")]
+    same((topics.note(first), topics.read_partitions()), (first, ["a-0", "b-0", "c-0"]))
+    changes = [facts.ConfigChanged("b", "cleanup.policy", "compact,delete"), facts.TopicDeleted("c")]
+    same(topics.note([*changes, *created("c")[1:]]), [TopicCompacted("b"), *changes])
+    same((topics.note(created("c", "new")), topics.read_partitions()), (created("c#2", "new"), ["a-0", "c#2-0"]))
+    roles = [facts.BecameLeader(node, "c-0", 0) for node in ("old", "new")]
+    with mock.patch("fencepost_player.inspection.application_topics.topic_id_in", lambda node, _: node):
+        same(topics.note(roles), [facts.BecameLeader("new", "c#2-0", 0)])
 
 
 if __name__ == "__main__":

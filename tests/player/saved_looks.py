@@ -1,10 +1,11 @@
 """Judges the saved looks of a real play again, with edits just before its end.
 
-Each archive in inspected/ has four files from the folder of a play of that scenario. At the end of the two plays in
-which the leader fails over, b1 leads t-0, and the ISR is complete."""
+Each archive in inspected/ has four files from the folder of a play of that scenario, as record_inspected.py
+writes them. At the end of the two plays in which the leader fails over, b1 leads t-0, and the ISR is complete."""
 
 from __future__ import annotations
 
+import json
 import sys
 import tarfile
 import tempfile
@@ -20,21 +21,31 @@ from fencepost_player.facts import Fact, PartitionState  # noqa: E402
 from fencepost_player.invariants import looks  # noqa: E402
 from fencepost_player.invariants.findings import Findings  # noqa: E402
 from fencepost_player.invariants.judge import Judge  # noqa: E402
+from fencepost_player.kafka_files.stored_records import Numbered, Record  # noqa: E402
 from fencepost_player.script import Script, read_script  # noqa: E402
 
 KRAFT, ZOOKEEPER, GROUP = "leader-fails-over", "zk-leader-fails-over", "group-outlives-coordinator"
+HARMED = ("settings-permit-harms", "election-permits-harms")
+INSPECTED = Path(__file__).with_name("inspected")
+PLAYS = sorted(path.name.removesuffix(".tar.xz") for path in INSPECTED.glob("*.tar.xz"))
 Kind = TypeVar("Kind", bound=Fact)
 
 
 @cache
 def saved(name: str) -> tuple[Script, list[looks.Look]]:
-    archive = Path(__file__).with_name("inspected") / f"{name}.tar.xz"
-    with tarfile.open(archive) as files, tempfile.NamedTemporaryFile() as copy:
+    with tarfile.open(INSPECTED / f"{name}.tar.xz") as files, tempfile.NamedTemporaryFile() as copy:
         script, lines = files.extractfile("script.json"), files.extractfile("logs/looks.jsonl")
         assert script
         assert lines
         Path(copy.name).write_bytes(script.read())
         return read_script(Path(copy.name)), [looks.read_look(line.decode()) for line in lines]
+
+
+def saved_json(name: str, file: str) -> Any:
+    with tarfile.open(INSPECTED / f"{name}.tar.xz") as files:
+        member = files.extractfile(f"{file}.json")
+        assert member
+        return json.load(member)
 
 
 def last(name: str, kind: type[Kind], **members: Any) -> Kind:
@@ -68,7 +79,24 @@ def broken(name: str, *edits: Fact | list[Fact] | int, **options: Any) -> set[st
 
 
 def log(node: str, name: str = "t-0", removed: Any = (), appended: Any = ()) -> looks.LogChanged:
-    return looks.LogChanged(node, name, 0, list(removed), list(appended))
+    """Each appended row begins with the offset, the epoch and the content."""
+    return looks.LogChanged(node, name, 0, list(removed), [Record(*row) for row in appended])
+
+
+def written(record: Any, *nodes: str) -> list[Fact]:
+    return [log(node, appended=[record]) for node in nodes or ("b1", "b2", "b3")]
+
+
+def p1(value: int) -> Numbered:
+    return Numbered("p1", value)
+
+
+def ack(value: int, offset: int = -1) -> looks.Acknowledged:
+    return looks.Acknowledged("p1", "t-0", p1(value), offset)
+
+
+def read(offset: int, value: int) -> looks.Read:
+    return looks.Read("r1", "t-0", offset, p1(value))
 
 
 def state(name: str = KRAFT, epochs: int = 1, **changes: Any) -> PartitionState:

@@ -3,7 +3,7 @@
 
 import sys
 
-from saved_looks import KRAFT, ZOOKEEPER, judge_after, state
+from saved_looks import KRAFT, ZOOKEEPER, judge_after, p1, state
 
 import tap
 from fencepost_player import facts
@@ -63,7 +63,7 @@ def test_early_target_replicas():
     """A replica may lack records only between the last leader epoch of a reassignment and its own removal"""
     request = looks.OperatorAsked({"what": "reassign", "topic": "t", "partition": 0, "to": [3, 1]})
     steps = [request, facts.AssignmentChanged("t-0", [3, 1, 2]), state(ZOOKEEPER, leader=1)]
-    breach = Breach(0, "b2", "b2 is in the ISR without the committed record", None, "t-0", "0:1")
+    breach = Breach(0, "b2", "b2 is in the ISR without the committed record", None, "t-0", p1(1))
     check("gap-reassignment", ZOOKEEPER, "isr-complete", breach, steps, facts.AssignmentChanged("t-0", [3, 1]))
 
 

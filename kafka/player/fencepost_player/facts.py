@@ -65,6 +65,7 @@ class TopicCreated(Fact):
     kind = "topic_created"
     topic: str
     assignment: dict[str, list[int]] | None = None  # ZooKeeper
+    topic_id: str | None = None  # as Kafka prints it; not in a recording, nor before Kafka 2.8
 
 
 @dataclass(frozen=True)
@@ -119,8 +120,17 @@ class ConfigChanged(Fact):
 
 
 @dataclass(frozen=True)
+class ConfigDeleted(Fact):
+    """The default applies again. A recording leaves this out."""
+
+    kind = "config_deleted"
+    topic: str
+    key: str
+
+
+@dataclass(frozen=True)
 class TopicDeleted(Fact):
-    """A recording leaves this out. In ZooKeeper mode, the deletion has only been requested."""
+    """A recording leaves this out. In ZooKeeper mode, the deletion may only have been requested."""
 
     kind = "topic_deleted"
     topic: str

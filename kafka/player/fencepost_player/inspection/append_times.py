@@ -23,6 +23,6 @@ class AppendTimes:
         """`t` is in seconds from the scenario's 0."""
         for fact in facts if self._topics and self._count < _MOST_APPENDS else ():
             if isinstance(fact, LogChanged) and fact.appended and split_partition(fact.log)[0] in self._topics:
-                row = {"at_us": round(t * 1e6), "broker": fact.node, "end": fact.appended[-1][0] + 1}
+                row = {"at_us": round(t * 1e6), "broker": fact.node, "end": fact.appended[-1].offset + 1}
                 self.by_partition.setdefault(fact.log, []).append(row)
                 self._count += 1

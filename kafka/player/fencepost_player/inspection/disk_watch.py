@@ -6,43 +6,43 @@ import itertools
 import json
 import os
 import re
-import zlib
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from functools import lru_cache, partial
 from pathlib import Path
 
 from fencepost_player.cluster.settings import data_folder
 from fencepost_player.facts import Fact
-from fencepost_player.invariants.looks import (
-    OF_APPLICATION,
-    Checkpoint,
-    ElectionRecord,
-    LogChanged,
-    QuorumState,
-    StoredRecord,
-    VotersRecord,
-)
+from fencepost_player.invariants.looks import Checkpoint, ElectionRecord, LogChanged, QuorumState, VotersRecord
 from fencepost_player.kafka_files.metadata_log import METADATA_LOG, election_in, voters_in
-from fencepost_player.kafka_files.offsets_topic import is_offsets_log, partition_of_group
+from fencepost_player.kafka_files.offsets_topic import partition_of_group
 from fencepost_player.kafka_files.record_batches import Batch, batches_of
-from fencepost_player.script import OFFSETS_TOPIC, Script
+from fencepost_player.kafka_files.stored_records import Record, metadata_records, records_of
+from fencepost_player.script import OFFSETS_TOPIC, Producer, Script
 
 _SNAPSHOT = re.compile(r"(\d{20})-(\d{10})\.checkpoint")
+_Decoder = Callable[[Batch], list[Record]]
 
 
-def entries_of(log: str, batch: Batch, is_of_application: bool = False) -> list[StoredRecord]:
-    """The offset, epoch and content of each record. The content is "PRODUCER:VALUE", or else a checksum."""
-    if is_of_application:
-        offsets = range(batch.base_offset, batch.end_offset)
-        contents = [(offset, f"{OF_APPLICATION}{log}:{offset}:{batch.checksum:x}") for offset in offsets]
-    elif is_offsets_log(log):  # a coordinator may compress its records, and may write the same record again
-        contents = [
-            (offset, f"{offset}:{zlib.crc32(batch.data):x}") for offset in range(batch.base_offset, batch.end_offset)
-        ]
-    elif log == METADATA_LOG:
-        contents = [(each.offset, f"{zlib.crc32(each.key + each.value):x}") for each in batch.records()]
-    else:
-        contents = [(each.offset, each.value.decode(errors="replace").strip()) for each in batch.records()]
-    return [(offset, batch.leader_epoch, content) for offset, content in contents]
+def name_in_kafka(name: str) -> str:
+    """Of a topic or a partition; application_topics.py numbers a topic that is created again."""
+    return re.sub(r"#\d+", "", name)
+
+
+def topic_id_in(node: str, partition: str) -> str:
+    """Empty: the broker has no such folder, or has not written an id into it."""
+    try:
+        return (data_folder(node) / partition / "partition.metadata").read_text().partition("topic_id:")[2].strip()
+    except FileNotFoundError:
+        return ""
+
+
+def _shared(decode: _Decoder) -> _Decoder:
+    """The replicas get the same batches at about the same time."""
+    return lru_cache(maxsize=256)(decode)
+
+
+def _decoder(producers: Sequence[Producer] = (), is_internal: bool = False) -> _Decoder:
+    return _shared(partial(records_of, producers=producers, is_internal=is_internal))
 
 
 class _Segment:
@@ -73,14 +73,17 @@ class _Segment:
 
 
 class _Log:
-    def __init__(self, node: str, name: str, is_of_application: bool = False) -> None:
-        self._node, self._name, self._folder = node, name, str(data_folder(node) / name)
-        self._is_of_application, self._is_new = is_of_application, True
+    def __init__(self, node: str, name: str, decode: _Decoder, deleted_ids: Collection[str] = ()) -> None:
+        """A folder with one of the `deleted_ids` belongs to an earlier topic of that name."""
+        self._node, self._name, self._folder = node, name, str(data_folder(node) / name_in_kafka(name))
+        self._decode, self._deleted_ids, self._is_new = decode, deleted_ids, True
         self._segments: dict[str, _Segment] = {}
         self._start = 0
         self._snapshot: tuple[int, int] | None = None
 
     def _files(self) -> list[str]:
+        if self._deleted_ids and topic_id_in(self._node, name_in_kafka(self._name)) in self._deleted_ids:
+            return []
         try:
             return sorted(os.listdir(self._folder))
         except FileNotFoundError:
@@ -110,8 +113,8 @@ class _Log:
         if removed or appended or (start, snapshot) != (self._start, self._snapshot):
             self._start, self._snapshot = start, snapshot
             offsets = sorted(offset for each in removed for offset in range(each.base_offset, each.end_offset))
-            entries = [entry for batch in appended for entry in entries_of(self._name, batch, self._is_of_application)]
-            yield LogChanged(self._node, self._name, start, offsets, entries, snapshot)
+            records = [record for batch in appended for record in self._decode(batch)]
+            yield LogChanged(self._node, self._name, start, offsets, records, snapshot)
         yield from self._control_records(appended if self._name == METADATA_LOG else [])
 
     def _control_records(self, batches: Iterable[Batch]) -> Iterator[Fact]:
@@ -151,18 +154,23 @@ class DiskWatch:
         topics = [topic for topic in script.topics if topic.name in written]
         partitions = [f"{topic.name}-{number}" for topic in topics for number in range(len(topic.assignment))]
         groups = (each.config["group.id"] for each in script.consumers if each.subscribes)
-        partitions += sorted({partition_of_group(script, group) for group in groups})
-        self._logs = [_Log(node, METADATA_LOG) for node in members]
-        self._logs += [_Log(node, partition) for node in brokers for partition in partitions]
-        self._brokers = brokers
+        decoders = dict.fromkeys(partitions, _decoder(script.producers))
+        decoders |= dict.fromkeys(sorted({partition_of_group(script, g) for g in groups}), _decoder(is_internal=True))
+        of_metadata = _shared(metadata_records)
+        self._logs = [_Log(node, METADATA_LOG, of_metadata) for node in members]
+        self._logs += [_Log(node, partition, decode) for node in brokers for partition, decode in decoders.items()]
+        self._brokers, self._decode = brokers, _decoder()
         self._of_application: dict[str, list[_Log]] = {}  # by partition
         self._elections = {node: _SmallFile(data_folder(node) / METADATA_LOG / "quorum-state") for node in members}
         self._checkpoints = {node: _SmallFile(data_folder(node) / "replication-offset-checkpoint") for node in brokers}
 
-    def watch_only(self, partitions: Iterable[str]) -> None:
-        """Names the application's partitions."""
-        known = self._of_application
-        self._of_application = {p: known.get(p) or [_Log(node, p, True) for node in self._brokers] for p in partitions}
+    def watch_only(self, partitions: Iterable[str], deleted_ids: Collection[str]) -> None:
+        """Names the application's partitions, and the ids of the topics that it has deleted so far."""
+        self._of_application = {
+            name: self._of_application.get(name)
+            or [_Log(node, name, self._decode, frozenset(deleted_ids)) for node in self._brokers]
+            for name in partitions
+        }
 
     def changes(self, changed_paths: set[str] | None) -> Iterator[Fact]:
         """None: any file may have changed."""

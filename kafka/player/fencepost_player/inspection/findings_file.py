@@ -73,6 +73,7 @@ def findings_of(judge: Judge, player: Player | None, zero: float, hosts: Mapping
         "undecided": [vars(each) for each in player.agenda.deviations if each.code not in harmless] if player else [],
         "strikes": [_strike_row(each, hidden) for each in player.strikes()] if player else [],
         "story": player.agenda.story if player else [],
-        "writes_wait": bool(judge.clients.waiting_producers()),
-        "reads_wait": bool(judge.clients.waiting_consumers()),
+        "writes_wait": bool(judge.producers.waiting()),
+        "reads_wait": bool(judge.consumers.waiting()),
+        "counts": judge.harms.counts(),
     }

@@ -8,20 +8,22 @@ from functools import partial
 from pathlib import Path
 
 from fencepost_player.cluster.cluster import Cluster
+from fencepost_player.cluster.error_names import error_name
 from fencepost_player.errors import RehearsalError
 from fencepost_player.facts import Fact, Row, Timed
 from fencepost_player.faults.table import KINDS
 from fencepost_player.inspection import ending, survey
 from fencepost_player.inspection.append_times import AppendTimes
 from fencepost_player.inspection.application_topics import ApplicationTopics
-from fencepost_player.inspection.disk_watch import DiskWatch, entries_of
+from fencepost_player.inspection.disk_watch import DiskWatch
 from fencepost_player.inspection.findings_file import findings_of
 from fencepost_player.inspection.log_watch import LogWatch
 from fencepost_player.inspection.recovery_watch import RecoveryWatch
 from fencepost_player.invariants import deadlines, looks
 from fencepost_player.invariants.duties import DutyClock
 from fencepost_player.invariants.judge import Judge
-from fencepost_player.kafka_files.metadata_log import METADATA_LOG
+from fencepost_player.kafka_files.logged_starts import logged_starts
+from fencepost_player.kafka_files.stored_records import metadata_records
 from fencepost_player.kafka_files.text_log import GrowingFile
 from fencepost_player.player import Play, Player
 from fencepost_player.workloads.client_log import events_of
@@ -47,6 +49,7 @@ class Inspection:
         self._outputs = {name: GrowingFile(output_of(logs, name)) for name in self._workloads}
         self._player: Player | None = None
         self._faults_seen = self._requests_seen = self._exits_seen = self._batches_seen = 0
+        self._answered: set[int] = set()  # the numbers of the operator's requests
         self._conditions = looks.Conditions()
         self._reading = {each.name for each in cluster.script.consumers}
         self._duty_clock = DutyClock()
@@ -60,6 +63,7 @@ class Inspection:
     def play_steps(self, player: Player, ends_early: Callable[[], bool]) -> float:
         """Returns the time at which the play has ended. A failed recovery ends it too."""
         self._player = player
+        self._save_and_judge([looks.Began(player.zero)])
         return player.play_steps(partial(self._ends, player, ends_early))
 
     def play_on(self, player: Player, until: float, ends_early: Callable[[], bool]) -> float:
@@ -120,7 +124,7 @@ class Inspection:
         self._next_check = now + _CHECK_INTERVAL
         is_early = now < self._until + deadlines.LEAST
         if not judge.requires_recovery():  # after a breach, the verdict is certain, and the nodes may spin
-            is_waiting = is_early and bool(judge.clients.busy_topics()) and not judge.findings.breaches
+            is_waiting = is_early and bool(judge.busy_topics()) and not judge.findings.breaches
             self._has_waited |= is_waiting
             return not is_waiting
         if not is_early and now + _CHECK_INTERVAL >= deadlines.shortest_retention(self._script):
@@ -136,31 +140,33 @@ class Inspection:
             self._survey.start()
             self._next_check, self._next_survey = now, now + _CHECK_INTERVAL
         # Once the nodes have done all that they can, more time does not help the client of an unavailable topic.
-        can_finish = is_early and any(map(judge.recovery.is_available, judge.clients.busy_topics()))
+        can_finish = is_early and any(map(judge.recovery.is_available, judge.busy_topics()))
         self._has_waited |= can_finish or bool(undone - survey.INVARIANTS)
         return not undone and not can_finish
 
     def _look(self, facts: list[Timed]) -> None:
         committed = self._cluster.observer.committed_batches[self._batches_seen :]
         self._batches_seen += len(committed)
-        entries = [entry for batch in committed for entry in entries_of(METADATA_LOG, batch)]
-        compacted: list[Fact] = []
+        entries = [entry for batch in committed for entry in metadata_records(batch)]
+        observed = [each.fact for each in facts]
         if self._topics is not None and facts:
-            compacted = self._topics.note(each.fact for each in facts)
-            self._disks.watch_only(self._topics.read_partitions())
+            observed = self._topics.note(observed)
+            self._disks.watch_only(self._topics.read_partitions(), self._topics.deleted_ids)
         of_disks = [
-            *compacted,
             *self._disks.changes(self._cluster.observer.changed_paths),
             *([looks.MetadataCommitted(entries)] if entries else []),
+            *(fact for node, lines in self._cluster.observer.new_lines for fact in logged_starts(node, lines)),
         ]
         self._unread_lines += self._cluster.observer.new_lines
         errors: list[Fact] = []
         if self._player:  # a failed boot explains itself, and decides nothing
             errors, self._unread_lines = list(self._errors.changes(self._unread_lines)), []
             self._appends.note(of_disks, self._player.agenda.now())
-        of_servers = [*self._faults(), *of_disks, *(each.fact for each in facts), *errors]
-        look = [*of_servers, *self._answers(), *self._processes(), *self._survey.take_answers()]
-        self._save_and_judge(look if self._topics is None else list(self._topics.visible(look)))
+        before = [*self._requests(), *self._faults(), *of_disks]
+        after = [*errors, *self._answers(), *self._processes(), *self._survey.take_answers()]
+        if self._topics is not None:
+            before, after = list(self._topics.visible(before)), list(self._topics.visible(after))
+        self._save_and_judge([*before, *observed, *after])
         if self._judge.blindness:
             raise RehearsalError(f"{self._judge.blindness}, so the rest of the play cannot be judged")
 
@@ -177,10 +183,16 @@ class Inspection:
             if self._after_look is not None:
                 self._after_look(facts)
 
+    def _requests(self) -> Iterator[Fact]:
+        requests = self._player.faults.operator.requests if self._player else []
+        yield from (looks.OperatorAsked(each.row) for each in requests[self._requests_seen :])
+        self._requests_seen = len(requests)
+        for number, request in enumerate(requests) if len(self._answered) < len(requests) else ():
+            if request.error_code is not None and number not in self._answered:
+                self._answered.add(number)
+                yield looks.OperatorAnswered(number, error_name(request.error_code))
+
     def _faults(self) -> Iterator[Fact]:
-        requests = self._player.faults.operator.requests[self._requests_seen :] if self._player else []
-        self._requests_seen += len(requests)
-        yield from (looks.OperatorAsked(each.row) for each in requests)
         rows = self._player.agenda.rows[self._faults_seen :] if self._player else []
         self._faults_seen += len(rows)
         for row in rows:

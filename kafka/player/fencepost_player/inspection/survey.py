@@ -12,7 +12,8 @@ from fencepost_player.cluster.cluster import Cluster
 from fencepost_player.cluster.error_names import error_name
 from fencepost_player.cluster.settings import BROKER_PORT, data_folder
 from fencepost_player.facts import Fact
-from fencepost_player.invariants.client_duties import commits_automatically
+from fencepost_player.inspection.disk_watch import name_in_kafka
+from fencepost_player.invariants.consumers import commits_automatically
 from fencepost_player.invariants.looks import BrokerView, ControllerView, ReplicaFolders, StoredCommits
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.kafka_files.metadata_log import METADATA_LOG
@@ -85,5 +86,5 @@ class Survey:
             if broker in stored.active & self._cluster.state.started:
                 code = wire.heartbeat(connect, stored.script.server(broker).id, stored.broker_epochs[broker], offset)
                 heartbeats[broker] = error_name(code)
-        codes = {topic: wire.validate_change(connect, topic) for topic in sorted(stored.topics)}
+        codes = {topic: wire.validate_change(connect, name_in_kafka(topic)) for topic in sorted(stored.topics)}
         return ControllerView(name, heartbeats, {topic: error_name(code) for topic, code in codes.items()})

@@ -7,7 +7,7 @@ Kafka's configuration reference.
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 
 from fencepost_player.script import Consumer, Producer, Script, Server
 
@@ -120,7 +120,7 @@ def for_metadata(script: Script) -> float:
     return max(LEAST, of_controller_request(script) + of_heartbeat(script) + _reconnection(script))
 
 
-def _client_reconnection(clients: list[Consumer]) -> float:
+def of_reconnection(clients: Sequence[Producer | Consumer]) -> float:
     keys = (
         "request.timeout.ms",
         "socket.connection.setup.timeout.max.ms",
@@ -136,7 +136,7 @@ def for_writes(producer: Producer) -> float:
 
 def for_group(script: Script, members: list[Consumer], has_lost_member: bool) -> float:
     """`has_lost_member`: the process of a member has ended or paused at some time."""
-    waits = _client_reconnection(members) + _servers(script, "offsets.commit.timeout.ms")
+    waits = of_reconnection(members) + _servers(script, "offsets.commit.timeout.ms")
     if all(each.config.get("group.protocol", "").lower() == "consumer" for each in members):
         # With KIP-848 a member keeps its id, so the group waits for a session only if a member has gone. A partition
         # moves within four heartbeats: join, revoke, confirm and assign.
@@ -161,7 +161,7 @@ def for_reads(script: Script, consumer: Consumer) -> float:
     """Only the age of its metadata takes a consumer away from a stale follower, or tells a group of a new topic."""
     is_late_topic = any(topic.name == consumer.topic and not topic.at_boot for topic in script.topics)
     refresh = _clients([consumer], "metadata.max.age.ms") if is_late_topic or consumer.config.get("client.rack") else 0
-    return max(LEAST, _client_reconnection([consumer]) + _clients([consumer], "fetch.max.wait.ms") + refresh)
+    return max(LEAST, of_reconnection([consumer]) + _clients([consumer], "fetch.max.wait.ms") + refresh)
 
 
 def for_commits(consumer: Consumer) -> float:

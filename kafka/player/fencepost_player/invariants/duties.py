@@ -14,6 +14,8 @@ class Duty(NamedTuple):
     complaint: str
     deadline: float  # seconds, which count while the duty is due and not done
     backlog: int = 0  # the records that are still to be copied; each new minimum restarts the deadline
+    code: str = ""  # this and the partition are as in a Breach
+    partition: str = ""
 
 
 class DutyClock:

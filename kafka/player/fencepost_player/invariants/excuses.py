@@ -3,11 +3,13 @@
 A fault of a disk excuses one replica for the records that it has lost, until the replica holds them again. If the
 replica leads without them, the partition has abandoned them, and they stay excused everywhere. So do the records that
 the winner of an unclean election lacks. A record is known by its content, so the excuse covers a retry of it too.
+An abandoned offset is excused only within the leader epoch of the abandoned record.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
@@ -15,10 +17,15 @@ from fencepost_player.facts import BecameLeader, Fact
 from fencepost_player.invariants.looks import DiskDamaged, LogChanged
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.kafka_files.metadata_log import METADATA_LOG
+from fencepost_player.kafka_files.stored_records import Content, Record
+
+# After this long without a write, a broker forgets a producer. Before Kafka 3.4, the second setting applied.
+_EXPIRATIONS = ("producer.id.expiration.ms", "transactional.id.expiration.ms")
+_DEFAULT_EXPIRATION_MS = 86_400_000
 
 
 class _Taken(NamedTuple):
-    offset: int
+    record: Record
     cause: str
 
 
@@ -26,20 +33,25 @@ class _Taken(NamedTuple):
 class _UncleanElection:
     winner: str
     leader_epoch: int
-    kept: set[str]  # the contents that the winner held
+    kept: set[Content]  # the contents that the winner held
 
 
 @dataclass
 class _Partition:
-    written: dict[str, tuple[int, int]] = field(default_factory=dict)  # the offset and epoch of each first append
-    lost: defaultdict[str, dict[str, _Taken]] = field(default_factory=lambda: defaultdict(dict))  # by node and content
-    abandoned: dict[str, str] = field(default_factory=dict)  # the cause, by content
-    abandoned_offsets: dict[int, str] = field(default_factory=dict)
+    written: dict[Content, Record] = field(default_factory=dict)  # the first append of each
+    newest_epochs: dict[int, int] = field(default_factory=dict)  # of the appends, by offset
+    lost: defaultdict[str, dict[Content, _Taken]] = field(default_factory=lambda: defaultdict(dict))  # by node
+    abandoned: dict[Content, str] = field(default_factory=dict)  # the cause
+    abandoned_places: dict[tuple[int, int], str] = field(default_factory=dict)  # by offset and leader epoch
     elections: list[_UncleanElection] = field(default_factory=list)
 
-    def abandon(self, content: str, taken: _Taken) -> None:
-        self.abandoned.setdefault(content, taken.cause)
-        self.abandoned_offsets.setdefault(taken.offset, taken.cause)
+    def abandon(self, taken: _Taken) -> None:
+        self.abandoned.setdefault(taken.record.content, taken.cause)
+        self.abandoned_places.setdefault((taken.record.offset, taken.record.epoch), taken.cause)
+
+    def for_hole(self, offset: int, nodes: Iterable[str]) -> str | None:
+        own = (taken.cause for node in nodes for taken in self.lost[node].values() if taken.record.offset == offset)
+        return next(own, self.abandoned_places.get((offset, self.newest_epochs.get(offset, -1))))
 
 
 class Excuses:
@@ -63,41 +75,48 @@ class Excuses:
         partition.elections.append(
             _UncleanElection(winner, leader_epoch, set(+self._stored.logs[winner, name].contents))
         )
-        for content, (offset, epoch) in partition.written.items():
-            self._abandon_if_overruled(partition, offset, epoch, content)
+        for record in partition.written.values():
+            self._abandon_if_overruled(partition, record)
 
-    def for_record(self, name: str, content: str) -> str | None:
+    def for_record(self, name: str, content: Content) -> str | None:
         return self._partitions[name].abandoned.get(content)
 
-    def for_replica(self, node: str, name: str, content: str, offset: int | None) -> str | None:
-        """Why the replica may lack the record, which other replicas have at that offset."""
-        taken = self._partitions[name].lost[node].get(content)
-        log = self._stored.logs[node, name]
+    def for_replica(self, node: str, name: str, record: Record) -> str | None:
+        """Why the replica may lack the record, which other replicas have at its offset."""
+        partition, log, offset = self._partitions[name], self._stored.logs[node, name], record.offset
         # A follower removes whole batches of abandoned records, but goes on at the offset that its leader has named.
-        if offset is not None and offset in self._partitions[name].abandoned_offsets and offset not in log.entries:
+        if offset not in log.entries and (cause := partition.abandoned_places.get((offset, record.epoch))):
             if log.start <= offset < log.end:
-                return self._partitions[name].abandoned_offsets[offset]
+                return cause
             offset = log.end - 1
-        in_its_place = None if offset is None else log.entries.get(offset)
-        if in_its_place is not None and (cause := self.for_record(name, in_its_place.content)):
+        if offset in log.entries and (cause := self.for_record(name, log.entries[offset].content)):
             return cause
-        return taken.cause if taken else self.for_record(name, content)
+        taken = partition.lost[node].get(record.content)
+        return taken.cause if taken else self.for_record(name, record.content)
+
+    def for_retry(self, name: str, earlier: Record, later: Record) -> str | None:
+        """Why the leader may have appended the later record without knowing the earlier one of that producer."""
+        stored = self._stored
+        cause = self.for_record(name, earlier.content) or self.for_record(name, later.content)
+        leader = stored.leader_of(name) if name in stored.partitions else "none"
+        if not cause and stored.logs[leader, name].entries.get(earlier.offset) != earlier:  # the logs have forked there
+            cause = self.for_gap(leader, name, earlier.offset)
+        configs, idle_ms = [each.config for each in stored.script.servers], stored.now * 1000 - earlier.timestamp_ms
+        limits = [(int(each[key]), key) for each in configs for key in _EXPIRATIONS if key in each]
+        limit_ms, key = min([*limits, (_DEFAULT_EXPIRATION_MS, _EXPIRATIONS[0])])
+        return cause or (f"{key}={limit_ms}" if earlier.timestamp_ms >= 0 and idle_ms >= limit_ms else None)
 
     def for_gap(self, node: str, name: str, offset: int) -> str | None:
         """Why the replica may have no record at that offset."""
-        partition = self._partitions[name]
-        own = (taken.cause for taken in partition.lost[node].values() if taken.offset == offset)
-        return next(own, partition.abandoned_offsets.get(offset))
+        return self._partitions[name].for_hole(offset, [node])
 
     def for_offset(self, name: str, offset: int) -> str | None:
         """Why some replica may have no record at that offset."""
-        partition = self._partitions[name]
-        causes = (taken.cause for lost in partition.lost.values() for taken in lost.values() if taken.offset == offset)
-        return next(causes, partition.abandoned_offsets.get(offset))
+        return self._partitions[name].for_hole(offset, self._partitions[name].lost)
 
     def last_abandoned_offset(self, name: str) -> int:
         """-1: the partition has abandoned nothing."""
-        return max(self._partitions[name].abandoned_offsets, default=-1)
+        return max(self._partitions[name].abandoned_places, default=(-1, -1))[0]
 
     def _note_change(self, change: LogChanged, cause: str | None) -> None:
         partition, log = self._partitions[change.log], self._stored.logs[change.node, change.log]
@@ -106,21 +125,23 @@ class Excuses:
             # The recovery of the log discards what follows a damaged segment.
             first = min(log.removed)
             entries = {**{offset: each for offset, each in log.entries.items() if offset > first}, **log.removed}
-            lost.update({entry.content: _Taken(offset, cause) for offset, entry in entries.items()})
-        for offset, epoch, content in change.appended:
-            lost.pop(content, None)
-            partition.written.setdefault(content, (offset, epoch))
-            self._abandon_if_overruled(partition, offset, epoch, content)
+            lost.update({record.content: _Taken(record, cause) for record in entries.values()})
+        for record in change.appended:
+            lost.pop(record.content, None)
+            partition.written.setdefault(record.content, record)
+            if record.epoch > partition.newest_epochs.get(record.offset, -1):
+                partition.newest_epochs[record.offset] = record.epoch
+            self._abandon_if_overruled(partition, record)
 
     def _note_leader(self, role: BecameLeader) -> None:
         partition, held = self._partitions[role.partition], self._stored.logs[role.node, role.partition].contents
         for content, taken in partition.lost[role.node].items():
             if not held[content]:
-                partition.abandon(content, taken)
+                partition.abandon(taken)
 
     @staticmethod
-    def _abandon_if_overruled(partition: _Partition, offset: int, epoch: int, content: str) -> None:
+    def _abandon_if_overruled(partition: _Partition, record: Record) -> None:
         """A deposed leader that knows nothing of the election still writes in its older epoch."""
         for election in partition.elections:
-            if epoch < election.leader_epoch and content not in election.kept:
-                partition.abandon(content, _Taken(offset, f"the unclean election of {election.winner}"))
+            if record.epoch < election.leader_epoch and record.content not in election.kept:
+                partition.abandon(_Taken(record, f"the unclean election of {election.winner}"))

@@ -6,6 +6,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 
 from fencepost_player.invariants.looks import ErrorLogged
+from fencepost_player.kafka_files.stored_records import Content
 
 
 @dataclass(frozen=True)
@@ -15,7 +16,7 @@ class Breach:
     what: str
     error: ErrorLogged | None  # the first one of the node's latest process
     log: str = ""  # the partition whose records or leaders can no longer be trusted
-    content: str = ""  # the committed record that the node lacks, or has twice
+    content: Content = ""  # the record that the breach concerns, such as one that the node lacks or has twice
     code: str = ""  # which of the invariant's conditions has failed; logic reads this, and never `what`
     partition: str = ""  # that the breach concerns, if any
 
@@ -35,7 +36,15 @@ class Findings:
             self.states[name] = "held"
 
     def breach(
-        self, name: str, node: str, what: str, log: str = "", content: str = "", *, code: str = "", partition: str = ""
+        self,
+        name: str,
+        node: str,
+        what: str,
+        log: str = "",
+        content: Content = "",
+        *,
+        code: str = "",
+        partition: str = "",
     ) -> None:
         self.states[name] = "broken"
         error = self.first_errors.get(node)
@@ -48,10 +57,12 @@ class Findings:
     def report(self, subject: str, what: str) -> None:
         self.reports.setdefault(subject, (self.now, what))
 
-    def loss(self, name: str, log: str, node: str, what: str, excuse: str | None, content: str = "") -> None:
+    def loss(
+        self, name: str, log: str, node: str, what: str, excuse: str | None, content: Content = "", *, code: str = ""
+    ) -> None:
         """Notes a loss or a divergence of records. `excuse` names the fault that took these very records."""
         if excuse is None:
-            self.breach(name, node, what, log, content)
+            self.breach(name, node, what, log, content, code=code)
             return
         # An earlier, harmless fault must not stand in for the one that has lost an acknowledged record.
         self.report(f"{log} {excuse}" if name == "acked-record-not-lost" else log, f"{what}, after {excuse}")

@@ -3,26 +3,33 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from itertools import chain
 
 from fencepost_player.facts import TopicDeleted, UnknownRecord
 from fencepost_player.invariants import (
-    client_duties,
+    consumers,
     controller,
+    harms,
     leaders,
     log_shape,
+    log_starts,
     outcomes,
-    positions,
     processes,
+    producers,
     quorum,
+    reads,
     records,
     recovery,
+    sequences,
     timeouts,
+    topics,
     views,
 )
 from fencepost_player.invariants.duties import Duty
 from fencepost_player.invariants.excuses import Excuses
 from fencepost_player.invariants.findings import Findings
-from fencepost_player.invariants.looks import Look, RecoveryEnded
+from fencepost_player.invariants.history import History
+from fencepost_player.invariants.looks import End, Look, RecoveryEnded
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.script import Script
 
@@ -31,7 +38,8 @@ _OF_METADATA = {*quorum.NAMES, *log_shape.KRAFT_NAMES, *controller.NAMES}
 
 
 def names_for(is_kraft: bool) -> list[str]:
-    checks = (leaders, log_shape, records, positions, recovery, views, client_duties, processes, timeouts)
+    of_records = (log_shape, log_starts, records, producers, sequences, reads, harms)
+    checks = (leaders, topics, *of_records, recovery, views, consumers, processes, timeouts)
     common = [name for each in checks for name in each.NAMES]
     if not is_kraft:
         return [*controller.NAMES, *recovery.ZOOKEEPER_NAMES, *common]
@@ -46,29 +54,37 @@ class Judge:
         self.blindness = ""  # why the committed metadata is no longer known; no later look is judged
         self._excuses = excuses = Excuses(stored)
         self.recovery = recovery.Recovery(stored, findings)
-        self.clients = client_duties.ClientDuties(stored, self.recovery, excuses, findings)
+        self.history = history = History(script)
         self._views = views.ViewCheck(stored, findings)
         self._processes = processes.ProcessCheck(stored, excuses, findings)
         self._quorum = quorum.QuorumCheck(stored, findings)
         self._controller = controller.ControllerCheck(script, findings)
         self._leaders = leaders.LeaderCheck(stored, excuses, findings)
         self._shape = log_shape.LogShapeCheck(stored, excuses, findings)
-        self._records = records.RecordCheck(stored, excuses, findings)
-        self._positions = positions.PositionCheck(excuses, findings)
+        self._topics = topics.TopicCheck(stored, history, findings)
+        self._starts = log_starts.LogStartCheck(stored, history, findings)
+        self._records = records.RecordCheck(stored, history, excuses, findings)
+        self._sequences = sequences.SequenceCheck(history, excuses, findings)
+        self._reads = reads.ReadCheck(stored, history, self._records, excuses, findings)
+        self.producers = producers.ProducerCheck(stored, history, self._records, excuses, findings)
+        self.consumers = consumers.ConsumerDuties(stored, history, self.producers, self.recovery, excuses, findings)
+        self.harms = harms.HarmCheck(stored, history, self._reads, excuses, findings)
         self._timeouts = timeouts.TimeoutCheck(stored, findings)
 
     def look(self, look: Look) -> None:
         for unknown in (fact for fact in look.facts if isinstance(fact, UnknownRecord)):
             self.blindness = self.blindness or f"the metadata log has {unknown.what}, which is unknown"
-        script = self.stored.script
+        if self.blindness:
+            return
+        script, self.findings.now = self.stored.script, look.t
+        self.history.note(look.t, look.facts)
+        self._topics.check(look.facts)
         for topic in (fact.topic for fact in look.facts if isinstance(fact, TopicDeleted)):
             if not script.needs_application or any(each.topic == topic for each in script.clients):
                 self.blindness = self.blindness or f"the topic {topic} was deleted"
         if self.blindness:
             return
-        self.findings.now = self.stored.now = look.t
-        for fact in look.facts:
-            self.stored.apply(fact)
+        self.stored.apply_look(look)
         self._excuses.note(look.facts)
         self._processes.check(look.facts)
         outcomes.check(look.facts, self.findings)
@@ -77,11 +93,24 @@ class Judge:
             self.blindness = "the quorum has lost committed metadata"
             return
         # The leaders come before the records, because an unclean election excuses the loss in the same look.
-        for check in (self._leaders, self._shape, self._records, self._positions, self._timeouts):
+        for check in (
+            self._leaders,
+            self._shape,
+            self._starts,
+            self._records,
+            self.producers,
+            self._reads,
+            self._timeouts,
+        ):
             check.check(look.facts)
-        for duties in (self.recovery, self._views, self.clients):
+        is_end = any(isinstance(fact, End) for fact in look.facts)
+        committed = self._records.take_committed() + (self._records.uncommitted() if is_end else [])
+        self.producers.check_order(committed)
+        self._sequences.check(committed)
+        for duties in (self.recovery, self._views, self.consumers):
             duties.check(look.facts)
         for end in (fact for fact in look.facts if isinstance(fact, RecoveryEnded)):
+            self.harms.check(is_end)
             self._finish(end.overdue)
 
     def has_broken_metadata(self) -> bool:
@@ -90,15 +119,23 @@ class Judge:
     def requires_recovery(self) -> bool:
         return not self.stored.is_impaired() and not self.has_broken_metadata()
 
+    def busy_topics(self) -> set[str]:
+        """The topics of the running clients that have not finished."""
+        busy = {*self.producers.waiting(), *self.consumers.busy()}
+        return {each.topic for each in self.stored.script.clients if each.name in busy}
+
     def duties(self) -> Iterator[Duty]:
         """Each stage needs the earlier ones, so the duties end with the first stage that is not done."""
         control = list(self.recovery.of_controller())
         stages = [control, self.recovery.of_brokers(), self.recovery.of_partitions()]
+        of_clients = [
+            chain(self.producers.duties(self.recovery), self.consumers.of_groups()),
+            self.consumers.of_reads(),
+        ]
         if self.requires_recovery():  # otherwise nobody asks the servers, and nobody waits for a group
-            stages += [self._views.duties(), self.clients.of_writes_and_groups(), self.clients.of_reads()]
-            stages += [self.clients.of_commits()]
+            stages += [self._views.duties(), *of_clients, self.consumers.of_commits()]
         else:
-            stages += [self.clients.of_writes_and_groups(), self.clients.of_reads()]
+            stages += of_clients
         for stage in stages if control else []:
             duties = list(stage)
             yield from duties
@@ -113,6 +150,8 @@ class Judge:
             if duty.invariant not in undone:
                 self.findings.observe(duty.invariant)
             elif not duty.is_done and duty.invariant in overdue and self.requires_recovery():
-                self.findings.breach(duty.invariant, duty.node, duty.complaint)
+                self.findings.breach(
+                    duty.invariant, duty.node, duty.complaint, code=duty.code, partition=duty.partition
+                )
         self._leaders.finish()
         self.findings.first_errors.clear()  # they do not explain a later breach

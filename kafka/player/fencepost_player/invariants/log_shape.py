@@ -6,9 +6,10 @@ from fencepost_player.facts import Fact
 from fencepost_player.invariants.excuses import Excuses
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.looks import LogChanged
-from fencepost_player.invariants.stored import Entry, Stored
+from fencepost_player.invariants.stored import Stored
 from fencepost_player.kafka_files.metadata_log import METADATA_LOG
 from fencepost_player.kafka_files.offsets_topic import is_offsets_log
+from fencepost_player.kafka_files.stored_records import Content, Record
 
 NAMES = ["epoch-order", "log-matching"]
 KRAFT_NAMES = ["metadata-log-matching"]
@@ -18,30 +19,32 @@ class LogShapeCheck:
     def __init__(self, stored: Stored, excuses: Excuses, findings: Findings) -> None:
         self._stored, self._excuses, self._findings = stored, excuses, findings
         # By log, offset and epoch: the first holder, the content and the record before it.
-        self._first: dict[tuple[str, int, int], tuple[str, str, Entry | None]] = {}
+        self._first: dict[tuple[str, int, int], tuple[str, Content, Record | None]] = {}
 
     def check(self, facts: list[Fact]) -> None:
         # Compaction leaves gaps in the logs of the groups.
         for change in (fact for fact in facts if isinstance(fact, LogChanged) and not is_offsets_log(fact.log)):
-            for offset, epoch, content in change.appended:
-                self._check_order(change.node, change.log, offset, Entry(epoch, content))
-                self._check_match(change.node, change.log, offset, Entry(epoch, content))
+            for record in change.appended:
+                self._check_order(change.node, change.log, record.offset, record)
+                self._check_match(change.node, change.log, record.offset, record)
 
-    def _excuse(self, name: str, *contents: str) -> str | None:
+    def _excuse(self, name: str, *contents: Content) -> str | None:
         return next(filter(None, (self._excuses.for_record(name, content) for content in contents)), None)
 
-    def _check_order(self, node: str, name: str, offset: int, entry: Entry) -> None:
+    def _check_order(self, node: str, name: str, offset: int, entry: Record) -> None:
         log = self._stored.logs[node, name]
         before = log.entries.get(offset - 1)
         self._findings.observe("epoch-order")
         if before is None and offset > log.start:
             what = f"the log of {name} on {node} lacks offset {offset - 1}"
-            self._findings.loss("epoch-order", name, node, what, self._excuses.for_gap(node, name, offset - 1))
+            self._findings.loss(
+                "epoch-order", name, node, what, self._excuses.for_gap(node, name, offset - 1), code="gap"
+            )
         elif before is not None and before.epoch > entry.epoch:
             what = f"on {node}, epoch {entry.epoch} follows epoch {before.epoch} at offset {offset} of {name}"
-            self._findings.loss("epoch-order", name, node, what, self._excuse(name, before.content))
+            self._findings.loss("epoch-order", name, node, what, self._excuse(name, before.content), code="older-epoch")
 
-    def _check_match(self, node: str, name: str, offset: int, entry: Entry) -> None:
+    def _check_match(self, node: str, name: str, offset: int, entry: Record) -> None:
         """If each pair of equal epochs has equal predecessors, then the logs are equal up to there."""
         before = self._stored.logs[node, name].entries.get(offset - 1)
         holder, content, other = self._first.setdefault((name, offset, entry.epoch), (node, entry.content, before))
@@ -50,10 +53,10 @@ class LogShapeCheck:
             self._findings.observe(invariant)
         if content != entry.content:
             differs_at, excuse = offset, self._excuse(name, content, entry.content)
-        elif before and other and before != other:
+        elif before and other and (before.epoch, before.content) != (other.epoch, other.content):
             differs_at, excuse = offset - 1, self._excuse(name, before.content, other.content)
         else:
             return
         holders = f"two logs of {node}" if holder == node else f"{holder} and {node}"
         what = f"{holders} have epoch {entry.epoch} at offset {offset} of {name}, but differ at offset {differs_at}"
-        self._findings.loss(invariant, name, node, what, excuse)
+        self._findings.loss(invariant, name, node, what, excuse, code="logs-differ")

@@ -5,12 +5,10 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from dataclasses import dataclass, field
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from fencepost_player.facts import Fact, NodeFact, Row
-
-StoredRecord = tuple[int, int, str]  # the offset, the epoch and the content
-OF_APPLICATION = "#"  # begins the content of a record that only the checksum of its batch identifies
+from fencepost_player.kafka_files.stored_records import Content, Numbered, Record
 
 
 class Look(NamedTuple):
@@ -27,9 +25,17 @@ def _kinds_below(base: type[Fact]) -> Iterator[type[Fact]]:
         yield from _kinds_below(each)
 
 
+def _typed(member: str, value: Any) -> Any:
+    """JSON has turned the named tuples into lists."""
+    if member in ("appended", "entries"):
+        return [Record(row[0], row[1], _typed("content", row[2]), *row[3:]) for row in value]
+    return Numbered(*value) if member == "content" and isinstance(value, list) else value
+
+
 def read_look(line: str) -> Look:
     look, kinds = json.loads(line), {each.kind: each for each in _kinds_below(Fact)}
-    return Look(look["t"], [kinds[row.pop("fact")](**row) for row in look["facts"]])
+    rows = ({member: _typed(member, value) for member, value in row.items()} for row in look["facts"])
+    return Look(look["t"], [kinds[row.pop("fact")](**row) for row in rows])
 
 
 # The disks.
@@ -41,7 +47,7 @@ class LogChanged(NodeFact):
     log: str
     start: int
     removed: list[int]
-    appended: list[StoredRecord]
+    appended: list[Record]
     snapshot: tuple[int, int] | None = None  # the end offset and the epoch of the metadata log's newest snapshot
 
 
@@ -84,7 +90,7 @@ class Checkpoint(NodeFact):
 @dataclass(frozen=True)
 class MetadataCommitted(Fact):
     kind = "metadata_committed"
-    entries: list[StoredRecord]
+    entries: list[Record]
 
 
 @dataclass(frozen=True)
@@ -94,6 +100,12 @@ class ReplicaFolders(NodeFact):
 
 
 # The faults and the processes.
+
+
+@dataclass(frozen=True)
+class Began(Fact):
+    kind = "began"
+    zero: float  # the scenario's 0, in wall-clock seconds
 
 
 @dataclass(frozen=True)
@@ -122,6 +134,13 @@ class OperatorAsked(Fact):
 
     kind = "operator_asked"
     request: Row  # as in a recording's "faults"
+
+
+@dataclass(frozen=True)
+class OperatorAnswered(Fact):
+    kind = "operator_answered"
+    number: int  # counts the requests from 0
+    error: str  # Kafka's name, which is "NONE" for an accepted request
 
 
 @dataclass(frozen=True)
@@ -180,11 +199,15 @@ class Clue(NodeFact):
 class Acknowledged(NodeFact):
     kind = "ack"
     partition: str
-    content: str
+    content: Numbered
+    offset: int = -1  # -1: the answer has none
 
 
+@dataclass(frozen=True)
 class GivenUp(NodeFact):
     kind = "given_up"
+    content: Numbered
+    exception: str = "TimeoutException"  # the simple name of its class
 
 
 @dataclass(frozen=True)
@@ -192,7 +215,7 @@ class Read(NodeFact):
     kind = "read"
     partition: str
     offset: int
-    content: str
+    content: Content
 
 
 @dataclass(frozen=True)

@@ -14,8 +14,9 @@ from fencepost_player.invariants.looks import (
     QuorumState,
     RecoveryEnded,
 )
-from fencepost_player.invariants.stored import Entry, Stored
+from fencepost_player.invariants.stored import Stored
 from fencepost_player.kafka_files.metadata_log import METADATA_LOG
+from fencepost_player.kafka_files.stored_records import Record
 
 NAMES = [
     "one-quorum-leader-per-epoch",
@@ -34,11 +35,11 @@ class QuorumCheck:
         self._leaders: defaultdict[str, dict[int, int]] = defaultdict(dict)  # what each member has named, by epoch
         self._votes: defaultdict[str, dict[int, int]] = defaultdict(dict)
         self._epochs: dict[str, int] = {}
-        self._committed: dict[int, tuple[Entry, int]] = {}  # by offset, with the epoch of the commit
+        self._committed: dict[int, tuple[Record, int]] = {}  # by offset, with the epoch of the commit
         self._elected: set[tuple[int, int]] = set()
         self._last_appends: dict[str, set[int]] = {}  # the offsets of each member's latest write
         self._slowed: set[str] = set()  # the disks that were slow or hung since the last recovery
-        self._forgotten: defaultdict[str, dict[tuple[int, Entry], str]] = defaultdict(dict)  # the cause, by record
+        self._forgotten: defaultdict[str, dict[tuple[int, Record], str]] = defaultdict(dict)  # the cause, by record
         self._wiped_votes: defaultdict[str, dict[int, int]] = defaultdict(dict)
         self.has_lost_metadata = False
 
@@ -58,7 +59,7 @@ class QuorumCheck:
                 self._check_election(fact.node, fact)
             elif isinstance(fact, MetadataCommitted):
                 epoch = fact.entries[-1][1]
-                self._committed.update({row[0]: (Entry(row[1], row[2]), epoch) for row in fact.entries})
+                self._committed.update({row.offset: (row, epoch) for row in fact.entries})
             elif isinstance(fact, LogChanged) and fact.log == METADATA_LOG:
                 self._check_change(fact, damage.get(fact.node))
 
@@ -68,9 +69,9 @@ class QuorumCheck:
         else:
             self._check_truncation(change.node)
             if change.appended:
-                self._last_appends[change.node] = {offset for offset, _, _ in change.appended}
-        for offset, epoch, content in change.appended:
-            self._forgotten[change.node].pop((offset, Entry(epoch, content)), None)
+                self._last_appends[change.node] = {record.offset for record in change.appended}
+        for record in change.appended:
+            self._forgotten[change.node].pop((record.offset, record), None)
 
     def _check_damage(self, damage: DiskDamaged) -> None:
         node = damage.node
@@ -84,7 +85,7 @@ class QuorumCheck:
                 what = f"{damage.cause} takes the committed metadata record at offset {offset} from the voter {node}"
                 self._findings.breach("committed-metadata-stays", node, what)
 
-    def _is_committed(self, offset: int, entry: Entry) -> bool:
+    def _is_committed(self, offset: int, entry: Record) -> bool:
         return offset in self._committed and self._committed[offset][0] == entry
 
     def _check_state(self, node: str, state: QuorumState) -> None:

@@ -3,43 +3,53 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
+from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import NamedTuple
 
 from fencepost_player import facts
 from fencepost_player.invariants.looks import (
     Conditions,
     DiskDamaged,
     LogChanged,
+    Look,
     OperatorAsked,
     QuorumState,
     RecoveryAwaited,
     TopicCompacted,
 )
 from fencepost_player.kafka_files.metadata_log import ANY_DIRECTORY
-from fencepost_player.script import ZOOKEEPER, Script, split_partition
+from fencepost_player.kafka_files.stored_records import Content, Record
+from fencepost_player.releases.distribution import numbers_of
+from fencepost_player.script import ZOOKEEPER, Consumer, Producer, Script, split_partition
+
+_FIRST_REBOOTSTRAP = (4, 0)  # by default (KIP-1102)
+# The brokers' names for a topic's setting, with their units. The first one that is set applies.
+_OF_BROKERS = {
+    "retention.ms": {"log.retention.ms": 1, "log.retention.minutes": 60_000, "log.retention.hours": 3_600_000},
+    "retention.bytes": {"log.retention.bytes": 1},
+}
 
 
-class Entry(NamedTuple):
-    epoch: int
-    content: str
+def _default_in(config: Mapping[str, str], key: str) -> str | None:
+    names = _OF_BROKERS.get(key, {})
+    return next((str(int(config[name]) * unit) for name, unit in names.items() if name in config), config.get(key))
 
 
 @dataclass
 class Log:
     start: int = 0
-    entries: dict[int, Entry] = field(default_factory=dict)  # by offset, in the order of the appends
-    contents: Counter[str] = field(default_factory=Counter)
-    removed: dict[int, Entry] = field(default_factory=dict)  # by the last change
+    entries: dict[int, Record] = field(default_factory=dict)  # by offset, in the order of the appends
+    contents: Counter[Content] = field(default_factory=Counter)
+    removed: dict[int, Record] = field(default_factory=dict)  # by the last change
     snapshot: tuple[int, int] | None = None
 
     def apply(self, change: LogChanged) -> None:
         self.start, self.snapshot = change.start, change.snapshot
         self.removed = {offset: self.entries.pop(offset) for offset in change.removed if offset in self.entries}
         self.contents.subtract(entry.content for entry in self.removed.values())
-        for offset, epoch, content in change.appended:
-            self.entries[offset] = Entry(epoch, content)
-            self.contents[content] += 1
+        for record in change.appended:
+            self.entries[record.offset] = record
+            self.contents[record.content] += 1
 
     @property
     def end(self) -> int:
@@ -74,7 +84,10 @@ class Stored:
     requests: list[facts.Row] = field(default_factory=list)  # of the operator, so far
     awaited_since: float | None = None  # as in RecoveryAwaited
     unread_topics: set[str] = field(default_factory=set)  # of the application; they are compacted or deleted
-    _settings: defaultdict[tuple[str, str], list[str]] = field(default_factory=lambda: defaultdict(list))
+    # By topic and key, each value so far. None: the brokers' default. The topic "" has the brokers' dynamic settings.
+    _settings: dict[tuple[str, str], list[str | None]] = field(default_factory=dict)
+    _established: set[str] = field(default_factory=set)  # the topics of earlier looks; a topic comes with its settings
+    _broker_lists: set[frozenset[str]] = field(default_factory=set)  # that the metadata of a client can have
     _voter_directories: dict[str, str] = field(default_factory=dict)
     _new_directories: dict[str, str] = field(default_factory=dict)
 
@@ -82,12 +95,19 @@ class Stored:
         self.voters = [server.name for server in self.script.servers if server.voter]
         for topic in self.script.topics:
             self.assignments.update({f"{topic.name}-{n}": self.names(row) for n, row in enumerate(topic.assignment)})
+            self._settings.update({(topic.name, key): [value] for key, value in topic.config.items()})
 
     def names(self, node_ids: list[int] | None) -> list[str]:
         return [self.script.name_of(node_id) for node_id in node_ids or []]
 
     def leader_of(self, partition: str) -> str:
         return self.script.name_of(self.partitions[partition].leader)
+
+    def leads(self, node: str, partition: str) -> bool:
+        return partition in self.partitions and self.leader_of(partition) == node
+
+    def is_read(self, partition: str) -> bool:
+        return partition in self.partitions and split_partition(partition)[0] not in self.unread_topics
 
     def partitions_of(self, topic: str) -> list[str]:
         return [each for each in self.partitions if split_partition(each)[0] == topic]
@@ -113,15 +133,31 @@ class Stored:
         now = self.conditions
         return bool(now.links or self.awake.intersection([*now.slow_disks, *now.failed_disks]))
 
+    def may_be_stranded(self, client: Producer | Consumer) -> bool:
+        """A client that never returns to its bootstrap servers may know only brokers that are down now."""
+        is_default = numbers_of(client.version or self.script.version) >= _FIRST_REBOOTSTRAP
+        strategy = client.config.get("metadata.recovery.strategy", "rebootstrap" if is_default else "none")
+        return strategy == "none" and any(map(self.awake.isdisjoint, self._broker_lists))
+
     def values_of(self, partition: str, key: str, default: str) -> set[str]:
         """Every value that a topic's setting may have had so far, on some server."""
         name = split_partition(partition)[0]
-        own = [topic.config[key] for topic in self.script.topics if topic.name == name and key in topic.config]
-        values = own or [*(server.config.get(key, default) for server in self.script.servers), *self._settings["", key]]
-        values += self._settings[name, key]
+        values = [*self._settings.get((name, key), [None])]
+        if None in values:
+            brokers = (each for each in self.script.servers if each.is_broker or key not in _OF_BROKERS)
+            values += (_default_in(each.config, key) or default for each in brokers)
+            values += self._settings.get(("", next(iter(_OF_BROKERS.get(key, [key])))), [])
         changes = (pair for row in self.requests if row.get("topic") == name for pair in row.get("set", "").split(","))
         values += [pair.partition("=")[2] for pair in changes if pair.startswith(f"{key}=")]
-        return {value.strip().lower() for value in values}
+        return {value.strip().lower() for value in values if value is not None}
+
+    def apply_look(self, look: Look) -> None:
+        self.now = look.t
+        for fact in look.facts:
+            self.apply(fact)
+        self._established |= self.topics
+        if self.topics and self.active:
+            self._broker_lists.add(frozenset(self.active))
 
     def apply(self, fact: facts.Fact) -> None:
         if isinstance(fact, LogChanged):
@@ -137,8 +173,10 @@ class Stored:
             self.requests.append(fact.request)
         elif isinstance(fact, RecoveryAwaited):
             self.awaited_since = fact.since
-        elif isinstance(fact, facts.ConfigChanged) and self.script.needs_application:  # or else only `requests` count
-            self._settings[fact.topic, fact.key].append(fact.value)
+        elif isinstance(fact, (facts.ConfigChanged, facts.ConfigDeleted)):
+            if self.script.needs_application:  # or else only `requests` count
+                values = self._settings.setdefault((fact.topic, fact.key), [None] * (fact.topic in self._established))
+                values.append(fact.value if isinstance(fact, facts.ConfigChanged) else None)
         elif isinstance(fact, (TopicCompacted, facts.TopicDeleted)):
             self._forget(fact.topic, is_deleted=isinstance(fact, facts.TopicDeleted))
         elif not isinstance(fact, facts.NodeFact):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import errno
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -14,6 +15,7 @@ from fencepost_player.facts import (
     BrokerRegistered,
     BrokerUnregistered,
     ConfigChanged,
+    ConfigDeleted,
     Fact,
     LeaderChange,
     PartitionState,
@@ -107,8 +109,8 @@ def _broker_changes(kind: int, body: Reader) -> Iterator[Fact]:
 def _config_changes(body: Reader, offset: int) -> Iterator[Fact]:
     if not body.is_at_end() and (resource := body.integer(1)) in (_TOPIC_RESOURCE, _BROKER_RESOURCE):
         name, key, value = (body.compact_text() for _ in range(3))
-        if value:
-            yield ConfigChanged(name if resource == _TOPIC_RESOURCE else "", key, value, offset)
+        topic = name if resource == _TOPIC_RESOURCE else ""
+        yield ConfigChanged(topic, key, value, offset) if value else ConfigDeleted(topic, key)
 
 
 def _voters(body: Reader) -> dict[int, str]:
@@ -185,7 +187,9 @@ class MetadataDecoder:
                 yield replace(fact, is_recovering=None, eligible=None, last_known=None)
             elif isinstance(fact, VotersChanged):
                 yield replace(fact, directories=None)
-            elif not isinstance(fact, (UnknownRecord, ConfigChanged, TopicDeleted)):
+            elif isinstance(fact, TopicCreated):
+                yield replace(fact, topic_id=None)
+            elif not isinstance(fact, (UnknownRecord, ConfigChanged, ConfigDeleted, TopicDeleted)):
                 yield fact
 
     def _control(self, key: Reader, body: Reader, batch: Batch) -> Iterator[Fact]:
@@ -216,9 +220,9 @@ class MetadataDecoder:
         if kind == _REGISTER_BROKER:
             yield _registration(body, version)
         elif kind == _TOPIC:
-            name = body.compact_text()
-            self._topics[body.take(_UUID)] = name
-            yield TopicCreated(name)
+            name, topic_id = body.compact_text(), body.take(_UUID)
+            self._topics[topic_id] = name
+            yield TopicCreated(name, topic_id=base64.urlsafe_b64encode(topic_id).decode().rstrip("="))
         elif kind == _REMOVE_TOPIC:
             name = self._topics[body.take(_UUID)]
             self._partitions = {key: each for key, each in self._partitions.items() if key.rpartition("-")[0] != name}

@@ -7,6 +7,7 @@ import struct
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
+from typing import NamedTuple
 
 from fencepost_player.errors import RehearsalError
 from fencepost_player.kafka_files.binary import Reader
@@ -14,8 +15,9 @@ from fencepost_player.kafka_files.binary import Reader
 # Base offset, length, partition leader epoch, magic, CRC, attributes, last offset delta and base timestamp. Then come
 # the greatest timestamp and the producer's id, epoch and sequence number, which are skipped, and the number of records.
 _HEADER = struct.Struct(">qiibIhiq22xi")
+_ORIGIN = struct.Struct(">21xh12xqqhi")  # the attributes, and those skipped members
 _BEFORE_LENGTH_COUNTS = 12
-_COMPRESSION, _CONTROL = 0x07, 0x20
+_COMPRESSION, _TRANSACTIONAL, _CONTROL = 0x07, 0x10, 0x20
 _CHECKSUM, _ATTRIBUTES = 17, 21  # positions; the checksum covers everything from the attributes on
 
 
@@ -36,6 +38,17 @@ class Record:
     value: bytes
 
 
+class Header(NamedTuple):
+    """-1: the batch has no such member."""
+
+    is_compressed: bool
+    is_transactional: bool
+    max_timestamp_ms: int
+    producer_id: int
+    producer_epoch: int
+    base_sequence: int
+
+
 @dataclass(frozen=True)
 class Batch:
     base_offset: int
@@ -47,6 +60,10 @@ class Batch:
     @property
     def checksum(self) -> int:
         return int.from_bytes(self.data[_CHECKSUM:_ATTRIBUTES], "big")
+
+    def header(self) -> Header:
+        attributes, *members = _ORIGIN.unpack_from(self.data)
+        return Header(bool(attributes & _COMPRESSION), bool(attributes & _TRANSACTIONAL), *members)
 
     def has_valid_checksum(self) -> bool:
         checksum = 0xFFFFFFFF

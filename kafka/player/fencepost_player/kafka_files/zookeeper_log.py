@@ -15,6 +15,7 @@ from fencepost_player.facts import (
     BrokerRegistered,
     BrokerUnregistered,
     ConfigChanged,
+    ConfigDeleted,
     ControllerElected,
     ControllerEpoch,
     ControllerVacated,
@@ -83,12 +84,13 @@ class TransactionDecoder:
     """Takes the entries of the log in order, from the first."""
 
     def __init__(self, is_for_recording: bool = True) -> None:
-        """The format of recordings has no settings and no deletions."""
+        """The format of recordings has no settings, no topic ids and no deletions."""
         self._is_for_recording = is_for_recording
         self._owners: dict[str, str] = {}  # the session of each ephemeral znode
         self._operators: set[str] = set()
         self._controller: int | None = None
         self._assignments: dict[str, list[int]] = {}
+        self._settings: dict[str, dict[str, str]] = {}  # by znode
 
     def facts_of(self, entry: bytes) -> list[Timed]:
         body = Reader(entry[_ENTRY_HEADER.size :])
@@ -121,6 +123,10 @@ class TransactionDecoder:
             yield BrokerUnregistered(int(found[1]))
         elif path == "/controller":
             yield ControllerVacated(self._controller)
+        elif not self._is_for_recording and (found := _TOPIC.fullmatch(path)):
+            yield TopicDeleted(found[1])
+        elif found := _CONFIG.fullmatch(path):
+            yield from (ConfigDeleted(found[1] or "", key) for key in self._settings.pop(path, {}))
 
     def _written(self, session: str, write: _Write) -> Iterator[Fact]:
         if write.is_ephemeral:
@@ -141,14 +147,17 @@ class TransactionDecoder:
             yield from self._assigned(found[1], write)
         elif not self._is_for_recording and (found := _CONFIG.fullmatch(write.path)):
             settings = json.loads(write.data)["config"] if write.data else {}
+            before, self._settings[write.path] = self._settings.get(write.path, {}), settings
+            yield from (ConfigDeleted(found[1] or "", key) for key in before if key not in settings)
             yield from (ConfigChanged(found[1] or "", key, value) for key, value in settings.items())
         elif not self._is_for_recording and (found := _DELETION.fullmatch(write.path)):
             yield TopicDeleted(found[1])
 
     def _assigned(self, topic: str, write: _Write) -> Iterator[Fact]:
-        assignment = json.loads(write.data)["partitions"]
+        znode = json.loads(write.data)
+        assignment = znode["partitions"]
         if write.kind == _CREATE:
-            yield TopicCreated(topic, assignment)
+            yield TopicCreated(topic, assignment, None if self._is_for_recording else znode.get("topic_id"))
         for number, replicas in assignment.items():
             partition = f"{topic}-{number}"
             before, self._assignments[partition] = self._assignments.get(partition), replicas

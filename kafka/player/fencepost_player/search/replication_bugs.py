@@ -10,6 +10,7 @@ from fencepost_player.invariants import looks
 from fencepost_player.invariants.findings import Breach
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.kafka_files.metadata_log import METADATA_LOG
+from fencepost_player.kafka_files.stored_records import Content, Numbered
 from fencepost_player.script import split_partition
 from fencepost_player.search.symptoms import OF_LACK
 
@@ -24,7 +25,7 @@ class SkippedEpoch:
         self._leaders: defaultdict[str, dict[int, str]] = defaultdict(dict)  # by partition and leader epoch
         self._roles: dict[_Replica, facts.Role] = {}
         self._skipped: defaultdict[_Replica, set[int]] = defaultdict(set)  # since the broker last followed
-        self._truncated: dict[tuple[str, str], int] = {}  # the follower's leader epoch, by follower and content
+        self._truncated: dict[tuple[str, Content], int] = {}  # the follower's leader epoch, by follower and content
 
     def note(self, fact: facts.Fact) -> None:
         if isinstance(fact, facts.PartitionState) and fact.leader >= 0:
@@ -111,10 +112,12 @@ class RefusedIsrChange:
 
     def __init__(self, stored: Stored) -> None:
         self._stored = stored
-        self._acknowledged: set[str] = set()
+        self._acknowledged: set[Content] = set()
         self._in_flight: set[_Replica] = set()
-        self._refused: dict[str, tuple[list[int], set[str]]] = {}  # by partition: the ISR and the acknowledged records
-        self._admitted: dict[_Replica, set[str]] = {}
+        self._refused: dict[
+            str, tuple[list[int], set[Content]]
+        ] = {}  # by partition: the ISR and the acknowledged records
+        self._admitted: dict[_Replica, set[Content]] = {}
 
     def note(self, fact: facts.Fact) -> None:
         if isinstance(fact, looks.Acknowledged):
@@ -149,7 +152,7 @@ class ProducerSnapshot:
     def __init__(self, stored: Stored) -> None:
         self._stored = stored
         self._loaded: dict[_Replica, int] = {}  # the end offset of the snapshot
-        self._forgotten: set[str] = set()  # contents
+        self._forgotten: set[Content] = set()
 
     def note(self, fact: facts.Fact) -> None:
         if isinstance(fact, looks.Clue) and fact.name == "producer snapshot loaded":
@@ -161,7 +164,7 @@ class ProducerSnapshot:
             )
             # The producer sends the later batches again too, so only the first duplicate has to be such a record.
             before = [entry.content for offset, entry in entries.items() if offset < end]
-            last = {content.partition(":")[0]: content for content in before}
+            last = {content.producer: content for content in before if isinstance(content, Numbered)}
             self._forgotten.update({*before} - {*last.values()})
 
     def explains(self, invariant: str, breach: Breach) -> bool:
@@ -171,10 +174,9 @@ class ProducerSnapshot:
 class ExpiredBatch:
     """The producer has given up a record and renumbered its open batches, of which this is the first to succeed."""
 
-    def __init__(self, stored: Stored) -> None:
-        self._producers = stored.script.producers
+    def __init__(self, _: Stored) -> None:
         self._given_up: set[str] = set()
-        self._renumbered: dict[tuple[str, str], list[str]] = {}  # the later acknowledgements, by producer and partition
+        self._renumbered: dict[tuple[str, str], list[Content]] = {}  # the later acks, by producer and partition
 
     def note(self, fact: facts.Fact) -> None:
         if isinstance(fact, looks.GivenUp):
@@ -187,7 +189,7 @@ class ExpiredBatch:
             self._given_up.intersection_update(node for (node, _), acks in self._renumbered.items() if not acks)
 
     def explains(self, invariant: str, breach: Breach) -> bool:
-        if invariant != "no-duplicate":
+        if invariant != "no-duplicate" or not isinstance(breach.content, Numbered):
             return False
-        producer = self._producers[int(breach.content.partition(":")[0])].name
+        producer = breach.content.producer
         return producer in self._given_up and breach.content in self._renumbered.get((producer, breach.log), [])[:1]

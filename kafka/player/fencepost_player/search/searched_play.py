@@ -71,7 +71,7 @@ class SearchedPlay:
             self._await_application(player, inspection, is_over)
         if self._now >= self._script.until:
             raise RehearsalError("the cluster did not come to rest")
-        if names := self._judge.clients.unacknowledged_producers():
+        if names := self._judge.producers.unacknowledged():
             raise RehearsalError(f"no record of {names[0]} was acknowledged, so the play has not tested its writes")
 
     def _await_application(self, player: Player, inspection: Inspection, is_over: Callable[[], bool]) -> None:

@@ -10,6 +10,7 @@ from typing import Any, ClassVar
 from fencepost_player.errors import RehearsalError
 from fencepost_player.facts import Fact, Row
 from fencepost_player.invariants.looks import Owns, Read
+from fencepost_player.kafka_files.stored_records import numbered
 from fencepost_player.kafka_files.text_log import time_of_line
 from fencepost_player.script import Consumer, Script
 from fencepost_player.workloads.client_log import Event, silent_windows
@@ -90,8 +91,8 @@ class Consuming:
         if event.kind == "owns":
             yield Owns(name, [f"{topic}-{number}" for number in event.words])
         elif event.kind == "read":
-            for number, offset, content in (word.split(":", 2) for word in event.words[1:]):
-                yield Read(name, f"{topic}-{number}", int(offset), content)
+            for number, offset, value in (word.split(":", 2) for word in event.words[1:]):
+                yield Read(name, f"{topic}-{number}", int(offset), numbered(value, self.script.producers) or value)
 
     def result(self, remains: Remains) -> Row:
         name = self.client.name

@@ -8,6 +8,7 @@ from typing import Any, ClassVar
 
 from fencepost_player.facts import Fact, Row
 from fencepost_player.invariants.looks import Acknowledged, GivenUp
+from fencepost_player.kafka_files.stored_records import Numbered
 from fencepost_player.script import Producer, Script
 from fencepost_player.workloads.client_log import Event, silent_windows
 from fencepost_player.workloads.deliveries import checked_writes
@@ -26,8 +27,12 @@ def count_reordered(values: Iterable[int]) -> int:
     return count
 
 
-def _partition_result(acks: Sequence[Event], logs: Mapping[str, list[int]]) -> dict[str, Any]:
-    acknowledged = {int(ack.words[1]) for ack in acks}
+def _offset_of(ack: Event) -> int:
+    return int(ack.words[2]) if len(ack.words) > 2 else -1
+
+
+def _partition_result(acks: Sequence[Event], logs: Mapping[str, list[int]], deleted_below: int) -> dict[str, Any]:
+    acknowledged = {int(ack.words[1]) for ack in acks if not 0 <= _offset_of(ack) < deleted_below}
     return {
         "acked": len(acks),
         "first_ack": acks[0].t,
@@ -40,9 +45,13 @@ def _partition_result(acks: Sequence[Event], logs: Mapping[str, list[int]]) -> d
 
 
 def producer_result(
-    producer: Producer, events: Sequence[Event], values: Mapping[str, Mapping[str, list[int]]], end: float
+    producer: Producer,
+    events: Sequence[Event],
+    values: Mapping[str, Mapping[str, list[int]]],
+    end: float,
+    deleted_below: Mapping[str, int] | None = None,
 ) -> dict[str, Any]:
-    """`values` has the producer's values in the final logs, by partition and broker."""
+    """`values` has the producer's values in the final logs, by partition and broker. A deleted one is not missing."""
     acks: dict[str, list[Event]] = {}
     errors: dict[str, dict[str, Any]] = {}
     for event in events:
@@ -51,7 +60,10 @@ def producer_result(
         elif event.kind == "error":
             error = errors.setdefault(event.words[0], {"count": 0, "first": event.t})
             error.update(count=error["count"] + 1, last=event.t)
-    partitions = {n: _partition_result(rows, values.get(f"{producer.topic}-{n}", {})) for n, rows in acks.items()}
+    partitions = {}
+    for number, rows in acks.items():
+        name = f"{producer.topic}-{number}"
+        partitions[number] = _partition_result(rows, values.get(name, {}), (deleted_below or {}).get(name, 0))
     # With several partitions, silence at the end may only mean that the partitioner has chosen another one.
     if len(partitions) == 1 and sum(event.kind in ("ack", "error") for event in events) < producer.count:
         (only,) = partitions.values()
@@ -79,11 +91,12 @@ class Producing:
         }
 
     def facts(self, event: Event) -> Iterator[Fact]:
-        producer, number = self.client, self.script.producers.index(self.client)
+        name = self.client.name
         if event.kind == "ack":
-            yield Acknowledged(producer.name, f"{producer.topic}-{event.words[0]}", f"{number}:{event.words[1]}")
+            partition = f"{self.client.topic}-{event.words[0]}"
+            yield Acknowledged(name, partition, Numbered(name, int(event.words[1])), _offset_of(event))
         elif event.kind == "error":
-            yield GivenUp(producer.name)
+            yield GivenUp(name, Numbered(name, int(event.words[2])), event.words[0])
 
     def result(self, remains: Remains) -> Row:
         producer, number, events = (
@@ -96,6 +109,6 @@ class Producing:
             for partition, logs in remains.records.items()
         }
         return {
-            **producer_result(producer, events, values, remains.end),
+            **producer_result(producer, events, values, remains.end, remains.deleted_below),
             **checked_writes(producer, events, remains.end),
         }

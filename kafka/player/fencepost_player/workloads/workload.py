@@ -21,6 +21,7 @@ class Remains:
     records: Mapping[str, Mapping[str, Mapping[int, Identity]]]  # the final logs, by partition, broker and offset
     deciding: Mapping[str, Mapping[int, Identity]]  # the final log that counts for each partition
     elections: Mapping[str, Sequence[float]]  # when each partition got a new leader, ascending
+    deleted_below: Mapping[str, int]  # by partition; a client has deleted the records below this offset
 
 
 class Workload(Protocol):

@@ -1,0 +1,180 @@
+"""Says what the consumers still have to do after the faults: settle their groups, read and commit."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator
+
+from fencepost_player.facts import Fact
+from fencepost_player.invariants import deadlines, looks
+from fencepost_player.invariants.duties import Duty
+from fencepost_player.invariants.excuses import Excuses
+from fencepost_player.invariants.findings import Findings
+from fencepost_player.invariants.history import History
+from fencepost_player.invariants.producers import ProducerCheck
+from fencepost_player.invariants.recovery import Recovery
+from fencepost_player.invariants.stored import Stored
+from fencepost_player.kafka_files.stored_records import Content, Numbered, Record
+from fencepost_player.script import OFFSETS_TOPIC, Consumer
+
+NAMES = ["reads-progress", "group-settles", "commits-progress"]
+# A consumer that begins at the end of the log must have its position this many seconds after its start.
+_FIRST_POSITION = 10
+
+
+def commits_automatically(consumer: Consumer) -> bool:
+    return bool(consumer.config.get("group.id")) and consumer.config.get("enable.auto.commit", "true").lower() == "true"
+
+
+class ConsumerDuties:
+    def __init__(
+        self,
+        stored: Stored,
+        history: History,
+        producers: ProducerCheck,
+        recovery: Recovery,
+        excuses: Excuses,
+        findings: Findings,
+    ) -> None:
+        self._stored, self._script, self._findings = stored, stored.script, findings
+        self._history, self._producers, self._recovery, self._excuses = history, producers, recovery, excuses
+        self._consumers = {each.name: each for each in stored.script.consumers}
+        self._failed: set[str] = set()
+        self._restarted: set[str] = set()
+        self._interrupted: set[str] = set()  # the consumers whose processes have ended or paused at some time
+        self._last_reads: defaultdict[str, dict[str, looks.Read]] = defaultdict(dict)  # of each process, by partition
+        self._owned: dict[str, list[str]] = {}
+        self._rebalanced: dict[str, float] = {}  # when each member last did
+        self._commits: dict[str, dict[str, int]] = {}  # by group and partition
+
+    def check(self, facts: list[Fact]) -> None:
+        for fact in facts:
+            if isinstance(fact, looks.Read) and self._is_awaited(fact.content):
+                self._last_reads[fact.node][fact.partition] = fact
+            elif isinstance(fact, looks.Owns):
+                self._owned[fact.node], self._rebalanced[fact.node] = fact.partitions, self._findings.now
+                for partition in self._last_reads[fact.node].keys() - fact.partitions:
+                    del self._last_reads[fact.node][partition]
+            elif isinstance(fact, looks.StoredCommits):
+                self._commits[fact.group] = fact.offsets
+            elif isinstance(fact, looks.ProcessStarted):
+                self._restarted.add(fact.node)
+                self._owned.pop(fact.node, None)
+                self._last_reads.pop(fact.node, None)
+                self._failed.discard(fact.node)
+            elif isinstance(fact, looks.FaultStruck):
+                self._interrupted.update(fact.who)
+            elif isinstance(fact, looks.ClientFailed):
+                self._failed.add(fact.node)
+                self._interrupted.add(fact.node)
+
+    def _is_awaited(self, content: Content) -> bool:
+        if self._stored.awaited_since is None or not isinstance(content, Numbered):
+            return isinstance(content, Numbered)
+        return content.value < self._producers.awaited_count(self._history.producers[content.producer])
+
+    def _can_work(self, consumer: Consumer) -> bool:
+        has_coordinator = not consumer.config.get("group.id") or self._recovery.is_available(OFFSETS_TOPIC)
+        is_running = consumer.name in self._stored.awake and consumer.name not in self._failed
+        since = self._stored.awaited_since
+        is_running &= since is None or since * 1000 >= consumer.start_ms
+        return (
+            is_running
+            and has_coordinator
+            and not self._stored.may_be_stranded(consumer)
+            and self._recovery.is_available(consumer.topic)
+        )
+
+    def of_groups(self) -> Iterator[Duty]:
+        groups: defaultdict[str, list[Consumer]] = defaultdict(list)
+        for consumer in (each for each in self._script.consumers if each.subscribes):
+            groups[consumer.config["group.id"]].append(consumer)
+        for group, members in groups.items():
+            if working := list(filter(self._can_work, members)):
+                code, partition, complaint = next(self._unrest_of(group, working), ("", "", ""))
+                deadline = self._group_deadline(members)
+                yield Duty("group-settles", not code, working[0].name, complaint, deadline, 0, code, partition)
+
+    def _group_deadline(self, members: list[Consumer]) -> float:
+        names, late_topics = {each.name for each in members}, {t.name for t in self._script.topics if not t.at_boot}
+        deadline = deadlines.for_group(self._script, members, has_lost_member=bool(names & self._interrupted))
+        deadline += deadlines.of_poll(members) if names & self._failed else 0
+        return deadline + max(
+            (deadlines.for_reads(self._script, m) for m in members if m.topic in late_topics), default=0
+        )
+
+    def _unrest_of(self, group: str, members: list[Consumer]) -> Iterator[tuple[str, str, str]]:
+        """Yields a code, a partition and a complaint."""
+        for partition in (
+            each for topic in sorted({m.topic for m in members}) for each in self._stored.partitions_of(topic)
+        ):
+            owners = [each.name for each in members if partition in self._owned.get(each.name, [])]
+            if not owners:
+                yield "no-owner", partition, f"no running member of the group {group} owns {partition}"
+            elif len(owners) > 1:
+                yield "two-owners", partition, f"{' and '.join(owners)} of the group {group} own {partition} together"
+        last = max(self._rebalanced.get(each.name, 0) for each in members)
+        if self._findings.now - last <= deadlines.of_group_heartbeat(self._script, members):
+            yield "rebalances", "", f"the group {group} still rebalances"
+
+    def of_reads(self) -> Iterator[Duty]:
+        readers = self.waiting()
+        for name, consumer in self._consumers.items():
+            unread = readers.get(name, [])
+            if self._can_work(consumer) and all(self._has_position(consumer, each) for each in unread):
+                complaint = f"{name} has not read the end of {' and '.join(unread)}"
+                deadline, partition = deadlines.for_reads(self._script, consumer), min(unread, default="")
+                yield Duty("reads-progress", not unread, name, complaint, deadline, 0, "end-unread", partition)
+
+    def of_commits(self) -> Iterator[Duty]:
+        for consumer in (
+            each for each in self._script.consumers if commits_automatically(each) and self._can_work(each)
+        ):
+            commits = self._commits.get(consumer.config["group.id"], {})
+            for partition, read in sorted(self._last_reads[consumer.name].items()):
+                # A consumer rightly moves its position back from a record that is gone.
+                if partition in self._findings.broken_logs or self._excuses.for_record(partition, read.content):
+                    continue
+                commit = commits.get(partition, -1)
+                stored = f"the commit is {commit}" if commit >= 0 else "there is no commit"
+                complaint = f"{consumer.name} has read offset {read.offset} of {partition}, but {stored}"
+                is_done, deadline = commit > read.offset, deadlines.for_commits(consumer)
+                yield Duty("commits-progress", is_done, consumer.name, complaint, deadline, 0, "behind", partition)
+
+    def _has_position(self, consumer: Consumer, partition: str) -> bool:
+        """A consumer may rightly have passed over the last record, after a loss or a reset to the latest offset."""
+        last_abandoned, last = self._excuses.last_abandoned_offset(partition), self._last_record(partition)
+        if partition in self._findings.broken_logs or (last is not None and last.offset <= last_abandoned):
+            return False
+        if consumer.config.get("auto.offset.reset") == "earliest":
+            return True
+        may_reset = consumer.subscribes or consumer.name in self._restarted or last_abandoned >= 0
+        return bool(self._history.reads_of(consumer.name, partition).contents) and not may_reset
+
+    def waiting(self) -> dict[str, list[str]]:
+        """The partitions whose last record each consumer or its group has not read."""
+        unread = {
+            name: [each for each in self._stored.partitions_of(consumer.topic) if self._awaits(consumer, each)]
+            for name, consumer in self._consumers.items()
+        }
+        return {name: partitions for name, partitions in unread.items() if partitions}
+
+    def busy(self) -> set[str]:
+        """The running consumers that have not finished."""
+        return (self._stored.awake - self._failed).intersection(self.waiting())
+
+    def _last_record(self, partition: str) -> Record | None:
+        leader = self._stored.leader_of(partition)
+        replicas = self._stored.assignments[partition] if leader == "none" else [leader]
+        entries = max((self._stored.logs[name, partition].entries for name in replicas), key=len)
+        last = next((record for record in reversed(entries.values()) if self._is_awaited(record.content)), None)
+        return None if last is None or last.content in self._history.logs[partition].deleted else last
+
+    def _awaits(self, consumer: Consumer, partition: str) -> bool:
+        last = self._last_record(partition)
+        if last is None or not isinstance(last.content, Numbered) or (consumer.seek or 0) > last.offset:
+            return False
+        read = self._history.reads_of(consumer.name, partition).contents
+        is_late = self._history.due(last.content) - self._history.zero > consumer.start_ms / 1000 + _FIRST_POSITION
+        is_wanted = bool(read) or is_late or consumer.config.get("auto.offset.reset") == "earliest"
+        return is_wanted and last.content not in read

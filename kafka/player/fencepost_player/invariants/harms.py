@@ -1,0 +1,112 @@
+"""Counts the lost, duplicated, reordered and skipped records, and requires a permission for each.
+
+The counts compare the history with the log of each partition's leader. sim/replay/recording.h defines them.
+"""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from fencepost_player.invariants.excuses import Excuses
+from fencepost_player.invariants.findings import Findings
+from fencepost_player.invariants.history import History, words_for
+from fencepost_player.invariants.looks import Acknowledged
+from fencepost_player.invariants.producers import is_idempotent
+from fencepost_player.invariants.reads import ReadCheck
+from fencepost_player.invariants.stored import Stored
+from fencepost_player.kafka_files.stored_records import Content, Numbered, Record
+
+NAMES = ["harms-permitted"]
+_KINDS = ("lost", "duplicated", "reordered", "skipped")
+
+
+class _Harm(NamedTuple):
+    kind: str
+    node: str
+    partition: str
+    record: Record
+    permission: str | None  # a setting or an excuse
+
+
+class HarmCheck:
+    def __init__(
+        self, stored: Stored, history: History, reads: ReadCheck, excuses: Excuses, findings: Findings
+    ) -> None:
+        self._stored, self._history, self._reads = stored, history, reads
+        self._excuses, self._findings = excuses, findings
+
+    def counts(self) -> dict[str, int]:
+        found = Counter(harm.kind for harm in self._harms())
+        return {f"records_{kind}": found[kind] for kind in _KINDS}
+
+    def check(self, is_end: bool) -> None:
+        """Follows the other checks of records, because a more specific breach stands for its partition's harms."""
+        findings, permitted = self._findings, Counter[tuple[str, str]]()
+        explained = findings.broken_logs | {each.partition for each in findings.breaches.values()}
+        if any(self._history.writes.values()):
+            findings.observe("harms-permitted")
+        for kind, node, partition, record, permission in self._harms():
+            if permission is not None:
+                permitted[kind, permission] += 1
+            elif partition not in explained:
+                what = f"{words_for(partition, record)} is {kind}, which no setting and no fault permits"
+                findings.breach("harms-permitted", node, what, partition, record.content, code=kind)
+        for (kind, permission), count in permitted.items() if is_end else []:
+            records = "1 record" if count == 1 else f"{count} records"
+            findings.report(f"{kind} {permission}", f"{records} {kind}, which {permission} permits")
+
+    def _harms(self) -> Iterator[_Harm]:
+        acks: defaultdict[str, list[Acknowledged]] = defaultdict(list)
+        for call in (each for writes in self._history.writes.values() for each in writes.values()):
+            if isinstance(call.subject, Acknowledged):
+                acks[call.subject.partition].append(call.subject)
+        for topic in sorted({each.topic for each in self._stored.script.producers}):
+            for partition in self._stored.partitions_of(topic):
+                node = self._deciding_replica(partition, acks[partition])
+                yield from self._losses(node, partition, acks[partition])
+                yield from self._retries(node, partition)
+                for consumer, record, permission in self._reads.skips(node, partition):
+                    yield _Harm("skipped", consumer, partition, record, permission)
+
+    def _deciding_replica(self, partition: str, acks: list[Acknowledged]) -> str:
+        """Without a leader, the replica that has the most acknowledged records."""
+        logs, leader = self._stored.logs, self._stored.leader_of(partition)
+        if leader != "none":
+            return leader
+        replicas = self._stored.assignments[partition]
+        return max(replicas, key=lambda node: sum(logs[node, partition].contents[ack.content] > 0 for ack in acks))
+
+    def _losses(self, node: str, partition: str, acks: list[Acknowledged]) -> Iterator[_Harm]:
+        log, held = self._history.logs[partition], self._stored.logs[node, partition].contents
+        for ack in (each for each in acks if not held[each.content] and each.content not in log.deleted):
+            record = next(reversed(log.copies[ack.content].values()), Record(-1, -1, ack.content))
+            if ack.content in log.acknowledged:
+                nodes = [node] if self._stored.leads(node, partition) else sorted(log.holders[ack.content])
+                permission = next(filter(None, (self._excuses.for_replica(n, partition, record) for n in nodes)), None)
+            else:
+                permission = f"acks={self._history.producers[ack.node].config['acks']}"
+            yield _Harm("lost", node, partition, record, permission)
+
+    def _retries(self, node: str, partition: str) -> Iterator[_Harm]:
+        firsts: dict[Content, Record] = {}
+        greatest: dict[str, tuple[int, Record]] = {}  # the value, by producer
+        for record in self._stored.logs[node, partition].entries.values():
+            if not isinstance(record.content, Numbered):
+                continue
+            name, value = record.content
+            if (earlier := firsts.setdefault(record.content, record)) is not record:
+                kind = "duplicated"
+            elif value < greatest.setdefault(name, (value, record))[0]:
+                kind, earlier = "reordered", greatest[name][1]
+            else:
+                greatest[name] = value, record
+                continue
+            producer = self._history.producers[name]
+            # Without retries, only a request that the producer has given up can still be overtaken.
+            is_exposed = not is_idempotent(producer) and (kind == "reordered" or producer.config.get("retries") != "0")
+            permission = (
+                "enable.idempotence=false" if is_exposed else self._excuses.for_retry(partition, earlier, record)
+            )
+            yield _Harm(kind, node, partition, record, permission)

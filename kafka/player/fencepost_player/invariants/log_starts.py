@@ -1,0 +1,68 @@
+"""Checks that the start of a log advances only for a cause, and notes the records that are rightly deleted.
+
+The rules of retention are those of UnifiedLog.deleteOldSegments. Every replica applies them by itself.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+
+from fencepost_player.facts import Fact
+from fencepost_player.invariants.findings import Findings
+from fencepost_player.invariants.history import History, has_client_records
+from fencepost_player.invariants.looks import DiskDamaged, LogChanged
+from fencepost_player.invariants.stored import Stored
+from fencepost_player.kafka_files.logged_starts import LogStartMoved
+from fencepost_player.kafka_files.metadata_log import METADATA_LOG
+from fencepost_player.kafka_files.stored_records import Record
+
+NAMES = ["log-start-has-cause"]
+
+
+class LogStartCheck:
+    def __init__(self, stored: Stored, history: History, findings: Findings) -> None:
+        self._stored, self._logs, self._findings = stored, history.logs, findings
+        self._starts: Counter[tuple[str, str]] = Counter()  # of the first segment, by node and log
+        self._caused: Counter[str] = Counter()  # the greatest start that has a cause; a follower may adopt it
+
+    def check(self, facts: list[Fact]) -> None:
+        moves = [fact for fact in facts if isinstance(fact, LogStartMoved)]
+        for change in (fact for fact in facts if isinstance(fact, LogChanged)):
+            before, self._starts[change.node, change.log] = self._starts[change.node, change.log], change.start
+            if change.start <= before or any(isinstance(f, DiskDamaged) and f.node == change.node for f in facts):
+                continue
+            moves.append(LogStartMoved(change.node, change.log, change.start, is_requested=False))
+            if change.log == METADATA_LOG:
+                self._judge(
+                    moves[-1], change.snapshot is not None and change.snapshot[0] >= change.start, "no-snapshot"
+                )
+        moves = [each for each in moves if has_client_records(each.log) and self._stored.is_read(each.log)]
+        for move in moves:  # a follower's move can come before its leader's
+            self._note_cause(move)
+        for move in moves:
+            self._judge(move, move.start <= self._caused[move.log], "no-cause")
+
+    def _judge(self, move: LogStartMoved, has_cause: bool, code: str) -> None:
+        self._findings.observe("log-start-has-cause")
+        if not has_cause:
+            cause = "a snapshot" if move.log == METADATA_LOG else "a request or an expired retention"
+            what = f"{move.node} deletes the records of {move.log} below offset {move.start} without {cause}"
+            self._findings.breach("log-start-has-cause", move.node, what, move.log, code=code)
+
+    def _note_cause(self, move: LogStartMoved) -> None:
+        replica, log = self._stored.logs[move.node, move.log], self._logs[move.log]
+        held = {**replica.removed, **replica.entries}.values()
+        below = [each for each in held if each.offset < move.start and each.content not in log.deleted]
+        # Only an application can send the request.
+        is_requested = move.is_requested and self._stored.script.needs_application
+        kept_bytes = sum(each.size for each in held if each.offset >= move.start)
+        if is_requested or (below and self._is_past_retention(move.log, below, kept_bytes)):
+            log.deleted.update(each.content for each in below)
+            self._caused[move.log] = max(move.start, self._caused[move.log])
+
+    def _is_past_retention(self, partition: str, records: list[Record], kept_bytes: int) -> bool:
+        stored = self._stored
+        age_ms = round(stored.now * 1000) + 1 - max(each.timestamp_ms for each in records)
+        sizes = map(int, stored.values_of(partition, "retention.bytes", "-1"))
+        ages = map(int, stored.values_of(partition, "retention.ms", "604800000"))
+        return any(0 <= size <= kept_bytes for size in sizes) or any(0 <= age < age_ms for age in ages)

@@ -1,0 +1,118 @@
+"""Checks that a consumer gets the committed record of each offset, once and in order, until its position is reset."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator
+
+from fencepost_player.facts import Fact
+from fencepost_player.invariants.excuses import Excuses
+from fencepost_player.invariants.findings import Findings
+from fencepost_player.invariants.history import History, Reads, words_for
+from fencepost_player.invariants.looks import Owns, PositionReset, ProcessStarted, Read
+from fencepost_player.invariants.records import RecordCheck
+from fencepost_player.invariants.stored import Stored
+from fencepost_player.kafka_files.stored_records import Content, Record
+
+NAMES = ["committed-reads", "reads-match-log", "repeatable-reads", "reads-without-gaps"]
+
+
+class ReadCheck:
+    def __init__(
+        self, stored: Stored, history: History, records: RecordCheck, excuses: Excuses, findings: Findings
+    ) -> None:
+        self._stored, self._history, self._records = stored, history, records
+        self._excuses, self._findings = excuses, findings
+        self._consumers = {each.name: each for each in stored.script.consumers}
+        self._last: dict[tuple[str, int], Content] = {}  # that any consumer has read, by partition and offset
+        self._positions: defaultdict[str, dict[str, int]] = defaultdict(dict)  # by consumer and partition
+        # A look does not order a reset among the reads, so each reset permits the next jump.
+        self._resets: set[tuple[str, str]] = set()
+        # The same for a whole group, because a member can commit its reset position for a successor.
+        self._shared_positions: dict[Reads, int] = {}
+        self._shared_resets: dict[Reads, str] = {}  # the setting
+        self._jumps: defaultdict[Reads, list[tuple[range, str]]] = defaultdict(list)
+
+    def check(self, facts: list[Fact]) -> None:
+        for fact in facts:
+            if isinstance(fact, Read):
+                self._check_record(fact)
+                self._check_position(fact)
+            elif isinstance(fact, PositionReset) and fact.node in self._consumers:
+                self._resets.add((fact.node, fact.partition))
+                policy = self._consumers[fact.node].config.get("auto.offset.reset", "latest")
+                self._shared_resets[self._history.reads_of(fact.node, fact.partition)] = f"auto.offset.reset={policy}"
+            elif isinstance(fact, ProcessStarted):
+                self._positions.pop(fact.node, None)
+            elif isinstance(fact, Owns):
+                for partition in self._positions[fact.node].keys() - fact.partitions:
+                    del self._positions[fact.node][partition]
+
+    def _check_record(self, read: Read) -> None:
+        partition, offset, content, findings = read.partition, read.offset, read.content, self._findings
+        log = self._history.logs[partition]
+        record, committed = log.copies[content].get(offset), log.committed.get(offset)
+        findings.observe("reads-match-log")
+        if record is None or (committed or record).content != content:
+            self._note_other("reads-match-log", read, committed and committed.content, "than the log has")
+        if record is not None:
+            findings.observe("committed-reads")
+            state = self._stored.partitions.get(partition)
+            for node, _, excuse in self._records.lacking(partition, state.isr if state else [], [record]):
+                what = f"{read.node} reads {words_for(partition, record)}, which {node} of the ISR lacks"
+                findings.loss("committed-reads", partition, node, what, excuse, content, code="lacks-record")
+            if committed != record:
+                self._records.commit(partition, content, offset)
+        earlier, self._last[partition, offset] = self._last.get((partition, offset)), content
+        if earlier is not None:
+            findings.observe("repeatable-reads")
+            if earlier != content:
+                self._note_other("repeatable-reads", read, earlier, "than was read before")
+
+    def _note_other(self, name: str, read: Read, wanted: Content | None, comparison: str) -> None:
+        partition, log = read.partition, self._history.logs[read.partition]
+        is_stored = read.offset in log.copies[read.content]
+        if name == "reads-match-log" and is_stored and partition in self._findings.broken_logs:
+            return  # the replicas differ since an earlier breach
+        excuses = (self._excuses.for_record(partition, each) for each in (wanted, read.content) if each and is_stored)
+        what = f"{read.node} reads another record at offset {read.offset} of {partition} {comparison}"
+        node = next(iter(self._records.holders_of(partition, read.content)), read.node)
+        code = "other-replica" if is_stored else "never-at-offset"
+        self._findings.loss(name, partition, node, what, next(filter(None, excuses), None), read.content, code=code)
+
+    def _check_position(self, read: Read) -> None:
+        reads = self._history.reads_of(read.node, read.partition)
+        shared, self._shared_positions[reads] = self._shared_positions.get(reads), read.offset + 1
+        if shared != read.offset and (setting := self._shared_resets.pop(reads, None)) and shared is not None:
+            self._jumps[reads].append((range(shared, read.offset), setting))
+        position = self._positions[read.node].get(read.partition)
+        self._positions[read.node][read.partition] = read.offset + 1
+        if position == read.offset:
+            self._findings.observe("reads-without-gaps")
+        elif position is None or (read.node, read.partition) in self._resets:
+            self._resets.discard((read.node, read.partition))
+        else:
+            what = f"{read.node} reads offset {read.offset} of {read.partition} after offset {position - 1}"
+            is_gap = read.offset > position
+            excuse = self._excuses.for_offset(read.partition, position) if is_gap else None
+            code = "jumps-ahead" if is_gap else "jumps-back"
+            self._findings.loss("reads-without-gaps", read.partition, read.node, what, excuse, code=code)
+
+    def skips(self, node: str, partition: str) -> Iterator[tuple[str, Record, str | None]]:
+        """Yields the records of that replica which a consumer or a group has passed over, each with its permission."""
+        entries = self._stored.logs[node, partition].entries
+        for reads in dict.fromkeys(self._history.reads_of(name, partition) for name in self._consumers):
+            got: defaultdict[int, list[Content]] = defaultdict(list)
+            for call in reads.calls:
+                got[call.subject.offset].append(call.subject.content)
+            for offset in range(min(got), reads.calls[-1].subject.offset + 1) if got else []:
+                if offset in entries and entries[offset].content not in got[offset]:
+                    permissions = [
+                        *(setting for offsets, setting in self._jumps[reads] if offset in offsets),
+                        *(
+                            self._excuses.for_record(partition, each)
+                            for each in [*got[offset], entries[offset].content]
+                        ),
+                        self._excuses.for_offset(partition, offset),
+                    ]
+                    yield reads.calls[-1].subject.node, entries[offset], next(filter(None, permissions), None)

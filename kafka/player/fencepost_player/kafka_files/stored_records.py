@@ -1,0 +1,73 @@
+"""The records of a log, as the invariants know them."""
+
+from __future__ import annotations
+
+import zlib
+from collections.abc import Sequence
+from typing import NamedTuple, Union
+
+from fencepost_player.kafka_files.record_batches import Batch
+from fencepost_player.script import Producer
+
+_MARKERS = {0: "abort", 1: "commit"}  # by the type of a control record
+
+
+class Numbered(NamedTuple):
+    """Identifies a record of a scenario's producer, and every retry of it. The values count from 0."""
+
+    producer: str
+    value: int
+
+
+Content = Union[Numbered, str]  # any other record has only a checksum, which is compared and never parsed
+
+
+class Record(NamedTuple):
+    """-1: the record has no such member, as in Kafka's format."""
+
+    offset: int
+    epoch: int  # of the leader that has appended it
+    content: Content
+    key: str | None = None  # one character for each byte; None: the batch is compressed, or the log is internal
+    producer_id: int = -1
+    producer_epoch: int = -1
+    sequence: int = -1
+    is_transactional: bool = False
+    marker: str = ""  # "commit" or "abort", if the record ends a transaction
+    timestamp_ms: int = -1  # the greatest of its batch
+    size: int = 0  # the bytes of its batch, for the batch's last record
+
+
+def numbered(text: str, producers: Sequence[Producer]) -> Numbered | None:
+    """Clients.java writes the value "PRODUCER:VALUE", with the producer's place in the script. None: another text."""
+    number, _, value = text.strip().partition(":")
+    is_known = number.isdecimal() and value.isdecimal() and int(number) < len(producers)
+    return Numbered(producers[int(number)].name, int(value)) if is_known else None
+
+
+def metadata_records(batch: Batch) -> list[Record]:
+    return [Record(r.offset, batch.leader_epoch, f"{zlib.crc32(r.key + r.value):x}") for r in batch.records()]
+
+
+def records_of(batch: Batch, producers: Sequence[Producer], is_internal: bool = False) -> list[Record]:
+    """`producers` may write to the batch's topic. Compaction may have thinned out a batch of an internal topic."""
+    header, records = batch.header(), []
+    bodies = {} if is_internal or header.is_compressed else {each.offset: each for each in batch.records()}
+    for offset in range(batch.base_offset, batch.end_offset):
+        body = bodies.get(offset)
+        content = numbered(body.value.decode("latin-1"), producers) if body and producers else None
+        record = Record(
+            offset,
+            batch.leader_epoch,
+            content or f"{offset}:{batch.checksum:x}",
+            body.key.decode("latin-1") if body else None,
+            header.producer_id,
+            header.producer_epoch,
+            -1 if header.base_sequence < 0 else header.base_sequence + offset - batch.base_offset,
+            header.is_transactional,
+            _MARKERS.get(int.from_bytes(body.key[2:4], "big"), "") if body and batch.is_control else "",
+            header.max_timestamp_ms,
+            len(batch.data) if offset == batch.end_offset - 1 else 0,
+        )
+        records.append(record)
+    return records
