@@ -84,6 +84,8 @@ class ApplicationTopics:
             elif isinstance(fact, looks.ReplicaFolders):
                 names = (self._partition_of(each, fact.node) for each in fact.partitions)
                 yield replace(fact, partitions=list(filter(None, names)))
+            elif isinstance(fact, looks.OperatorAsked) and "topic" in fact.request:
+                yield looks.OperatorAsked({**fact.request, "topic": self._name_of(fact.request["topic"])})
             elif member := next((key for key in ("partition", "log") if getattr(fact, key, "")), None):
                 if partition := self._partition_of(getattr(fact, member), getattr(fact, "node", "")):
                     yield replace(fact, **{member: partition})

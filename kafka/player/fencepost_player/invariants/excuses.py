@@ -84,15 +84,15 @@ class Excuses:
     def for_replica(self, node: str, name: str, record: Record) -> str | None:
         """Why the replica may lack the record, which other replicas have at its offset."""
         partition, log, offset = self._partitions[name], self._stored.logs[node, name], record.offset
+        taken = partition.lost[node].get(record.content)
+        if cause := taken.cause if taken else self.for_record(name, record.content):
+            return cause
         # A follower removes whole batches of abandoned records, but goes on at the offset that its leader has named.
         if offset not in log.entries and (cause := partition.abandoned_places.get((offset, record.epoch))):
             if log.start <= offset < log.end:
                 return cause
             offset = log.end - 1
-        if offset in log.entries and (cause := self.for_record(name, log.entries[offset].content)):
-            return cause
-        taken = partition.lost[node].get(record.content)
-        return taken.cause if taken else self.for_record(name, record.content)
+        return self.for_record(name, log.entries[offset].content) if offset in log.entries else None
 
     def for_retry(self, name: str, earlier: Record, later: Record) -> str | None:
         """Why the leader may have appended the later record without knowing the earlier one of that producer."""

@@ -13,6 +13,7 @@ from typing import NamedTuple
 from fencepost_player.cluster.cluster import Cluster
 from fencepost_player.cluster.settings import data_folder
 from fencepost_player.faults.table import KINDS, Faults
+from fencepost_player.inspection.disk_watch import name_in_kafka
 from fencepost_player.invariants import deadlines
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.script import APPLICATION, OFFSETS_TOPIC, ZOOKEEPER, Search, Step, Target, Topic
@@ -52,6 +53,7 @@ class FaultDraw:
     def _partition_of_application(self) -> str:
         """Each topic is equally likely, however many partitions it has. Two of the topics have the coordinators."""
         topics = sorted(topic for topic in self._stored.topics if self._stored.partitions_of(topic))
+        topics = [topic for topic in topics if topic == name_in_kafka(topic)]  # a step cannot name a recreated topic
         return self._rng.choice(self._stored.partitions_of(self._rng.choice(topics))) if topics else ""
 
     def _is_in_scenario(self) -> bool:
