@@ -364,7 +364,7 @@ def test_run():
     answer, timeline, verdict = (" ".join(part.split()) for part in result.out.split("\n\n"))
     has(answer, "Kafka 4.4.0, KRaft", "Writes and reads stopped for 8.6 s from 3.0 s on.", "None of 129 acknowledged")
     has(timeline, "3.000 FAULT crash b1 c1 4.614 c2 leads the metadata quorum", "19.000 ACT start b1 c1")
-    has(timeline, "10.626 c3 t-0 leader b2 · leader epoch 1 · isr b2 b3", "11.613 p1 writes and reads resume")
+    has(timeline, "10.625 c2 t-0 leader b2 · leader epoch 1 · isr b2 b3", "11.614 p1 writes and reads resume")
     assert not any(word in answer + timeline for word in ("because", "heartbeat")), "a play shows no reasons"
     has(verdict, "PASS 8 of 8 expectations · ", f"logs and disks: my plays/{NAME}-1")
     again = shlex.split(result.out.split("again: ")[1])

@@ -72,8 +72,9 @@ def with_program(name, program, *arguments):
 
 
 def test_deletions():
-    """Deleted records are not missing, and a deleted setting restores the default"""
+    """Records that a client or retention has deleted are not missing, and a deleted setting restores the default"""
     same(with_program("deleted-records", "Trim.java 5 6 6")["exit"], 0)
+    same(with_program("retention", "Retention.java")["exit"], 0)
     same(with_program("deleted-setting", "DropMinimum.java")["exit"], 0)
 
 
