@@ -88,6 +88,12 @@ def test_bugs_with_programs():
         same(with_program(name, program, "--kafka-version", "3.9.1")["exit"], 0)
 
 
+def test_loss_before_deletion():
+    """A deletion does not hide the records that an unclean election had lost before"""
+    options = ["--kafka-version", "3.9.1", "--never", "record_lost"]
+    same(with_program("diverged-follower", "Trim.java 54 50 10", *options)["exit"], 11)
+
+
 def test_late_duplicate():
     """A broker that ignores sequence numbers stores a request again that arrives after its retry was acknowledged"""
     scenario, edit = str(PROMISES / "late-duplicate.json"), f"{APPEND_INFO} checkSequence return void"

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, ClassVar
 
@@ -31,8 +31,8 @@ def _offset_of(ack: Event) -> int:
     return int(ack.words[2]) if len(ack.words) > 2 else -1
 
 
-def _partition_result(acks: Sequence[Event], logs: Mapping[str, list[int]], deleted_below: int) -> dict[str, Any]:
-    acknowledged = {int(ack.words[1]) for ack in acks if not 0 <= _offset_of(ack) < deleted_below}
+def _partition_result(acks: Sequence[Event], logs: Mapping[str, list[int]], deleted: Collection[int]) -> dict[str, Any]:
+    acknowledged = {int(ack.words[1]) for ack in acks}.difference(deleted)
     return {
         "acked": len(acks),
         "first_ack": acks[0].t,
@@ -49,7 +49,7 @@ def producer_result(
     events: Sequence[Event],
     values: Mapping[str, Mapping[str, list[int]]],
     end: float,
-    deleted_below: Mapping[str, int] | None = None,
+    deleted: Collection[int] = (),
 ) -> dict[str, Any]:
     """`values` has the producer's values in the final logs, by partition and broker. A deleted one is not missing."""
     acks: dict[str, list[Event]] = {}
@@ -60,10 +60,7 @@ def producer_result(
         elif event.kind == "error":
             error = errors.setdefault(event.words[0], {"count": 0, "first": event.t})
             error.update(count=error["count"] + 1, last=event.t)
-    partitions = {}
-    for number, rows in acks.items():
-        name = f"{producer.topic}-{number}"
-        partitions[number] = _partition_result(rows, values.get(name, {}), (deleted_below or {}).get(name, 0))
+    partitions = {n: _partition_result(acks[n], values.get(f"{producer.topic}-{n}", {}), deleted) for n in acks}
     # With several partitions, silence at the end may only mean that the partitioner has chosen another one.
     if len(partitions) == 1 and sum(event.kind in ("ack", "error") for event in events) < producer.count:
         (only,) = partitions.values()
@@ -98,6 +95,15 @@ class Producing:
         elif event.kind == "error":
             yield GivenUp(name, Numbered(name, int(event.words[2])), event.words[0])
 
+    def _deleted(self, remains: Remains) -> Iterator[int]:
+        """The values that a client has deleted. A record was lost before if the final log has another in its place."""
+        number = self.script.producers.index(self.client)
+        for ack in (each for each in remains.events[self.client.name] if each.kind == "ack"):
+            partition, offset, own = f"{self.client.topic}-{ack.words[0]}", _offset_of(ack), (number, int(ack.words[1]))
+            is_below = 0 <= offset < remains.deleted_below.get(partition, 0)
+            if is_below and remains.deciding.get(partition, {}).get(offset, own) == own:
+                yield own[1]
+
     def result(self, remains: Remains) -> Row:
         producer, number, events = (
             self.client,
@@ -109,6 +115,6 @@ class Producing:
             for partition, logs in remains.records.items()
         }
         return {
-            **producer_result(producer, events, values, remains.end, remains.deleted_below),
+            **producer_result(producer, events, values, remains.end, set(self._deleted(remains))),
             **checked_writes(producer, events, remains.end),
         }
