@@ -114,7 +114,8 @@ def test_sequences():
     """The records of a user's program are judged by their producer id, epoch and sequence number"""
 
     def found(*edits, script=APPLICATION):
-        return {name: code for name, (code, partition) in codes(*edits, script=script).items() if partition == "own-0"}
+        breaches = judged(KRAFT, *edits, script=script).breaches
+        return {name: each.code for name, each in breaches.items() if each.log == "own-0"}
 
     same(found(of_program((0, 0), (0, 1), (1, 0), (1, -1), (1, 1))), {})
     same(found(of_program((0, 0), (0, 1), (0, 0))), {"no-duplicate": "same-sequence"})
