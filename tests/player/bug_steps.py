@@ -44,7 +44,7 @@ def death(node: str, exception: str) -> looks.ErrorLogged:
 
 
 def committed(offset: int) -> looks.MetadataCommitted:
-    return looks.MetadataCommitted([(offset, *last(KRAFT, looks.MetadataCommitted).entries[-1][1:])])
+    return looks.MetadataCommitted([last(KRAFT, looks.MetadataCommitted).entries[-1]._replace(offset=offset)])
 
 
 def reassignment(*replicas: int) -> looks.OperatorAsked:
@@ -118,7 +118,7 @@ CASES = {
         [clue("b1", "producer snapshot loaded", OFFSET + 1), clue("b1", "sequence refused"), SECOND_COPY],
         **DUPLICATE,
     ),
-    "expired-batch": Case(KRAFT, [looks.GivenUp("p1"), clue("p1", "sequence reset")], **DUPLICATE),
+    "expired-batch": Case(KRAFT, [looks.GivenUp("p1", LAST.content), clue("p1", "sequence reset")], **DUPLICATE),
     "removed-voter-answers": Case(
         KRAFT,
         [looks.VotersRecord("b2", 0, [102]), death("b2", "Unexpected acknowledgement from non-voter 101")],

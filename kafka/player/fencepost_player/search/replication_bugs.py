@@ -10,6 +10,7 @@ from fencepost_player.invariants import looks
 from fencepost_player.invariants.findings import Breach
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.kafka_files.metadata_log import METADATA_LOG
+from fencepost_player.kafka_files.stored_records import Content, Numbered
 from fencepost_player.script import split_partition
 from fencepost_player.search.signature import OF_DUPLICATE, OF_LACK, Signature
 
@@ -26,7 +27,7 @@ class SkippedEpoch(Signature):
         self._leaders: defaultdict[str, dict[int, str]] = defaultdict(dict)  # by partition and leader epoch
         self._roles: dict[_Replica, facts.Role] = {}
         self._skipped: defaultdict[_Replica, set[int]] = defaultdict(set)  # since the broker last followed
-        self._truncated: dict[tuple[str, str], int] = {}  # the follower's leader epoch, by follower and content
+        self._truncated: dict[tuple[str, Content], int] = {}  # the follower's leader epoch, by follower and content
 
     def note(self, fact: facts.Fact) -> None:
         if isinstance(fact, facts.PartitionState) and fact.leader >= 0:
@@ -115,10 +116,10 @@ class RefusedIsrChange(Signature):
 
     def __init__(self, stored: Stored) -> None:
         super().__init__(stored)
-        self._acknowledged: set[str] = set()
+        self._acknowledged: set[Content] = set()
         self._in_flight: set[_Replica] = set()
-        self._refused: dict[str, tuple[list[int], set[str]]] = {}  # by partition: the ISR and the acknowledged records
-        self._admitted: dict[_Replica, set[str]] = {}
+        self._refused: dict[str, tuple[list[int], set[Content]]] = {}  # by partition: the ISR and the acks
+        self._admitted: dict[_Replica, set[Content]] = {}
 
     def note(self, fact: facts.Fact) -> None:
         if isinstance(fact, looks.Acknowledged):
@@ -155,7 +156,7 @@ class ProducerSnapshot(Signature):
     def __init__(self, stored: Stored) -> None:
         super().__init__(stored)
         self._loaded: dict[_Replica, int] = {}  # the end offset of the snapshot
-        self._forgotten: set[str] = set()  # contents
+        self._forgotten: set[Content] = set()
         self._writers: dict[str, set[str]] = {}  # by partition: that broker and its successors
 
     def note(self, fact: facts.Fact) -> None:
@@ -168,7 +169,7 @@ class ProducerSnapshot(Signature):
             )
             # The producer sends the later batches again too, so only the first duplicate has to be such a record.
             before = [entry.content for offset, entry in entries.items() if offset < end]
-            last = {content.partition(":")[0]: content for content in before}
+            last = {content.producer: content for content in before if isinstance(content, Numbered)}
             self._forgotten.update({*before} - {*last.values()})
             if len(before) > len(last):
                 self._writers.setdefault(fact.partition, set()).add(fact.node)
@@ -191,9 +192,8 @@ class ExpiredBatch(Signature):
 
     def __init__(self, stored: Stored) -> None:
         super().__init__(stored)
-        self._producers = stored.script.producers
         self._given_up: set[str] = set()
-        self._renumbered: dict[tuple[str, str], list[str]] = {}  # the later acknowledgements, by producer and partition
+        self._renumbered: dict[tuple[str, str], list[Content]] = {}  # the later acks, by producer and partition
 
     def note(self, fact: facts.Fact) -> None:
         if isinstance(fact, looks.GivenUp):
@@ -207,6 +207,6 @@ class ExpiredBatch(Signature):
             self._given_up.intersection_update(node for (node, _), acks in self._renumbered.items() if not acks)
 
     def confirms(self, _invariant: str, breach: Breach) -> bool:
-        producer = self._producers[int(breach.content.partition(":")[0])].name
+        producer = breach.content.producer if isinstance(breach.content, Numbered) else ""
         acknowledged = self._renumbered.get((producer, breach.partition))
         return producer in self._given_up and acknowledged is not None and acknowledged[:1] in ([], [breach.content])

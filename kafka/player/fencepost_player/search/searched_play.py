@@ -15,6 +15,7 @@ from fencepost_player.inspection.findings_file import sentence_of
 from fencepost_player.inspection.inspection import Inspection
 from fencepost_player.invariants.findings import Breach
 from fencepost_player.invariants.judge import Judge
+from fencepost_player.invariants.log_facts import ProgrammingErrorLogged
 from fencepost_player.invariants.looks import ApplicationEnded, ClientFailed, ErrorLogged
 from fencepost_player.invariants.outcomes import OF_APPLICATION
 from fencepost_player.machines.virtual.machine import VirtualMachine
@@ -71,7 +72,7 @@ class SearchedPlay:
             self._await_application(player, inspection, is_over)
         if self._now >= self._script.until:
             raise RehearsalError("the cluster did not come to rest")
-        if names := self._judge.clients.unacknowledged_producers():
+        if names := self._judge.producers.unacknowledged():
             raise RehearsalError(f"no record of {names[0]} was acknowledged, so the play has not tested its writes")
 
     def _await_application(self, player: Player, inspection: Inspection, is_over: Callable[[], bool]) -> None:
@@ -207,8 +208,9 @@ def exception_of(breach: Breach, facts_of_node: list[NodeFact]) -> str:
     """The simple name of the root cause with which the node has given up in this look, or an empty text."""
     errors = [each for each in facts_of_node if isinstance(each, ErrorLogged) and each.is_fatal]
     errors += [breach.error] if breach.error else []
+    with_exception = (ClientFailed, ApplicationEnded, ProgrammingErrorLogged)
     texts = [
-        *(each.exception for each in facts_of_node if isinstance(each, (ClientFailed, ApplicationEnded))),
+        *(each.exception for each in facts_of_node if isinstance(each, with_exception)),
         *(each.exception for each in errors),
         *(each.message for each in errors),
     ]
