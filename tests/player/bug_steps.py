@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any, NamedTuple
 
-from saved_looks import KRAFT, ZOOKEEPER, conditions, last, log, saved, state
+from saved_looks import KRAFT, ZOOKEEPER, conditions, last, log, p1, saved, state
 
 from fencepost_player import facts
 from fencepost_player.inspection.log_watch import logged_facts
@@ -118,7 +118,7 @@ CASES = {
         [clue("b1", "producer snapshot loaded", OFFSET + 1), clue("b1", "sequence refused"), SECOND_COPY],
         **DUPLICATE,
     ),
-    "expired-batch": Case(KRAFT, [looks.GivenUp("p1", LAST.content), clue("p1", "sequence reset")], **DUPLICATE),
+    "expired-batch": Case(KRAFT, [looks.GivenUp("p1", p1(999)), clue("p1", "sequence reset")], **DUPLICATE),
     "removed-voter-answers": Case(
         KRAFT,
         [looks.VotersRecord("b2", 0, [102]), death("b2", "Unexpected acknowledgement from non-voter 101")],

@@ -40,8 +40,8 @@ _OF_METADATA = {*quorum.NAMES, *log_shape.KRAFT_NAMES, *controller.NAMES}
 
 def names_for(is_kraft: bool) -> list[str]:
     of_records = (log_shape, log_starts, records, producers, sequences, reads, harms)
-    checks = (leaders, topics, *of_records, recovery, views, consumers, processes, timeouts)
-    common = [name for each in checks for name in each.NAMES] + commits.NAMES
+    checks = (leaders, topics, *of_records, recovery, views, consumers, commits, processes, timeouts)
+    common = [name for each in checks for name in each.NAMES]
     if not is_kraft:
         return [*controller.NAMES, *recovery.ZOOKEEPER_NAMES, *common]
     of_kraft = [*leaders.KRAFT_NAMES, *log_shape.KRAFT_NAMES, *records.KRAFT_NAMES, *recovery.KRAFT_NAMES]
