@@ -28,7 +28,7 @@ from fencepost_player.invariants import looks
 from fencepost_player.invariants.history import Outcome
 from fencepost_player.kafka_files.logged_starts import LogStartMoved, logged_starts
 from fencepost_player.kafka_files.metadata_log import METADATA_LOG
-from fencepost_player.kafka_files.stored_records import Record
+from fencepost_player.kafka_files.stored_records import Numbered, Record
 from tap import has, same
 
 LAST = last(KRAFT, looks.LogChanged, log="t-0", node="b1").appended[-1]
@@ -214,6 +214,23 @@ def test_giving_up():
     ]:
         found = broken(KRAFT, seconds, looks.GivenUp("p1", p1(count), exception), script=longer)
         same((exception, found), (exception, set() if is_legal else {"writes-succeed"}))
+
+
+def test_starvation():
+    """A record that the recovered cluster leaves to expire is a breach, although a later record succeeds"""
+    count = SCRIPT.producers[0].count
+    longer = with_producer(count=count + 2)
+    later = [*written((NEXT, EPOCH, p1(count + 1))), ack(count + 1), read(NEXT, count + 1)]
+    for seconds, expected in [(0, {}), (120, {"writes-succeed": "starved"})]:
+        found = judged(KRAFT, seconds, looks.GivenUp("p1", p1(count)), later, script=longer)
+        same({name: breach.code for name, breach in found.breaches.items()}, expected)
+
+
+def test_always_refused():
+    """A producer without any acknowledgement is a breach, unless a setting can explain the refusals"""
+    script = replace(SCRIPT, producers=[*SCRIPT.producers, replace(SCRIPT.producers[0], name="p2", count=1)])
+    for exception, expected in [("InvalidTxnStateException", {"writes-succeed"}), ("RecordTooLargeException", set())]:
+        same(broken(KRAFT, looks.GivenUp("p2", Numbered("p2", 0), exception), script=script), expected)
 
 
 def test_counts():

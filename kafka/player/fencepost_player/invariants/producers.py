@@ -21,6 +21,8 @@ NAMES = ["acks-all-earned", "ack-names-offset", "no-duplicate", "committed-order
 _NEXT_RECORD_US = 2_000_000  # a recovery does not wait for the next record of a slower producer
 # A producer may fail with these until it has found the new leaders.
 _TRANSIENT = ("Timeout", "Network", "NotLeader", "NotEnoughReplicas", "KafkaStorage", "UnknownTopic")
+# No setting makes a broker refuse every record of a producer without transactions with one of these.
+_UNPROVOKED = ("InvalidTxnState", "InvalidProducerEpoch", "OutOfOrderSequence", "UnknownProducerId", "UnknownServer")
 _CHANGES = (looks.FaultStruck, looks.Conditions, looks.OperatorAnswered, facts.PartitionState, facts.BecameLeader)
 
 
@@ -41,6 +43,7 @@ class ProducerCheck:
         self._fewest_replicas: dict[str, int] = {}  # by topic; Kafka can cap min.insync.replicas at this number
         self._failed: set[str] = set()
         self._last_change = 0.0  # of the cluster
+        self._starved: set[str] = set()  # since that change, these producers have waited in vain for any answer
 
     def check(self, new: list[facts.Fact]) -> None:
         for fact in new:
@@ -50,10 +53,13 @@ class ProducerCheck:
                 self._doubles += (Placed(fact.node, fact.log, each) for each in twice)
             elif isinstance(fact, looks.Acknowledged):
                 self._check_ack(fact)
+            elif isinstance(fact, looks.GivenUp):
+                self._note_starvation(fact)
             elif isinstance(fact, looks.ClientFailed):
                 self._failed.add(fact.node)
             elif isinstance(fact, _CHANGES):
                 self._last_change = self._findings.now
+                self._starved.clear()
                 if isinstance(fact, facts.PartitionState):
                     topic, count = (
                         split_partition(fact.partition)[0],
@@ -82,6 +88,14 @@ class ProducerCheck:
                 self._findings.loss("ack-names-offset", partition, node, what, excuse, content, code="other-offset")
         if content in log.acknowledged:
             self._check_copies(partition, self._records.commit(partition, content, ack.offset))
+
+    def _note_starvation(self, write: looks.GivenUp) -> None:
+        """Later records may succeed only because this one has stopped blocking them."""
+        if write.node in self._acknowledged and write.exception.startswith(_TRANSIENT):
+            success = self._history.writes[write.node][self._acknowledged[write.node]]
+            since = max(self._last_change, success.t, self._history.due(write.content))
+            if self._findings.now >= since + self._patience(self._history.producers[write.node]):
+                self._starved.add(write.node)
 
     def _check_copies(self, partition: str, record: Record) -> None:
         holders = self._history.logs[partition].holders[record.content]
@@ -155,15 +169,25 @@ class ProducerCheck:
             duty = partial(Duty, node=name, deadline=deadline, partition="" if others else first)
             complaint = f"{count - answers} records of {name} have no answer"
             yield duty("writes-answered", answers >= count, complaint=complaint, code="no-answer")
+            if answers >= count and name not in self._acknowledged and (exception := self._unprovoked_error(name)):
+                complaint = f"no record of {name} is acknowledged, and the last one has failed with {exception}"
+                yield duty("writes-succeed", False, complaint=complaint, deadline=0, code="always-refused")
             is_able = name in self._acknowledged and name not in self._failed
             if answers < count or not is_able or self._stored.may_be_stranded(producer):
                 continue
-            if answers < producer.count and producer.interval_us <= _NEXT_RECORD_US:
+            if name in self._starved:
+                complaint = f"the recovered cluster has acknowledged nothing until {name} gave up a record"
+                yield duty("writes-succeed", False, complaint=complaint, deadline=0, code="starved")
+            elif answers < producer.count and producer.interval_us <= _NEXT_RECORD_US:
                 complaint = f"no record that {name} has sent since the faults is acknowledged"
                 yield duty("writes-succeed", self._acknowledged[name] >= count - 1, complaint=complaint, code="no-ack")
             elif answers == producer.count and self._history.due(Numbered(name, answers - 1)) > self._last_change:
                 is_done, complaint = not self._keeps_giving_up(producer), f"{name} gives up records after the recovery"
                 yield duty("writes-succeed", is_done, complaint=complaint, deadline=0, code="gives-up")
+
+    def _unprovoked_error(self, producer: str) -> str:
+        last = next((each.subject for each in reversed(self._history.writes[producer].values())), None)
+        return last.exception if isinstance(last, looks.GivenUp) and last.exception.startswith(_UNPROVOKED) else ""
 
     def _keeps_giving_up(self, producer: Producer) -> bool:
         """The producer has ended. It has sent its last record after the cluster's last change."""
@@ -173,6 +197,9 @@ class ProducerCheck:
             return False
         has_lost = any(self._excuses.last_abandoned_offset(p) >= 0 for p in self._stored.partitions_of(producer.topic))
         may_pass = has_lost or last.subject.exception.startswith(_TRANSIENT)
+        return last.t >= max(self._last_change, success.t) + (self._patience(producer) if may_pass else 0)
+
+    def _patience(self, producer: Producer) -> float:
+        """The producer may ask each silent broker before it finds the leaders."""
         silent = sum(each.is_broker and each.name not in self._stored.awake for each in self._stored.script.servers)
-        patience = (1 + silent) * deadlines.of_reconnection([producer]) if may_pass else 0  # it may ask each of them
-        return last.t >= max(self._last_change, success.t) + patience
+        return (1 + silent) * deadlines.of_reconnection([producer])
