@@ -60,6 +60,11 @@ def test_legal_behaviour():
     same([row["repeat"] for row in results(*files, "--jobs", "0") if row["exit"] != 0], [])
 
 
+def test_early_expiry():
+    """Kafka 4.4 counts the retention of a KIP-848 group from the commit, which breaks the documented promise"""
+    same(broken(str(CASES.with_name("known") / "commit-expires-early.json")), {"commit-not-forgotten"})
+
+
 def test_earlier_fault():
     """A fault that took no record excuses no later loss"""
     for result in results(*map(str, sorted(CASES.glob("loss-after-*.json"))), "--jobs", "0"):
