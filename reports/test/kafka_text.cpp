@@ -71,7 +71,8 @@ std::string text_of_unobserved(const std::vector<TestedScenario>& scenarios, std
     if (!was_seen) names.push_back(name);
   }
   if (names.empty()) return "";
-  return with_broken_lines("not observed, because no play had the situation: " + joined(names, ", ") + "\n", columns);
+  const std::string reason = "not observed, because no play had the settings and the situation: ";
+  return with_broken_lines(reason + joined(names, ", ") + "\n", columns);
 }
 
 std::string text_of_kafka_totals(const std::vector<TestedScenario>& scenarios, std::size_t columns) {

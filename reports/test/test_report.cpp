@@ -4,6 +4,8 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
+#include <utility>
 
 #include "reports/run/assumptions.h"
 #include "reports/run/check_words.h"
@@ -35,6 +37,25 @@ std::int64_t count_failed(const std::vector<TestedScenario>& scenarios) {
   return std::ranges::count_if(scenarios, [](const TestedScenario& one) { return !is_good(one); });
 }
 
+// Orders the numbers in the caveats by their value, so that "at 8.1 s" comes before "at 18.7 s".
+std::vector<std::string> in_natural_order(const std::set<std::string>& caveats) {
+  const auto padded = [](std::string_view text) {
+    std::string key;
+    std::string digits;
+    for (const char letter : text) {
+      if (letter >= '0' && letter <= '9') {
+        digits += letter;
+      } else {
+        key += digits.empty() ? std::string(1, letter) : fmt::format("{:0>20}{}", std::exchange(digits, ""), letter);
+      }
+    }
+    return key + digits;
+  };
+  std::vector sorted(caveats.begin(), caveats.end());
+  std::ranges::stable_sort(sorted, {}, padded);
+  return sorted;
+}
+
 std::string details(const TestedScenario& scenario, std::size_t columns) {
   std::string text;
   if (scenario.kafka && scenario.kafka->is_in_suite && is_good(scenario)) return text;
@@ -47,7 +68,7 @@ std::string details(const TestedScenario& scenario, std::size_t columns) {
   if (scenario.answer.empty()) {
     if (!scenario.is_bad()) text += with_broken_lines("  " + one_line(scenario.assumptions) + "\n", columns);
     if (scenario.expects_harms && !is_single(scenario)) text += text_of_spread(scenario.summary, columns);
-    for (const std::string& caveat : scenario.summary.caveats)
+    for (const std::string& caveat : in_natural_order(scenario.summary.caveats))
       text += with_broken_lines("  " + one_line(caveat) + "\n", columns);
     for (const sim::WorstCheck& check : scenario.summary.checks) {
       if (prevents_pass(check))

@@ -83,6 +83,13 @@ def test_pass():
     has(result.text, f"the situation: {', '.join(unobserved)} 1 passed")
 
 
+def test_order_of_reports():
+    """The reported events appear in the order of their times"""
+    reports = [{"at_ms": 8100, "what": "the first event"}, {"at_ms": 18700, "what": "the second event"}]
+    text = played(NAME, findings={"reports": reports}).text
+    assert text.index("the first event") < text.index("the second event"), text
+
+
 def test_breach():
     """A broken invariant names the log and its time, keeps the folder, and gives a command that repeats it"""
     PLACE.write("my fix/A.class", "")

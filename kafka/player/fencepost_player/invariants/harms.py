@@ -55,7 +55,7 @@ class HarmCheck:
                 findings.breach("harms-permitted", node, what, partition, record.content, code=kind)
         for (kind, permission), count in permitted.items() if is_end else []:
             records = "1 record" if count == 1 else f"{count} records"
-            findings.report(f"{kind} {permission}", f"{records} {kind}, which {permission} permits")
+            findings.report(f"{kind} {permission}", f"the play ends with {records} {kind}, which {permission} permits")
 
     def _harms(self) -> Iterator[_Harm]:
         acks: defaultdict[str, list[Acknowledged]] = defaultdict(list)
