@@ -132,7 +132,7 @@ class RemedySearch {
       const auto harmless = std::ranges::find_if(
           order, [](const Candidate* one) { return !one->is_trade_off() && is_immediate(one->proposal); });
       if (harmless != order.end()) std::rotate(order.begin(), harmless, harmless + 1);
-      std::ranges::stable_partition(order, is_election);
+      std::stable_partition(order.begin(), order.end(), is_election);
     }
     for (Candidate* one : order) {
       const auto also_loses = [&](const Candidate* other) {

@@ -127,11 +127,11 @@ void note_unknown_tiering(const std::vector<DescribedTopic>& topics, ClusterInpu
 }  // namespace
 
 std::string value_to_save(std::string_view key, std::string_view value) {
-  const std::string unsaved(kUnsavedValue);
+  std::string unsaved(kUnsavedValue);
   const std::vector<std::string_view> words = spoken::split(value, ", \t");
   if (key == "log.dirs") return spoken::split(trimmed(value), ",").size() > 1 ? unsaved + "," + unsaved : unsaved;
   if (!is_listed_key(key) || (!is_played_key(key) && !decides_verdict(key))) return unsaved;
-  if (const std::string flag = model::lower_case(trimmed(value)); flag == "true" || flag == "false") return flag;
+  if (std::string flag = model::lower_case(trimmed(value)); flag == "true" || flag == "false") return flag;
   constexpr std::size_t kWordsMax = 4;
   if (words.empty() || words.size() > kWordsMax || !std::ranges::all_of(words, is_harmless_word) ||
       words.size() != spoken::split(value, ",").size())
