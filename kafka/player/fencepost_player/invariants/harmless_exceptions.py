@@ -7,6 +7,10 @@ HARMLESS: dict[tuple[str, str], str] = {
     ("NullPointerException", "kafka.network.Acceptor.$anonfun$closeAll"): (
         "A server that ends before it listens has no channel to close, and closeAll swallows the exception."
     ),
+    ("NullPointerException", "kafka.server.ControllerServer.$anonfun$startup"): (
+        "A stopping controller drops its raftManager before it closes its sockets. An ApiVersions request in between "
+        "gets an error, and the peer connects again."
+    ),
     ("IllegalStateException", "kafka.controller.ZkReplicaStateMachine.logInvalidTransition"): (
         "The controller skips a replica that is in another state, and makes the exception only to log it. An ordinary "
         "reassignment asks twice for the state NewReplica."
