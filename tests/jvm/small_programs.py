@@ -34,7 +34,7 @@ def program() -> Any:
 
 
 @contextlib.contextmanager
-def new_machine(seed: int = 1, patience: float = PATIENCE, **disk_options: Any) -> Iterator[Any]:
+def new_machine(seed: int = 1, patience: int = PATIENCE, **disk_options: Any) -> Iterator[Any]:
     """Has the hosts a and b, and a disk on a. The verifier checks the rewritten classes."""
     options = ["-Xmx64m", "-XX:+BytecodeVerificationRemote"]
     built = program()

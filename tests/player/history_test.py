@@ -67,7 +67,10 @@ def test_duplicates():
     same(codes(first, second, reads), wanted)
     weak = judged(KRAFT, first, ack(998), second, reads, script=with_producer(config={"enable.idempotence": "false"}))
     same(weak.breaches, {})
-    has([what for _, what in weak.reports.values()], "the play ends with 1 record duplicated, which enable.idempotence=false permits")
+    has(
+        [what for _, what in weak.reports.values()],
+        "the play ends with 1 record duplicated, which enable.idempotence=false permits",
+    )
     no_retries = with_producer(config={"enable.idempotence": "false", "retries": "0"})
     same(codes(first, ack(998), second, reads, script=no_retries), {"harms-permitted": ("duplicated", "t-0")})
 
