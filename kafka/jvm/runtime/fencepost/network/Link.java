@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
- * The direction from one host to another. The packets of a connection keep their order, and only a delayed packet can be
- * overtaken by another connection. A cut drops packets silently.
+ * The direction from one host to another. The packets of a connection keep their order, and only a delayed packet can
+ * be overtaken by another connection. A cut drops packets silently.
  */
 public final class Link {
   private static final long LEAST_LATENCY = 50 * MICROSECOND;
