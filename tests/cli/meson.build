@@ -1,6 +1,6 @@
 # What people and CI call, from outside.
 called = ['audit', 'ci_docs', 'ci_jobs', 'commands', 'completion', 'editors', 'inputs', 'json_docs', 'junit', 'lab', 'mistakes']
-called += ['released_kafka']
+called += ['released_kafka', 'released_names']
 called += ['new_cluster', 'real_size', 'released', 'released_outputs', 'run_output', 'saved_files', 'searching', 'seeing', 'step']
 called += ['late_ends', 'verdict_line']
 called += ['audit_assumptions', 'audit_findings', 'cluster_kinds', 'collect', 'harms', 'playground', 'tap', 'wrapper']

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""What 9ab619e5 made with --on-kafka keeps working, without Java. `released_kafka_test.py PROGRAM`; speaks TAP.
+"""What releases made with --on-kafka keeps working, without Java. `released_kafka_test.py PROGRAM`; speaks TAP.
 
 Fake players return the stored play of Kafka, and the new plays of a search.
 """
@@ -16,14 +16,15 @@ from place import ROOT
 from released_outputs_test import members
 from tap import has, same
 
-RELEASE = Path(ROOT, "tests", "released", "9ab619e5")
+RELEASED = Path(ROOT, "tests", "released")
 for place in (tester.PLACE, searcher.PLACE):
-    shutil.copytree(RELEASE, place.path("9ab619e5"))
+    for folder in ("9ab619e5", "ee0867bf"):
+        shutil.copytree(RELEASED / folder, place.path(folder))
 SEARCH = ["9ab619e5/searched.json", "--classpath", "my change", "--until", "5s", "--all", "--runs", "4"]
 
 
-def stored(name):
-    return json.loads((RELEASE / name).read_text(encoding="utf-8"))
+def stored(name, release="9ab619e5"):
+    return json.loads((RELEASED / release / name).read_text(encoding="utf-8"))
 
 
 def like(old, new):
@@ -35,8 +36,8 @@ def like(old, new):
     return new
 
 
-def played(command, *arguments):
-    play = {"findings": stored("play/findings.json"), "recording": stored("play/recording.json")}
+def played(command, *arguments, release="9ab619e5"):
+    play = {part: stored(f"play/{part}.json", release) for part in ("findings", "recording")}
     return tester.played(*arguments, "--format", "json", command=command, **play)
 
 
@@ -74,6 +75,22 @@ def test_campaign_is_merged():
         [(step["do"], step["at_ms"]) for step in json.loads(tester.PLACE.read("script.json"))["steps"]],
         [("stop", 1000)],
     )
+
+
+def test_transactions_and_storage():
+    """A scenario with transactions, a copier and an operator's actions gives the same script, and its play is read"""
+    new = json.loads(played("run", "ee0867bf/storage.json", release="ee0867bf").out)
+    script, old = stored("play/script.json", "ee0867bf"), stored("play/result.json", "ee0867bf")
+    same(like(script, json.loads(tester.PLACE.read("script.json"))), script)
+    new["broken"] = [row["name"] for row in new["invariants"] if not row["held"]]
+    same(like(old, new), old)
+
+
+def test_campaign_of_application():
+    """A merged search of an application keeps its finding, and the options that repeat the finding"""
+    result = searcher.PLACE.run("merge", "ee0867bf/kafka-campaign")
+    same(result.returncode, 10)
+    has(result.out, "b2 lacks it (isr-complete)", "--client 'java Main' --instances 2 --feed t --records 20 --rate 2/s")
 
 
 def resumed(record, shard):

@@ -23,7 +23,7 @@ shutil.copytree(os.path.join(ROOT, "tests", "released", "b67fbb9"), PLACE.name, 
 # The calls of a release also use the inputs of the releases before it.
 WITH_SHEETS = ["a12ec77", "2bd8c9a", "5d0ec69"]
 LATER = [*WITH_SHEETS, "e6d09acf", "9df23089", "9ab619e5"]
-for release in LATER:
+for release in [*LATER, "ee0867bf"]:
     shutil.copytree(os.path.join(ROOT, "tests", "released", release), PLACE.path(release))
 FOLDERS = [".", *LATER]
 LESSONS = 14
@@ -351,6 +351,37 @@ def test_words():
     same(new, old)
     result = PLACE.run("run", "9ab619e5/words.json", "--fault", "crash b2 at 25s", "--seed", "1", "--format", "json")
     same([row["line"] for row in json.loads(result.out)["expectations"] if not row["met"]], [23])
+
+
+def test_saved_scenarios():
+    """The scenarios that `new`, `find`, `shrink`, `audit` and `step` saved keep their parts, and still do their harm"""
+    for name, old in stored("ee0867bf/saved-runs.json").items():
+        run = output_of("run", f"ee0867bf/saved/{name}")
+        new = {
+            "kafka": run["kafka"],
+            "clients": [client["name"] for client in run["producers"] + run["consumers"]],
+            "faults": [[one["kind"], one["line"]] for one in run["faults"] if one["line"] and not one["undo"]],
+            "expectations": [row["line"] for row in run["expectations"] if row["line"]],
+            "harms": [harm for harm in old["harms"] if run["impact"]["harms"][harm] > 0],
+        }
+        same((name, new), (name, old))
+
+
+def test_shard_of_scenario_with_props():
+    """A stored shard of a search is merged with a new shard, although its scenario has the old key "props" """
+    search = ["ee0867bf/searched.json", "--lost", "--all", "--runs", "200", "--jobs", "1"]
+    PLACE.run("find", *search, "--shard", "2/2", "--out", "ee0867bf/campaign")
+    [old] = [stored(name) for name in glob.glob("ee0867bf/campaign/*-1-of-2.campaign", root_dir=PLACE.name)]
+    merged = output_of("merge", "ee0867bf/campaign")
+    same((merged["campaign"], merged["runs"], merged["shards_done"]), (old["campaign"], 200, [1, 2]))
+
+
+def test_corrected_sheet():
+    """A checked sheet keeps its first and its corrected score, and is not called invented"""
+    [sheet] = output_of("lab", "grade", "ee0867bf/sheet.json")["sheets"]
+    same((sheet["name"], sheet["first"], sheet["now"], sheet["of"]), ("Ada", 2, 3, 3))
+    # A change of the lesson's run needs a new version in meson.build.
+    assert sheet["run"] == "proved" or sheet["run"].startswith("of version 0.7.0"), sheet["run"]
 
 
 def test_drills():

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Locator, Page } from '@playwright/test';
 import { splitSettings } from '../../reports/page/src/lessons/settings_line.ts';
 import {
-  expect, expectAccessible, expectNoSidewaysScroll, fencepost, picturePath, scratchPath, test, writePlayground,
+  expect, expectAccessible, expectNoSidewaysScroll, fencepost, picturePath, ROOT, scratchPath, test, writePlayground,
 } from './fixture.ts';
 import { advance, controlsOf, goOn, gradeSheets, holdPlayback, LESSONS, linkTo, rightAnswer } from './lesson_files.ts';
 import { button, clock, curtain, sentence } from './stage.ts';
@@ -266,6 +266,13 @@ test('the first screen offers Korean, and the choice holds in the lessons', asyn
   await page.screenshot({ path: picturePath('lesson-ko-more') });
   await page.getByRole('link', { name: 'English' }).click();
   await expect(curtain(page)).toContainText('Your answer: within a second');
+});
+
+test('the answers that the released commit ee0867bf kept in the browser are still shown', async ({ page }) => {
+  const stored = readFileSync(join(ROOT, 'tests/released/ee0867bf/browser-storage.json'), 'utf8');
+  await page.addInitScript((items) => Object.assign(localStorage, JSON.parse(items)), stored);
+  await open(page, '#lesson=101');
+  await expect(curtain(page)).toContainText('Your answer: no · The run’s answer: yes');
 });
 
 test("a teacher's Korean lesson stays text, survives a reload, and shares the course's sheet", async ({ page }) => {

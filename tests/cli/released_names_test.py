@@ -1,0 +1,88 @@
+#!/usr/bin/env python3
+"""The names that the manual of the latest release shows still exist. `released_names_test.py PROGRAM`; speaks TAP.
+
+The JSON members come from docs/reference/results.schema.json, which json_docs_test.py compares with real outputs.
+`released_names_test.py PROGRAM --list` prints the list for a new release.
+"""
+
+import inspect
+import json
+import re
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+
+import tap
+from place import ROOT, Place, commands_in, source
+from results_schema import nodes_of
+from tap import same
+
+sys.path.insert(0, str(Path(ROOT, "python")))
+import fencepost
+from fencepost.options import Options
+
+PLACE = Place(sys.argv[1])
+Names = Iterator[tuple[str, list[str]]]  # an owner, such as "command run", and its names
+
+# Each of these has an upgrade step in CHANGELOG.md. An entry also covers the members inside it.
+REMOVED: list[str] = []
+
+
+def commands() -> Names:
+    names = commands_in(PLACE.run("--help").out)
+    yield "program fencepost", names
+    for command in names:
+        rows = re.findall(r"^  (-\S+)", PLACE.run(command, "--help").out, re.M)
+        yield "command " + command, [name for row in rows for name in row.split(",")]
+    rows = re.findall(r"^  (\w| )  (\w+)", PLACE.run("step", "leader-crash", commands="help\n").out, re.M)
+    yield "console step", [name for row in rows for name in row if name != " "]
+
+
+def json_members() -> Names:
+    for path, node in nodes_of(json.loads(source("docs/reference/results.schema.json"))).items():
+        members = []
+        for name, member in node.get("properties", {}).items():
+            kinds = member.get("type") or member.get("$ref", "any").removeprefix("#/$defs/")
+            members.append(f"{name}={kinds if isinstance(kinds, str) else '|'.join(sorted(kinds))}")
+        yield "json " + path, members
+
+
+def python_names() -> Names:
+    yield "python fencepost", fencepost.__all__
+    for name in fencepost.__all__:
+        value = getattr(fencepost, name)
+        if inspect.isfunction(value):
+            parameters = inspect.signature(value).parameters.values()
+            yield "python " + name, [one.name for one in parameters if one.kind != one.VAR_KEYWORD]
+        else:
+            yield "python " + name, [member for member in vars(value) if not member.startswith("_")]
+    yield "python options", list(Options.__annotations__)
+
+
+def todays_names() -> Names:
+    yield from commands()
+    yield from json_members()
+    yield from python_names()
+    yield "action inputs", re.findall(r"^  (\w+):$", source("action.yml").split("\nruns:")[0], re.M)
+
+
+def missing_names() -> list[str]:
+    today = dict(todays_names())
+    lines = (line.split(": ") for line in source("tests/released/ee0867bf/documented.txt").splitlines())
+    return [f"{owner}.{name}" for owner, names in lines for name in names.split() if name not in today.get(owner, [])]
+
+
+def test_names() -> None:
+    """Each command, option, JSON member, Python name and action input exists, unless it is listed as removed"""
+    covering = {
+        name: [one for one in REMOVED if re.match(rf"{re.escape(one)}($|[=.\[])", name)] for name in missing_names()
+    }
+    same([name for name, entries in covering.items() if not entries], [])
+    same(sorted(set(REMOVED).difference(*covering.values())), [])
+
+
+if __name__ == "__main__":
+    if sys.argv[2:] == ["--list"]:
+        print("\n".join(f"{owner}: {' '.join(names)}" for owner, names in todays_names() if names))
+    else:
+        sys.exit(tap.main(tap.cases_of(globals())))
