@@ -23,7 +23,7 @@ split_calls += ['ci_docs', 'ci_jobs', 'cluster_kinds', 'commands', 'completion',
 split_calls += ['exhaustive', 'harms', 'history', 'impact', 'incidents', 'json_docs', 'lab', 'laws', 'layout_options']
 split_calls += ['moments', 'new_cluster', 'one_input', 'outcome', 'own_invariants']
 split_calls += ['protocol', 'random_clusters', 'rehearse_client', 'rehearse_script', 'rehearse']
-split_calls += ['released_outputs', 'saved_files', 'workloads', 'wrapper']
+split_calls += ['saved_files', 'workloads', 'wrapper']
 split_calls += ['expert_remedies', 'explanations', 'fair_lessons', 'kafka_search']
 foreach area : called + installing
   cases = area in slow_areas ? {'slow': 'all'} : {'unit': 'all'}

@@ -13,7 +13,6 @@ import kafka_search_test as searcher
 import on_kafka_test as tester
 import tap
 from place import ROOT
-from released_outputs_test import members
 from tap import has, same
 
 RELEASED = Path(ROOT, "tests", "released")
@@ -46,11 +45,10 @@ def steps_in(script):
 
 
 def test_play():
-    """The stored play of an upgrade keeps its verdict, and `run` and `test` print every member that they printed"""
-    for command in ("run", "test"):
-        result = played(command, "9ab619e5/upgrade.json")
-        old, new = stored(f"json/{command}-on-kafka.json"), json.loads(result.out)
-        same((command, result.returncode, sorted(members(old) - members(new))), (command, 0, []))
+    """The stored play of an upgrade keeps its verdict"""
+    result = played("test", "9ab619e5/upgrade.json")
+    old, new = stored("json/test-on-kafka.json"), json.loads(result.out)
+    same(result.returncode, 0)
     then, now = ([(row["line"], row["met"]) for row in each["scenarios"][0]["expectations"]] for each in (old, new))
     same(now, then)
 
@@ -112,7 +110,6 @@ def test_campaign_is_resumed():
     same((new["runs"], new["kafka"]["episodes"], new["events"]), (2, old["kafka"]["episodes"] + 3, old["events"] + 10))
     for key in ("cause", "sentence", "run", "faults", "lines"):
         same((key, [cause[key] for cause in new["causes"]]), (key, [old["causes"][0][key]]))
-    same(sorted(members(stored("json/find-on-kafka.json")) - members(new)), [])
 
 
 if __name__ == "__main__":

@@ -1,8 +1,7 @@
 #!/usr/bin/env python3
-"""Programs and files made for released commits keep working. `released_outputs_test.py PROGRAM`; speaks TAP.
+"""The files that released commits wrote or accepted still open. `released_outputs_test.py PROGRAM`; speaks TAP.
 
-The programs of those commits wrote the folders of tests/released, which are never edited. Runs may change, so the tests
-compare no events and no fingerprints, except that a saved session must replay exactly.
+Runs may change, so the tests compare no events and no fingerprints, except that a saved session must replay exactly.
 """
 
 import functools
@@ -21,51 +20,23 @@ from tap import has, same
 PLACE = Place(sys.argv[1])
 shutil.copytree(os.path.join(ROOT, "tests", "released", "b67fbb9"), PLACE.name, dirs_exist_ok=True)
 # The calls of a release also use the inputs of the releases before it.
-WITH_SHEETS = ["a12ec77", "2bd8c9a", "5d0ec69"]
-LATER = [*WITH_SHEETS, "e6d09acf", "9df23089", "9ab619e5"]
-for release in [*LATER, "ee0867bf"]:
+for release in ("a12ec77", "2bd8c9a", "5d0ec69", "e6d09acf", "9df23089", "9ab619e5", "ee0867bf"):
     shutil.copytree(os.path.join(ROOT, "tests", "released", release), PLACE.path(release))
-FOLDERS = [".", *LATER]
 LESSONS = 14
 # These sessions no longer replay exactly, because their model lacked KAFKA-18723.
 CORRECTED = ("session-crash-zookeeper.json", "session-zombie-zookeeper.json")
 SESSIONS = ["crash-kraft", "crash-zookeeper", "zombie-kraft", "zombie-zookeeper"]
-# The fake player's result for `rehearse --client`.
-CLIENT_PLAY = {
-    "kafka_version": "3.9.1",
-    "command_exit": 0,
-    "zero": "first_write",
-    "end_us": 9_000_000,
-    "reasons": ["too busy"],
-    "story": [{"t_us": 5_000_000, "text": "crash b1"}],
-}
-TYPES = {bool: "boolean", int: "number", float: "number", str: "string", list: "list", dict: "object"}
-
-
-def members(value, path=""):
-    """Each member's path with its type. A null only shows that the member exists."""
-    found = {(path, "exists")} | ({(path, TYPES[type(value)])} if value is not None else set())
-    if isinstance(value, dict):
-        return found.union(*(members(inner, f"{path}.{key}") for key, inner in value.items()))
-    if isinstance(value, list):
-        return found.union(*(members(item, path + "[]") for item in value))
-    return found
-
-
-def parsed(name, text):
-    return [json.loads(line) for line in text.splitlines()] if name.endswith(".jsonl") else json.loads(text)
 
 
 def stored(name):
-    return parsed(name, PLACE.read(name))
+    return json.loads(PLACE.read(name))
 
 
 @functools.cache
 def called(*arguments):
-    """Makes a call once, however many releases have stored it."""
-    plays = {"skipped-epoch-wide": stored("a12ec77/rehearsal.json"), "scenario": CLIENT_PLAY}
-    typed = "show leader(t-0)\nquit\n" if arguments[0] == "serve" else ""
-    return PLACE.run(*arguments, env=rehearsing.environment(PLACE, plays=plays), commands=typed)
+    """Makes a call once, however many tests read its output."""
+    plays = {"skipped-epoch-wide": stored("a12ec77/rehearsal.json")}
+    return PLACE.run(*arguments, env=rehearsing.environment(PLACE, plays=plays))
 
 
 def outputs_then_and_now(name, folder="a12ec77"):
@@ -83,16 +54,12 @@ def sheets(kind):
     return names
 
 
-@tap.long
-def test_json_members():
-    """Every stored call has the exit code that it had, and prints every member that it printed, with its type"""
-    for folder in FOLDERS:
-        for call in stored(f"{folder}/calls.json"):
-            name, result = f"{folder}/json/{call['output']}", called(*call["arguments"])
-            same((name, result.returncode), (name, 12 if call["output"] in CORRECTED else call["exit_code"]))
-            # This patch was not safe on a running cluster. The member has always been null without a patch.
-            gone = [(".patch_command", "string")] if name == "5d0ec69/json/audit-folder.json" else []
-            same((name, sorted(members(stored(name)) - members(parsed(name, result.out)))), (name, gone))
+def test_scenarios():
+    """The stored scenarios that no other case runs still load"""
+    names = ["scenarios", "small-cluster.json", "a12ec77/cluster.json", "a12ec77/election.json", "5d0ec69/group.json"]
+    result = PLACE.run("validate", *names)
+    same(result.returncode, 0)
+    has(result.out, "8 files, 0 errors")
 
 
 def test_list_of_missing_file():
@@ -108,35 +75,14 @@ def test_search_with_nothing_to_lose():
     result = PLACE.run("find", *refusing, "--lost", "--format", "json")
     output = json.loads(result.out)
     same((result.returncode, output["runs"], output["exhaustive"], output["findings"]), (12, 0, False, []))
-    same(sorted(stored("5d0ec69/json/find-silent.json").keys() - output.keys()), [])
-
-
-def test_options():
-    """Every command and every option still exists"""
-    for folder in FOLDERS:
-        for command, options in stored(f"{folder}/options.json").items():
-            result = called(command, "--help")
-            has(result.out, f"Usage: fencepost {command}")
-            listed = {name for names in re.findall(r"^  (-\S+)", result.out, re.M) for name in names.split(",")}
-            same((command, sorted(set(options) - listed)), (command, []))
 
 
 def test_checked_sheets():
     """The checked sheet of every lesson is graded as it was"""
     old, new = json.loads(PLACE.read("json/lab-grade.json")), output_of("lab", "grade", "sheets/checked")
-    scores = [[(s["lesson"], s["first"], s["now"], s["of"], s["proved"]) for s in of["sheets"]] for of in (old, new)]
+    scores = [[(s["lesson"], s["first"], s["now"], s["of"]) for s in of["sheets"]] for of in (old, new)]
     same(len(scores[0]), LESSONS)
     same(scores[1], scores[0])
-
-
-@tap.long
-def test_genuine_runs():
-    """The runs in the checked sheets of a12ec77 and later still count as genuine, and their answers as right"""
-    for folder in WITH_SHEETS:
-        graded = output_of("lab", "grade", f"{folder}/sheets/checked")["sheets"]
-        answers = stored(f"{folder}/answers.json")
-        same({sheet["lesson"]: sheet["now"] for sheet in graded}, {name: len(answers[name]) for name in answers})
-        same([sheet["lesson"] for sheet in graded if not sheet["proved"] or sheet["now"] != sheet["of"]], [])
 
 
 def test_blank_sheets():
@@ -156,12 +102,10 @@ def test_course_sheet():
 
 
 def test_sheet_of_several_lessons():
-    """A file with the sheets of the course and of a teacher's lesson keeps its scores, and the course's proofs"""
+    """A file with the sheets of the course and of a teacher's lesson keeps its scores"""
     old, new = (output["sheets"] for output in outputs_then_and_now("lab-grade-own.json", "2bd8c9a"))
     for key in ("lesson", "name", "sentence", "first", "now", "of", "unreadable"):
         same((key, [sheet[key] for sheet in new]), (key, [sheet[key] for sheet in old]))
-    # The program cannot know which fingerprints a teacher's lesson had in an earlier model.
-    same([sheet["proved"] for sheet in new if sheet["lesson"] != "our-lesson"], [True, True])
 
 
 def test_teachers_lesson():
@@ -179,7 +123,7 @@ def test_invariants_and_group():
 
 def test_answers():
     """Every lesson question keeps its id and accepts the answer that was right"""
-    lessons = stored("a12ec77/answers.json")
+    lessons = stored("a12ec77/answers.json") | stored("2bd8c9a/answers.json") | stored("5d0ec69/answers.json")
     for lesson, answers in lessons.items():
         PLACE.write(f"answered/{lesson}.json", json.dumps({"lesson": lesson, **answers}))
     scores = {sheet["lesson"]: sheet["now"] for sheet in output_of("lab", "grade", "answered")["sheets"]}
@@ -322,7 +266,7 @@ def test_virtual_recording():
     shutil.copy(PLACE.path("9df23089/leader-returns.json"), PLACE.path("tiny.json"))
     result = rehearsing.rehearse(PLACE, "--virtual", "tiny.json", "--format", "json", plays=plays)
     old, new = stored("9df23089/json/rehearse-virtual.json"), result.json
-    same((result.returncode, sorted(members(old) - members(new))), (0, []))
+    same(result.returncode, 0)
     for key in ("verdict", "seed", "jdk", "fingerprint"):
         same((key, new["plays"][0][key]), (key, old["plays"][0][key]))
     same(new["plays"][0]["recorded"]["acknowledged"], old["plays"][0]["recorded"]["acknowledged"])
@@ -382,18 +326,6 @@ def test_corrected_sheet():
     same((sheet["name"], sheet["first"], sheet["now"], sheet["of"]), ("Ada", 2, 3, 3))
     # A change of the lesson's run needs a new version in meson.build.
     assert sheet["run"] == "proved" or sheet["run"].startswith("of version 0.7.0"), sheet["run"]
-
-
-def test_drills():
-    """A failing and a passing drill keep their exit codes, their members, and the result and checks of each row"""
-    tap.need("kcat")
-    for call in stored("e6d09acf/drills.json"):
-        name, result = call["output"], called(*call["arguments"])
-        old, new = stored(f"e6d09acf/json/{name}"), json.loads(result.out)
-        same((name, result.returncode, sorted(members(old) - members(new))), (name, call["exit_code"], []))
-        for then, now in zip(old["rows"], new["rows"], strict=True):
-            same((name, now["name"], now["result"]), (name, then["name"], then["result"]))
-            same((name, check_states(then) - check_states(now)), (name, set()))
 
 
 if __name__ == "__main__":

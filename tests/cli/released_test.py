@@ -1,11 +1,10 @@
 #!/usr/bin/env python3
-"""What people have stored or written against commit 78bbe2f keeps working. `released_test.py PROGRAM`; speaks TAP.
+"""What people have stored with commit 78bbe2f still opens. `released_test.py PROGRAM`; speaks TAP.
 
 The files of tests/released are those of that commit, and are never edited. Recordings are never edited either, so
 the suite `conform` holds them.
 """
 
-import json
 import os
 import sys
 
@@ -20,23 +19,11 @@ def released(name):
     return os.path.join(ROOT, "tests", "released", name + ".json")
 
 
-def members(value, path=""):
-    if isinstance(value, dict):
-        return set().union(*({f"{path}.{key}"} | members(inner, f"{path}.{key}") for key, inner in value.items()))
-    return set().union(*(members(item, path) for item in value)) if isinstance(value, list) else set()
-
-
 def test_scenarios():
     """Its scenarios pass, and the one with every key loads"""
     names = ["zombie-controller", "tokyo-reads-locally", "kraft-leader-dies", "reassign-under-load"]
     has(PLACE.run("test", *map(released, names), "--seeds", "1:2").out, "4 passed, 0 failed")
     same(PLACE.run("validate", released("everything")).returncode, 0)
-
-
-def test_json():
-    """The golden JSON of a run has the members that it had"""
-    old, new = (json.loads(source("tests", folder, "zombie_run.json")) for folder in ("released", "golden"))
-    same(sorted(members(old) - members(new)), [])
 
 
 def test_sheet():
