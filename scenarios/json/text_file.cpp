@@ -7,11 +7,13 @@
 #endif
 
 #include <array>
+#include <bit>
 #include <cerrno>
 #include <cstring>
 #include <iterator>
 #include <memory>
 #include <utility>
+#include <vector>
 
 #include "model/base/value.h"
 #include "scenarios/json/file_hash.h"
@@ -43,31 +45,26 @@ Result<std::string> refused(std::string_view name, std::string_view text, std::s
   return result;
 }
 
-// Behind the mark. False: `out` is what comes before half a character.
-bool append_utf16(std::string_view bytes, bool is_big_endian, std::string& out) {
-  const auto unit_at = [&](std::size_t i) {
-    const auto first = static_cast<unsigned char>(bytes[i]), second = static_cast<unsigned char>(bytes[i + 1]);
-    return static_cast<char32_t>(is_big_endian ? first << 8U | second : second << 8U | first);
-  };
-  const auto is_first_half = [](char32_t unit) { return unit >= 0xD800U && unit < 0xDC00U; };
-  const auto is_second_half = [](char32_t unit) { return unit >= 0xDC00U && unit < 0xE000U; };
-  std::size_t i = 0;
-  for (; i + 1 < bytes.size(); i += 2) {
-    char32_t unit = unit_at(i);
-    if (is_first_half(unit) && i + 3 < bytes.size() && is_second_half(unit_at(i + 2))) {
-      unit = 0x10000U + ((unit - 0xD800U) << 10U) + (unit_at(i + 2) - 0xDC00U);
-      i += 2;
-    } else if (is_first_half(unit) || is_second_half(unit)) {
-      return false;
-    }
-    utf8::append(unit, out);
+// The byte-order mark is converted too. False: `out` is what comes before half a character.
+bool append_utf16(std::string_view bytes, std::string& out) {
+  std::u16string units(bytes.size() / 2, u'\0');
+  std::memcpy(units.data(), bytes.data(), 2 * units.size());
+  if (units.front() != u'\uFEFF') {  // the file has the other byte order
+    for (char16_t& unit : units) unit = std::rotl<std::uint16_t>(unit, 8);
   }
-  return i == bytes.size();
+  try {
+    utf8::utf16to8(units.begin(), units.end(), std::back_inserter(out));
+  } catch (const utf8::invalid_utf16&) {
+    return false;
+  }
+  return bytes.size() % 2 == 0;
 }
 
+// The bytes of ISO-8859-1 are its code points.
 std::string text_of_latin1(std::string_view bytes) {
+  const std::vector<unsigned char> code_points(bytes.begin(), bytes.end());
   std::string text;
-  for (const char c : bytes) utf8::append(static_cast<char32_t>(static_cast<unsigned char>(c)), text);
+  utf8::utf32to8(code_points.begin(), code_points.end(), std::back_inserter(text));
   return text;
 }
 
@@ -107,8 +104,7 @@ Result<std::string> text_of_bytes(std::string_view name, std::string bytes, Unma
   if (is_utf32(bytes)) return refuse({}, 0, "this text is saved as UTF-32", std::string(kSaveAsUtf8));
   std::string text;
   if (is_utf16(bytes)) {
-    text = kByteOrderMark;
-    const bool is_whole = append_utf16(std::string_view(bytes).substr(2), bytes.starts_with(kBigEndian), text);
+    const bool is_whole = append_utf16(bytes, text);
     end_lines(text);
     if (!is_whole) return refuse(text, text.size(), "half a character of UTF-16: the file is damaged", "");
   } else {
@@ -218,7 +214,7 @@ bool is_binary_file(const std::string& path) {
   std::string start(4'096, ' ');
   start.resize(std::fread(start.data(), 1, start.size(), file));
   std::fclose(file);
-  return start.find('\0') != std::string::npos && !start.starts_with("\xFF\xFE") && !start.starts_with("\xFE\xFF");
+  return start.find('\0') != std::string::npos && !is_utf16(start);
 }
 
 std::uint64_t hash_of_file(const std::string& path) {

@@ -1,6 +1,12 @@
 // Translates the requests of consumer groups.
 #include <fmt/format.h>
 
+#if __has_include(<utf8cpp/utf8.h>)
+#include <utf8cpp/utf8.h>
+#else
+#include <utf8.h>
+#endif
+
 #include <algorithm>
 
 #include "scenarios/json/text_parts.h"
@@ -16,14 +22,7 @@ constexpr std::int16_t kJoinWithMemberId = 4;      // the first version that kno
 constexpr std::int16_t kJoinWithSkip = 9, kCommitWithGroupNotFound = 9;  // versions
 
 // As Java counts the characters of UTF-8 text.
-std::size_t utf16_length(std::string_view text) {
-  std::size_t length = 0;
-  for (const char c : text) {
-    const auto byte = static_cast<unsigned char>(c);
-    if (byte < 0x80 || byte >= 0xC0) length += byte >= 0xF0 ? 2 : 1;
-  }
-  return length;
-}
+std::size_t utf16_length(std::string_view text) { return utf8::utf8to16(utf8::replace_invalid(text)).size(); }
 
 // Returns nullopt if the group is refused.
 std::optional<model::GroupSender> sender_of(Edge& edge, const std::string& name,

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <iterator>
 #include <map>
 #include <optional>
 
@@ -122,11 +123,14 @@ class Unescaper {
   }
 
  private:
-  static constexpr char32_t kNone = 0, kReplacement = 0xFFFD;
-
+  // Half a character has no UTF-8, so U+FFFD replaces it and the escapes directly behind it.
   void flush() {
-    if (high_ != kNone) utf8::append(kReplacement, out_);
-    high_ = kNone;
+    try {
+      utf8::utf16to8(units_.begin(), units_.end(), std::back_inserter(out_));
+    } catch (const utf8::invalid_utf16&) {
+      out_ += "\uFFFD";
+    }
+    units_.clear();
   }
   std::size_t plain(std::size_t i) {
     flush();
@@ -151,26 +155,14 @@ class Unescaper {
       bad_.push_back({line_.place(i), line_.place(stop - 1) + 1});
       return stop;
     }
-    const bool is_high = *code >= 0xD800 && *code < 0xDC00, is_low = *code >= 0xDC00 && *code < 0xE000;
-    if (is_low && high_ != kNone) {
-      const char32_t whole = 0x10000U + ((high_ - 0xD800U) << 10U) + (*code - 0xDC00U);
-      utf8::append(whole, out_);
-      high_ = kNone;
-      return stop;
-    }
-    flush();
-    if (is_high) {
-      high_ = *code;
-    } else {
-      utf8::append(is_low ? char32_t{kReplacement} : *code, out_);
-    }
+    units_ += static_cast<char16_t>(*code);
     return stop;
   }
 
   const LogicalLine& line_;
   std::vector<BadEscape>& bad_;
   std::string out_;
-  char32_t high_ = kNone;  // the first half of a pair
+  std::u16string units_;  // the latest consecutive \u escapes, which are not yet in out_
 };
 
 // The key ends at the first blank, '=' or ':' without a backslash; one '=' or ':' may stand among the blanks behind it.
