@@ -166,7 +166,7 @@ constexpr std::string_view kUpgrade = R"json({
   "clients": [
     {
       "producer": "p1", "topic": "t", "acks": "all", "rate": "20/s", "start": "1s", "count": 200,
-      "props": {"request.timeout.ms": 5000, "delivery.timeout.ms": 10000}
+      "config": {"request.timeout.ms": 5000, "delivery.timeout.ms": 10000}
     }
   ],
   "faults": [

@@ -9,6 +9,7 @@
 
 #include "model/base/ensure.h"
 #include "reports/run/setting_defaults.h"
+#include "scenarios/json/json_edits.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/plan/apply_key.h"
 #include "scenarios/plan/key_tables.h"
@@ -79,7 +80,9 @@ ResolvedSetting resolve_for_producers(std::string_view key, const sim::Plan& pla
   for (std::size_t i = 0; clients != nullptr && i < clients->items.size(); ++i) {
     const scenarios::Value& client = clients->items[i];
     if (client.find("producer") == nullptr) continue;
-    const std::string_view config_key = client.find("props") != nullptr ? "props" : "config";
+    // The page edits the user's text, which may have the older name.
+    const bool is_in_props = client.find("props") != nullptr && part_or_null(client, "config").find(key) == nullptr;
+    const std::string_view config_key = is_in_props ? "props" : "config";
     const std::string within = key == "acks" ? "" : json_string(config_key) + ",";
     resolved.paths.push_back(R"(["clients",)" + std::to_string(i) + "," + within + json_string(key) + "]");
   }

@@ -11,6 +11,7 @@
 #include "scenarios/plan/ignored_settings.h"
 #include "scenarios/plan/mode_change.h"
 #include "scenarios/plan/own_invariants.h"
+#include "scenarios/plan/props.h"
 #include "scenarios/plan/release.h"
 #include "scenarios/plan/spoken_entries.h"
 #include "scenarios/plan/vacuous_expectations.h"
@@ -34,6 +35,7 @@ bool is_foreign_member(const Problem& error) {
 sim::Plan::Notes apply_options(const LoadOptions& options, Value& root, Problems& problems) {
   sim::Plan::Notes notes;
   const Value* cluster = root.find("cluster");
+  rename_props(root);
   expand_words(root);
   if (cluster == nullptr || !cluster->is_object() || root.find("session") != nullptr) return notes;
   if (cluster->find("mode") == nullptr && implies_kraft(cluster->find("version"), options.is_for_kafka)) {

@@ -60,6 +60,7 @@ scenarios_sources = with_rules + files(
   'plan/pins.cpp',
   'plan/placement.cpp',
   'plan/places.cpp',
+  'plan/props.cpp',
   'plan/rolling_restart.cpp',
   'plan/scenario_edits.cpp',
   'plan/session.cpp',

@@ -16,6 +16,7 @@
 #include "reports/search/coverage.h"
 #include "reports/search/search_report.h"
 #include "reports/text/words.h"
+#include "scenarios/plan/props.h"
 #include "scenarios/write/critical_situation.h"
 #include "scenarios/write/shrink.h"
 #include "scenarios/write/writer.h"
@@ -183,7 +184,7 @@ std::optional<Campaign> campaign_of_file(const FindArguments& arguments, int& ex
   Campaign campaign;
   campaign.name = searched->name;
   campaign.goal = *goal;
-  campaign.subject = scenarios::json_of(searched->scenario);
+  campaign.subject = scenarios::json_of(scenarios::with_written_props(searched->scenario));
   campaign.record.budget = arguments.search.runs;
   if (goal->kind == sim::Goal::Kind::lost && !can_lose_records(searched->plan, goal->acks)) {
     // "Undecided" is a result, so a script still gets its JSON: a search without runs.

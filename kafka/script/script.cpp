@@ -248,7 +248,7 @@ class ScriptWriter {
         member_in(row, "seek") = seek ? integer_value(*seek) : Value{};
         if (config_.consumer(node).subscribes) member_in(row, "subscribes") = truth_value(true);
       }
-      copy_config(written.find(written.find("props") != nullptr ? "props" : "config"), row);
+      copy_config(written.find("config"), row);
     }
   }
 

@@ -52,7 +52,7 @@ FileSetting setting_of_entry(std::string_view entry) {
 }
 
 bool has_config_key(const Value& owner, std::string_view key) {
-  return part_or_null(owner, "config").find(key) != nullptr || part_or_null(owner, "props").find(key) != nullptr;
+  return part_or_null(owner, "config").find(key) != nullptr;
 }
 
 }  // namespace
@@ -119,9 +119,7 @@ std::vector<sim::IgnoredSetting> written_ignored_settings(const Value& root) {
   for (const Member& broker : part_or_null(cluster, "per_broker").members) take(broker.value, "");
   for (const Member& topic : part_or_null(cluster, "topics").members)
     take(part_or_null(topic.value, "config"), topic.key);
-  for (const Value& client : part_or_null(root, "clients").items) {
-    for (const std::string_view key : {"config", "props"}) take(part_or_null(client, key), "");
-  }
+  for (const Value& client : part_or_null(root, "clients").items) take(part_or_null(client, "config"), "");
   for (const Value& fault : part_or_null(root, "faults").items)
     take(part_or_null(fault, "config"), part_or_null(fault, "alter_config").text);
   return ignored;

@@ -142,9 +142,7 @@ bool has_copiers(const sim::Plan& plan) {
 
 std::span<const std::string_view> copier_keys() { return kCopierKeys; }
 
-const Value& settings_of_client(const Value& client) {
-  return part_or_null(client, client.find("props") != nullptr ? "props" : "config");
-}
+const Value& settings_of_client(const Value& client) { return part_or_null(client, "config"); }
 
 std::string id_of_copier(const Value& copier, std::string_view key) {
   const Value* written = settings_of_client(copier).find(key);

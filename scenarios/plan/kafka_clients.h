@@ -20,7 +20,7 @@ inline bool is_copier(const Value& client) { return client.find(kCopier) != null
 bool has_copiers(const sim::Plan& plan);
 std::span<const std::string_view> copier_keys();  // alphabetically; the schema has the same
 
-// Returns the client's "config" or "props", or a null value.
+// Returns the client's "config", or a null value.
 const Value& settings_of_client(const Value& client);
 // Returns a copier's group.id or transactional.id. Both default to its name.
 std::string id_of_copier(const Value& copier, std::string_view key);

@@ -17,6 +17,7 @@
 #include "scenarios/plan/names.h"
 #include "scenarios/plan/pins.h"
 #include "scenarios/plan/plan_builder.h"
+#include "scenarios/plan/props.h"
 #include "scenarios/plan/session.h"
 #include "scenarios/plan/settings.h"
 #include "scenarios/plan/start_state.h"
@@ -90,15 +91,12 @@ void check_members(const Value& object, std::span<const std::string_view> allowe
   }
 }
 
-// Clusters and topics have "config"; "props", as client programs call it, is the same.
+// rename_props() leaves "props" only if it cannot be joined with "config".
 const Value* config_of(const Value& client, Problems& problems) {
-  const Value* config = client.find("config");
-  const Value* props = client.find("props");
-  if (config != nullptr && props != nullptr) {
-    problems.error_at_key("conflict", *client.find_member("props"), "\"props\" is the same as \"config\"",
-                          "write all keys into one of them");
+  if (const Member* props = client.find_member("props")) {
+    problems.error_at_key("conflict", *props, "\"props\" is the same as \"config\"", "write all keys into one of them");
   }
-  return config != nullptr ? config : props;
+  return client.find("config");
 }
 
 void read_finding(const Value& value, sim::Plan::Finding& finding, Problems& problems) {
@@ -387,7 +385,8 @@ std::span<const std::string_view> cluster_keys() { return kClusterKeys; }
 std::span<const std::string_view> consumer_keys() { return kConsumerKeys; }
 std::span<const std::string_view> producer_keys() { return kProducerKeys; }
 
-sim::Plan read_plan(const Value& root, std::string_view file_name, Problems& problems, const LoadOptions& options) {
+sim::Plan read_plan(Value root, std::string_view file_name, Problems& problems, const LoadOptions& options) {
+  rename_props(root);
   sim::Plan plan;
   plan.file = last_component(file_name);
   read_scenario(root, options, plan, problems);

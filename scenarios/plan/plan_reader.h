@@ -33,7 +33,7 @@ struct LoadOptions {
 };
 // `file_name` is for messages; Plan::file gets its last component. With errors among `problems` the plan is of no use.
 // "lesson" is not looked into.
-sim::Plan read_plan(const Value& root, std::string_view file_name, Problems& problems, const LoadOptions& options = {});
+sim::Plan read_plan(Value root, std::string_view file_name, Problems& problems, const LoadOptions& options = {});
 
 // Keys of a scenario and of its "cluster", alphabetically; the schema has the same.
 std::span<const std::string_view> scenario_keys();

@@ -181,11 +181,10 @@ void edit_consumers(const std::string& text, Value& root, Problems& problems) {
   std::string stem = member.find("consumer")->text;
   stem.resize(stem.find_last_not_of("0123456789") + 1);
   member_in(member, "subscribe") = without_place(tree_of_json("true"));
-  const auto config_key = [](const Value& one) { return one.find("props") != nullptr ? "props" : "config"; };
-  Value& config = member_in(member, config_key(member));
+  Value& config = member_in(member, "config");
   if (config.find("group.id") == nullptr) member_in(config, "group.id") = typed_value(stem);
   std::erase_if(clients, [&](const Value& other) {
-    const Value *own = other.find(config_key(other)), *group = own == nullptr ? nullptr : own->find("group.id");
+    const Value *own = other.find("config"), *group = own == nullptr ? nullptr : own->find("group.id");
     return other.find("subscribe") != nullptr && group != nullptr && group->text == member_in(config, "group.id").text;
   });
   for (std::int64_t i = 1; i <= *count; ++i) {
@@ -258,7 +257,7 @@ std::string place_unplaced_clients(const std::string& client_rack, Value& root) 
   const std::vector<std::string> racks = rack_names(member_in(root, "cluster"));
   std::string note;
   for (Value& client : list_in(root, "clients").items) {
-    const Value* config = client.find(client.find("props") != nullptr ? "props" : "config");
+    const Value* config = client.find("config");
     if (racks.empty() || !client.is_object() || client.find("rack") != nullptr) continue;
     const bool is_consumer = client.find("consumer") != nullptr;
     if (is_consumer && !client_rack.empty()) {

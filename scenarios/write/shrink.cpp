@@ -297,7 +297,7 @@ class Shrinker {
       }
     }
     for (std::size_t c = 0; c < best_.plan.config.producers.size() + best_.plan.config.consumers.size(); ++c) {
-      for (const char* key : {"config", "props", "version", "rack"})
+      for (const char* key : {"config", "version", "rack"})
         reset([&](Value& scenario) -> Value& { return member_in(scenario, "clients").items[c]; }, key);
     }
   }

@@ -45,9 +45,7 @@ void set_in_copiers(const ScopedKey& scoped, const Value& value, Value& scenario
 
 }  // namespace
 
-Value& config_of_client(Value& client) {
-  return member_in(client, client.find("props") != nullptr ? "props" : "config");
-}
+Value& config_of_client(Value& client) { return member_in(client, "config"); }
 
 void add_unmodelled_setting(const model::ClusterConfig& config, const std::string& setting, Value& scenario) {
   const std::size_t equals = setting.find('=');

@@ -11,6 +11,7 @@
 #include "scenarios/plan/kafka_clients.h"
 #include "scenarios/plan/own_invariants.h"
 #include "scenarios/plan/places.h"
+#include "scenarios/plan/props.h"
 #include "scenarios/plan/settings.h"
 #include "scenarios/schema.h"
 #include "scenarios/write/cuts.h"
@@ -143,9 +144,7 @@ void write_clients(const model::ClusterConfig& wanted, const model::ClusterConfi
   std::size_t producers = 0, consumers = 0;
   for (Value& client : clients.items) {
     if (is_copier(client)) continue;
-    const auto config = [&](const auto&) -> Value& {
-      return member_in(client, client.find("props") != nullptr ? "props" : "config");
-    };
+    const auto config = [&](const auto&) -> Value& { return member_in(client, "config"); };
     if (client.find("consumer") != nullptr) {
       write_settings(consumer_settings(wanted.consumers[consumers].library), wanted.consumers[consumers],
                      read.consumers[consumers], config);
@@ -247,6 +246,7 @@ Value strings_value(const std::vector<std::string>& texts) {
 
 Value scenario_of(const sim::Plan& plan, const Value& origin) {
   Value scenario = origin;
+  rename_props(scenario);  // the origin may come from a stored recording or campaign
   for (const char* key : {"$schema", "lesson", "note", "exposes", "faults", "defects"}) erase_member(scenario, key);
   if (std::ranges::all_of(plan.expectations, &sim::Expectation::is_invariant)) erase_member(scenario, "expect");
   if (scenario.find("expect") != nullptr) std::erase_if(member_in(scenario, "expect").items, is_own_invariant);

@@ -109,7 +109,7 @@ TEST_CASE("a key in the wrong object is told where it goes") {
   CHECK(hint_of(R"({"cluster": {"until": "20s", )" + topics + "}}") == "write it beside \"cluster\"");
 }
 
-TEST_CASE("clients have their keys in config or in props, not in both") {
+TEST_CASE("clients have their keys in config or in props, but no key in both") {
   const auto client = [](const std::string& keys) {
     return R"({"cluster": {"topics": {"t": {"partitions": [[1, 2, 3]]}}}, "clients": [{"producer": "p1", )" + keys +
            "}]}";
@@ -119,7 +119,11 @@ TEST_CASE("clients have their keys in config or in props, not in both") {
     REQUIRE(loaded.ok());
     CHECK(loaded.value->config.producers[0].linger == model::milliseconds(7));
   }
-  const Told told = told_by(client(R"("config": {"linger.ms": 7}, "props": {"retries": 3})"));
+  const auto joined = load_scenario("t.json", client(R"("config": {"linger.ms": 7}, "props": {"retries": 3})"));
+  REQUIRE(joined.ok());
+  CHECK(joined.value->config.producers[0].linger == model::milliseconds(7));
+  CHECK(joined.value->config.producers[0].retries == 3);
+  const Told told = told_by(client(R"("config": {"retries": 7}, "props": {"retries": 3})"));
   REQUIRE(told.errors.size() == 1);
   CHECK(told.errors[0].find("\"props\" is the same as \"config\"") != std::string::npos);
 }

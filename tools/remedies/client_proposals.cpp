@@ -77,9 +77,7 @@ void propose_static_members(const Symptom& symptom, std::vector<Proposal>& found
     if (clients[i].find("consumer") == nullptr) continue;
     if (consumer->subscribes && consumer->group_instance_id.empty()) {
       is_typed = is_typed || clients[i].find("consumer")->at.line == 0;
-      proposal.edits.push_back(
-          {{"clients", i, clients[i].find("props") != nullptr ? "props" : "config", "group.instance.id"},
-           scenarios::json_string(consumer->name)});
+      proposal.edits.push_back({{"clients", i, "config", "group.instance.id"}, scenarios::json_string(consumer->name)});
     }
     ++consumer;
   }

@@ -127,17 +127,15 @@ AuditedCluster audited_cluster(sim::Plan plan, Value scenario, bool keeps_produc
   if (keeps_producer && plan.config.producers.front().library == model::Library::librdkafka) {
     for (Value& client : clients.items) member_in(client, "library") = string_value("librdkafka");
   }
-  for (const char* key : {"config", "props"}) {
-    const Value* settings = keeps_producer ? scenario.find("clients")->items.front().find(key) : nullptr;
-    for (std::size_t i = 0; settings != nullptr && i < clients.items.size(); ++i) {
-      Value& own = member_in(clients.items[i], "config") = *settings;
-      std::erase_if(own.members, [](const Member& setting) { return setting.key.ends_with("acks"); });
-      // Failures come within seconds, and only records that have been sent can be lost.
-      if (plan.config.producers.front().linger > model::milliseconds(500))
-        member_in(own, "linger.ms") = integer_value(500);
-      // Kafka's idempotent producer needs acks=all.
-      if (i > 0) erase_member(own, "enable.idempotence");
-    }
+  const Value* settings = keeps_producer ? scenario.find("clients")->items.front().find("config") : nullptr;
+  for (std::size_t i = 0; settings != nullptr && i < clients.items.size(); ++i) {
+    Value& own = member_in(clients.items[i], "config") = *settings;
+    std::erase_if(own.members, [](const Member& setting) { return setting.key.ends_with("acks"); });
+    // Failures come within seconds, and only records that have been sent can be lost.
+    if (plan.config.producers.front().linger > model::milliseconds(500))
+      member_in(own, "linger.ms") = integer_value(500);
+    // Kafka's idempotent producer needs acks=all.
+    if (i > 0) erase_member(own, "enable.idempotence");
   }
   std::erase_if(scenario.members, [](const Member& part) { return part.key != "cluster" && part.key != "defects"; });
   member_in(scenario, "clients") = std::move(clients);
