@@ -16,8 +16,6 @@ from site_sources import PLAYGROUND, Sources
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
-# Released programs print these paths, so each page only names its successor.
-POINTERS = [f"docs/guide/{name}.md" for name in ("live-cluster", "questions", "reading-a-run", "rehearse")]
 PLAYGROUND_FILES = [
     PLAYGROUND,
     "playground/dist/contents.js",
@@ -38,9 +36,9 @@ def pages_in(navigation: Any) -> Iterator[str]:
 
 def problems_of_navigation(root: Path, listed: list[str]) -> Iterator[str]:
     manual = {page.relative_to(root).as_posix() for page in [*root.glob("*.md"), *root.glob("docs/**/*.md")]}
-    for page in sorted(manual - {*listed, *POINTERS}):
+    for page in sorted(manual - set(listed)):
         yield f"{page}: add this page to the navigation in packaging/site/zensical.toml"
-    for page in [*listed, *POINTERS]:
+    for page in listed:
         if not (root / page).exists():
             yield f"{page}: the site lists this page, but it does not exist"
 
@@ -67,8 +65,8 @@ def generate(root: Path, build: Path) -> list[str]:
     if problems := list(problems_of_navigation(root, listed)):
         return problems
 
-    sources = Sources(root, work / "pages", unsearched=POINTERS)
-    sources.collect([*listed, *POINTERS])
+    sources = Sources(root, work / "pages")
+    sources.collect(listed)
     for path in PLAYGROUND_FILES:
         sources.copy(path)
     for path in listed:

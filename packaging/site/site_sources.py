@@ -8,7 +8,7 @@ from __future__ import annotations
 import posixpath
 import re
 from collections import deque
-from collections.abc import Collection, Iterable
+from collections.abc import Iterable
 from pathlib import Path
 from urllib.parse import quote, unquote, urlsplit
 
@@ -53,10 +53,9 @@ def text_to_show(file: Path) -> str | None:
 class Sources:
     """Writes the input into `folder`. Every path is relative to the repository at `root`."""
 
-    def __init__(self, root: Path, folder: Path, unsearched: Collection[str]) -> None:
+    def __init__(self, root: Path, folder: Path) -> None:
         self._root = root
         self._folder = folder
-        self._unsearched = unsearched
         self._places: dict[str, str] = {}
         self._waiting: deque[str] = deque()
 
@@ -93,7 +92,6 @@ class Sources:
             page = LINK.sub(
                 lambda match: self._relinked(path, match), with_plain_pipes(file.read_text(encoding="utf-8"))
             )
-            page = UNSEARCHED + page if path in self._unsearched else page
         else:
             self.copy(path)
             text = text_to_show(file)

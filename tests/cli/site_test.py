@@ -25,7 +25,7 @@ def write(folder, files):
 def collected(files):
     with tempfile.TemporaryDirectory() as root, tempfile.TemporaryDirectory() as out:
         write(root, files)
-        Sources(Path(root), Path(out), unsearched=[]).collect(["docs/a.md"])
+        Sources(Path(root), Path(out)).collect(["docs/a.md"])
         return {str(file.relative_to(out)): file.read_text() for file in Path(out).rglob("*") if file.is_file()}
 
 

@@ -1,5 +1,5 @@
 // An episode is one period in which the users of a cluster suffered one kind of harm. This header defines the kinds and
-// their thresholds; docs/guide/reading-a-run.md says the same for users. The boot, before second 0, does not count.
+// their thresholds; docs/reference/output.md says the same for users. The boot, before second 0, does not count.
 #pragma once
 
 #include <cstdint>
