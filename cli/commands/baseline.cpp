@@ -54,8 +54,6 @@ bool Baseline::has(const sim::Hit& hit, const scenarios::Value& origin) {
 bool Baseline::has_within(std::uint64_t count, const sim::Hit& hit, const scenarios::Value& origin) {
   scenarios::Value scenario = scenarios::scenario_of(hit.plan, origin);
   erase_member(scenario, "defects");
-  // An older program refuses this key.
-  if (!model::is_among(hit.reached.broken, model::kTimeoutsKept)) erase_member(scenario, "check_timeouts");
   const std::lock_guard lock(turn_);
   if (!write_file(path_, scenarios::json_of(scenario))) return false;
   const std::string seeds = fmt::format("{}:{}", hit.plan.seed, hit.plan.seed + count - 1);

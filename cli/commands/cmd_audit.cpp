@@ -159,8 +159,9 @@ Examples:
 void add_audit_options(Options& options, AuditArguments& audit) {
   Texts& texts = options.texts;
   add_one_run(options, audit.search.run);
+  // The audit chooses its own faults and clients.
   for (const char* name : {"--fault", "--rate", "--consumers", "--until", "--shift-writes"})
-    options.named(name).about = "refused, because the audit chooses its own faults and clients";
+    std::erase_if(options.all, [&](const Option& option) { return option.names == name; });
   add_collect_options(options, audit.collect);
   options.add({"--controller-racks", &audit.controller_racks, "A,B,C", "the rack of each dedicated controller"});
   options.add({"--repair", &texts.repair, "TIME", "a failed machine returns after TIME (default 10m)"});
@@ -180,9 +181,6 @@ Wrong read_audit(const Texts& texts, AuditArguments& audit) {
   std::erase(run.files, "");
   if (auto wrong = read_collect(audit.collect)) return wrong;
   const bool has_cluster = run.has_cluster_files() || !audit.collect.bootstrap_server.empty();
-  if (!run.edits.faults.empty() || !run.edits.rate.empty() || !run.edits.consumers.empty() || !run.edits.until.empty())
-    return "the audit chooses its own faults and clients; give --fault, --rate, --consumers and --until to run";
-  if (!run.edits.write_shift.empty()) return "the audit chooses its own faults and races; give --shift-writes to run";
   const scenarios::ScenarioEdits layout{
       .brokers = run.edits.brokers, .replicas = run.edits.replicas, .racks = run.edits.racks};
   if (has_cluster && run.edits != layout)

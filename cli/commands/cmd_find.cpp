@@ -147,7 +147,7 @@ void add_find_options(Options& options, FindCall& arguments) {
   add_version(options, "--upgrade-to", find.upgrade_to, "draw the failures into a rolling upgrade to this release");
   options.add({"--exhaustive", &arguments.is_exhaustive, "", "try each fault between every two steps of an election"});
   options.add({"--failures", &texts.failures, "N", "add at most N faults (default 2)"});
-  options.add({"--runs,--budget", &texts.runs, "N", "stop after N runs, counted over all shards (default 10000)"});
+  options.add({"--runs", &texts.runs, "N", "stop after N runs, counted over all shards (default 10000)"});
   options.add({"--all", &find.finds_all, "", "use the whole budget, and report each cause once"});
   options.add({"--shard", &texts.shard, "K/N", "run only part K of N of the search, such as 3/16"});
   add_jobs(options, kSearchJobsAbout);

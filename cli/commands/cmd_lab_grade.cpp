@@ -1,6 +1,5 @@
 #include <algorithm>
 
-#include "cli/commands/released_lesson_runs.h"
 #include "cli/lessons.h"
 #include "cli/load.h"
 #include "cli/output.h"
@@ -30,22 +29,13 @@ void prove(const LoadedSheet& loaded, reports::GradedSheet& graded) {
     return;
   }
   graded.is_proved = !checked.runs.empty();
-  const auto is_of_release = [&](const auto& kept) {
-    const scenarios::JudgedRun* run = find_run(loaded, kept.first);
-    return is_released({loaded.lesson.name, kept.first, kept.second}) &&
-           (run == nullptr || fingerprint_of(*run) != kept.second);
-  };
-  const bool is_older = std::any_of(checked.runs.begin(), checked.runs.end(), is_of_release);
   for (const auto& [name, fingerprint] : checked.runs) {
     const scenarios::JudgedRun* run = find_run(loaded, name);
     const scenarios::Value* last = scenarios::find_answer(checked.last, name);
     const bool has_changed = run == nullptr || (last != nullptr && !scenarios::same_value(*last, run->answer));
-    if (!has_changed && (fingerprint_of(*run) == fingerprint || is_released({loaded.lesson.name, name, fingerprint}))) {
-      continue;
-    }
+    if (!has_changed && fingerprint_of(*run) == fingerprint) continue;
     graded.is_proved = false;
     graded.run = has_changed                   ? "answers changed since the check"
-                 : is_older                    ? "of an earlier model, with a run that cannot be repeated"
                  : checked.version == kVersion ? "not a run of this lesson: invented or edited"
                                                : "of version " + checked.version + ", this is " + kVersion;
     if (!has_changed) return;

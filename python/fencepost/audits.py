@@ -28,12 +28,7 @@ class Audit(dict[str, Any]):
         """Whether `--tolerate` passes: so many failures, 1 or 2, lose no records, and every partition takes writes."""
         if failures not in COLUMNS:
             raise ValueError("an audit tries one or two failures")
-        if "tolerates" in self:  # the saved result of an earlier release lacks this member
-            return bool(self["tolerates"][failures - 1] == "yes")
-        return not any(
-            finding["failures"] == 0 or (finding["harm"] == "loss" and finding["failures"] <= failures)
-            for finding in self["findings"]
-        )
+        return bool(self["tolerates"][failures - 1] == "yes")
 
     def markdown(self) -> str:
         """The findings as `--format markdown` prints them, for a pull request."""

@@ -109,7 +109,7 @@ class Run(dict[str, Any]):
 
     def record(self) -> dict[str, Any]:
         """The figures of the run without any nesting: a row of a table. Times end with _us: microseconds."""
-        producers, outages = self["producers"], self["outages"]
+        producers = self["producers"]
         return {
             "name": self._name(),
             "kafka": self["kafka"],
@@ -120,13 +120,16 @@ class Run(dict[str, Any]):
             "acknowledged": sum(producer["acknowledged"] for producer in producers),
             "lost": self.lost,
             "longest_silence_us": max((producer["longest_silence_us"] for producer in producers), default=0),
-            "leaderless_us": max((outage["leaderless_us"] for outage in outages), default=0),
-            "below_min_isr_us": max((outage["below_min_isr_us"] for outage in outages), default=0),
+            "leaderless_us": self._longest("no_leader"),
+            "below_min_isr_us": self._longest("below_min_isr"),
             "events": self["events"],
             "fingerprint": self.fingerprint,
-            # That key is the value of the worst partition here.
+            # That key is the longest episode here.
             **{key: value for key, value in self.harms.items() if key != "below_min_isr_us"},
         }
+
+    def _longest(self, kind: str) -> int:
+        return max((one["until_us"] - one["from_us"] for one in self.episodes if one["kind"] == kind), default=0)
 
     def _name(self) -> str:
         return str(self["scenario"]) if self._asked.text is not None else Path(self["file"]).stem

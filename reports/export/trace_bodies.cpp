@@ -1,9 +1,7 @@
 // What a trace tells of the contents of messages and facts.
-#include <array>
 #include <charconv>
 #include <optional>
 #include <type_traits>
-#include <utility>
 
 #include "model/text.h"
 #include "reports/export/trace_line.h"
@@ -11,33 +9,6 @@
 
 namespace reports {
 namespace {
-
-// These fields have another name in a trace than in the source. Programs read the names, so they cannot change.
-constexpr std::string_view traced_name(std::string_view field) {
-  constexpr auto kNames = std::to_array<std::pair<std::string_view, std::string_view>>({
-      {"base_offset", "offset"},
-      {"count", "records"},
-      {"current_leader_epoch", "leader_epoch"},
-      {"current_metadata_offset", "metadata_offset"},
-      {"delete_partition", "delete"},
-      {"fetch_offset", "offset"},
-      {"kind", "fetch_kind"},
-      {"max_wait", "max_wait_ms"},
-      {"new_isr", "isr"},
-      {"timeout", "timeout_ms"},
-  });
-  for (const auto& [source, traced] : kNames) {
-    if (source == field) return traced;
-  }
-  return field;
-}
-
-template <typename T>
-constexpr auto kTracedNames = [] {
-  auto names = model::kNamesOfFields<T>;
-  for (std::string_view& name : names) name = traced_name(name);
-  return names;
-}();
 
 // Writes every field that FIELDS lists, so a new field needs no change here. Only payloads are summarised: records by
 // their number and first offset, and a snapshot by its position.
@@ -47,7 +18,7 @@ struct BodyWriter {
   template <typename T>
   void fields(const T& value) const {
     value.with_fields([&](const auto&... member) {
-      [[maybe_unused]] const std::string_view* name = kTracedNames<T>.data();
+      [[maybe_unused]] const std::string_view* name = model::kNamesOfFields<T>.data();
       (field_of(value, *name++, member), ...);
     });
   }

@@ -173,29 +173,8 @@ std::string comparison_notes(const Comparison& comparison) {
   return text.empty() ? "" : "\n" + text;
 }
 
-void write_outage(JsonWriter& json, std::string_view key, const sim::Outage& outage) {
-  json.key(key);
-  json.begin_object();
-  json.member("total_us", outage.total.us);
-  json.member("longest_us", outage.longest.us);
-  json.end_object();
-}
-
-template <typename Figure>
-void write_worst(JsonWriter& json, std::string_view key, std::string_view what, const ComparedMode& mode,
-                 Figure figure) {
-  const auto of_run = [&](const sim::RunResult& run) { return figure(run.tally.value()); };
-  const sim::RunResult& worst = *std::ranges::max_element(mode.shown.runs, {}, of_run);
-  json.key(key);
-  json.begin_object();
-  json.member(what, of_run(worst));
-  json.member("seed", worst.moment.seed);
-  json.end_object();
-}
-
 void write_mode(JsonWriter& json, const Comparison& comparison, std::size_t column) {
   const ComparedMode& mode = comparison.modes[column];
-  const model::ClusterConfig& config = mode.plan->config;
   const sim::Tally tally = median_tally(mode);
   json.begin_object();
   if (comparison.is_of_sides) {
@@ -204,24 +183,7 @@ void write_mode(JsonWriter& json, const Comparison& comparison, std::size_t colu
   }
   json.member("mode", mode.plan->mode);
   json.member("kafka", mode.plan->version);
-  write_outage(json, "without_controller", tally.controller);
-  json.key("without_leader");
-  json.begin_object();
-  for (std::size_t i = 0; i < tally.partitions.size(); ++i)
-    write_outage(json, config.name_of(model::partition_id(i)), tally.partitions[i]);
-  json.end_object();
-  json.key("below_min_isr");
-  json.begin_object();
-  for (std::size_t i = 0; i < tally.below_min_isr.size(); ++i)
-    write_outage(json, config.name_of(model::partition_id(i)), tally.below_min_isr[i]);
-  json.end_object();
-  json.key("without_acknowledged_write_us");
-  json.begin_object();
-  for (std::size_t i = 0; i < tally.silences.size(); ++i) json.member(config.producers[i].name, tally.silences[i].us);
-  json.end_object();
   json.member("records_acknowledged", tally.acknowledged);
-  json.member("records_given_up", tally.failed);
-  json.member("records_lost", tally.lost);
   json.key("broken_invariants");
   json.begin_array();
   for (const auto& [name, where] : broken_in(mode)) json.value(name);
@@ -234,15 +196,6 @@ void write_mode(JsonWriter& json, const Comparison& comparison, std::size_t colu
   json.member("headline", headline_of_side(mode));
   write_harms(json, medians_of(mode.shown));
   write_limits(json, limits_of(*mode.plan, mode.first));
-  json.key("worst_seed");
-  json.begin_object();
-  write_worst(json, "records_lost", "records", mode, [](const sim::Tally& one) { return one.lost; });
-  json.key("without_acknowledged_write");
-  json.begin_object();
-  for (std::size_t i = 0; i < tally.silences.size(); ++i)
-    write_worst(json, config.producers[i].name, "us", mode, [i](const sim::Tally& one) { return one.silences[i].us; });
-  json.end_object();
-  json.end_object();
   json.key("messages");
   json.begin_object();
   for (std::size_t i = 0; i < sim::kMessageGroups; ++i)

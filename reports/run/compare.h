@@ -27,9 +27,7 @@ struct Comparison {
 std::string text_of_comparison(const Comparison& comparison, std::size_t columns = 100);
 // What the sides are, the headline of each, and the conclusion about each further side.
 std::string answer_of_comparison(const Comparison& comparison, std::size_t columns = 100);
-// {"version": 1, "comparisons": [{"file", "seeds": [first, last], "modes": [{"mode", "without_controller": {"total_us",
-// "longest_us"}, "partitions": [...], "producers": [...], "records_acknowledged", ...}], "left_out": [...]}]}. Of two
-// sides each of "modes" has its "side" and "changes" as well.
+// docs/reference/results.schema.json describes the result.
 std::string json_of_comparisons(const std::vector<Comparison>& comparisons);
 
 }  // namespace reports

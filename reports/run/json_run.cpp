@@ -147,7 +147,7 @@ void write_run(JsonWriter& json, const JsonRun& run) {
   write_invariants(json, plan, outcome);
   write_gaps(json, plan, outcome);
   write_clients(json, plan, outcome);
-  write_outages(json, plan, outcome);
+  write_ending(json, plan, outcome);
   write_impact(json, plan.config, outcome.impact);
   write_limits(json, limits_of(plan, outcome));
   json.key("faults");

@@ -20,7 +20,7 @@ struct JsonRun {
 };
 
 // {"version": 1, "scenario", "file", "kafka", "defects", "seed", "fingerprint", "events", "simulated_us", "verdict",
-//  "exit", "expectations", "invariants", "producers", "consumers", "outages", "end", "faults", "facts"}
+//  "exit", "expectations", "invariants", "producers", "consumers", "end", "faults", "facts"}
 // Facts are those that the outcome has kept. Members that end with _us are microseconds of virtual time.
 //
 // A producer: {"name", "records": to send by its scenario,
@@ -36,11 +36,6 @@ struct JsonRun {
 //  "longest_silence_us": without a record, while there was one to read, "silent_from_us", "why"}
 // Null: no record that has a time, a client that stands in no rack, a silence that no fault explains.
 //
-// "outages" has an object for each partition that had one: {"partition",
-//  "leaderless_us", "below_min_isr_us": the longest time without a leader and below min.insync.replicas,
-//  "from_us": when the longer of the two began, "why": what it goes back to, or null,
-//  "fault": the place of that in "faults", or null, "lasts": whether it does, to the end of the run,
-//  "group": partitions with the same number fared the same; those of 0 fared worst}
 // "end" is the last instant, by names: {"controller": or null,
 //  "down": brokers, controllers and ZooKeeper that are dead or paused,
 //  "leaderless", "below_min_isr", "under_replicated", "moving": partitions; the last ones are being reassigned}

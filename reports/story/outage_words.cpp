@@ -192,39 +192,8 @@ std::string ending_line(const sim::Plan& plan, const sim::Outcome& outcome) {
   return "at the end: " + joined(parts, "; ");
 }
 
-void write_outages(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome) {
+void write_ending(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome) {
   const model::ClusterConfig& config = plan.config;
-  const std::vector<sim::Fate> fates = sim::fates_of(outcome.impact.outages);
-  std::vector<std::size_t> groups(config.partitions.size());  // by PartitionId
-  for (std::size_t i = 0; i < fates.size(); ++i) {
-    for (const model::PartitionId partition : fates[i].partitions) groups[model::index(partition)] = i;
-  }
-  json.key("outages");
-  json.begin_array();
-  for (const sim::PartitionOutage& outage : outcome.impact.outages) {
-    json.begin_object();
-    json.member("partition", config.name_of(outage.partition));
-    json.member("leaderless_us", outage.leaderless.longest.us);
-    json.member("below_min_isr_us", outage.below_min_isr.longest.us);
-    json.member("from_us", outage.from.us);
-    const std::string why = reason_text(plan, outcome, outage.why);
-    json.key("why");
-    if (why.empty()) {
-      json.null();
-    } else {
-      json.value(why);
-    }
-    json.key("fault");
-    if (outage.why.fault == sim::kNoFault) {
-      json.null();
-    } else {
-      json.value(outage.why.fault);
-    }
-    json.member("lasts", outage.lasts);
-    json.member("group", groups[model::index(outage.partition)]);
-    json.end_object();
-  }
-  json.end_array();
   json.key("end");
   json.begin_object();
   json.key("controller");

@@ -29,7 +29,7 @@ std::vector<std::string> outage_lines(const sim::Plan& plan, const sim::Outcome&
 // "at the end: b3 is dead; t-0 is still moving to b3 b4 and waits for b3, which is dead"
 std::string ending_line(const sim::Plan& plan, const sim::Outcome& outcome);
 
-// The members "outages" and "end" of a run.
-void write_outages(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome);
+// The member "end" of a run.
+void write_ending(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome);
 
 }  // namespace reports

@@ -40,11 +40,6 @@ std::string StepWords::who(sim::Cause step) const {
   return std::string(actor_of(plan_, run_.fault(step.fault()).applied));
 }
 
-std::string StepWords::who_in_json(sim::Cause step) const {
-  if (step.is_event()) return who(step);
-  return std::string(sim::traits_of(plan_.faults[run_.fault(step.fault()).applied.row].kind).is_act ? kAct : kFault);
-}
-
 std::string StepWords::what(sim::Cause step, std::optional<model::PartitionId> about) const {
   if (step.is_fault()) return fault_text(plan_, run_.fault(step.fault()).applied);
   const std::string text = about ? what_of_event(step.event(), about) : "";

@@ -15,9 +15,7 @@ class StepWords {
   // Both outlive it.
   StepWords(const sim::Plan& plan, const sim::CausalRun& run);
 
-  std::string who(sim::Cause step) const;  // "zk", "b2", "FAULT", "CLEAR", "ACT"
-  // Scripts rely on the released values, in which the end of a fault is "FAULT" as well.
-  std::string who_in_json(sim::Cause step) const;
+  std::string who(sim::Cause step) const;      // "zk", "b2", "FAULT", "CLEAR", "ACT"
   std::string name(model::NodeId node) const;  // "zk", "b2"
   // What happened in the step, in the words of the story, else by its facts, notable ones first, else by what it began
   // with. "b3: controller, epoch 2 (was b1, epoch 1)"

@@ -134,7 +134,7 @@ std::string json_of_why(const sim::Plan& plan, const sim::CausalRun& run, const 
     json.member("kind", step.is_fault() ? "fault" : "event");
     json.member("number", step.is_fault() ? std::uint64_t{step.fault()} : step.event());
     json.member("t_us", run.at(step).us);
-    json.member("who", words.who_in_json(step));
+    json.member("who", words.who(step));
     json.member("text", words.what(step, explanation.partition));
     if (step.is_event()) json.member("began_with", words.beginning(run.event(step.event())));
     for (const sim::Repeated& one : explanation.repeated) {

@@ -77,7 +77,7 @@ std::string evidence_of_trace(const sim::CausalRun& run, const sim::WrongStep& w
 WrongStepWords words_of(const sim::Plan& plan, const sim::CausalRun& run, const sim::WrongStep& wrong) {
   const StepWords step_words(plan, run);
   WrongStepWords words;
-  words.who = step_words.who_in_json(wrong.step);
+  words.who = step_words.who(wrong.step);
   if (wrong.traced) words.evidence = evidence_of_trace(run, wrong, *wrong.traced);
   if (!wrong.record) {
     words.input = step_words.what(wrong.step);

@@ -18,6 +18,4 @@ std::string_view name_of(Absence how) {
   return "";
 }
 
-std::string_view name_of(OutageKind kind) { return kind == OutageKind::leaderless ? "leaderless" : "below_min_isr"; }
-
 }  // namespace sim

@@ -50,7 +50,6 @@ enum class OutageKind : std::uint8_t {
   leaderless,     // nobody acts as leader: the last one is gone, and the next one has not taken the role yet
   below_min_isr,  // the committed ISR is smaller than min.insync.replicas: writes with acks=all are refused
 };
-std::string_view name_of(OutageKind kind);  // as members of JSON say it
 
 struct PartitionOutage {
   model::PartitionId partition{};

@@ -47,22 +47,10 @@ void MessageCounter::on_event(const EventView& event) {
 
 // --- runs ----------------------------------------------------------------------------------------
 
-Tally tally_of(const Plan& plan, const Outcome& outcome) {
+Tally tally_of(const Outcome& outcome) {
   ENSURE(outcome.impact.imbalances.empty());
   Tally tally;
-  tally.controller = outcome.impact.controller;
-  tally.partitions.resize(plan.config.partitions.size());
-  tally.below_min_isr.resize(plan.config.partitions.size());
-  for (const PartitionOutage& outage : outcome.impact.outages) {
-    tally.partitions[model::index(outage.partition)] = outage.leaderless;
-    tally.below_min_isr[model::index(outage.partition)] = outage.below_min_isr;
-  }
-  for (const ProducerFigures& producer : outcome.impact.producers) {
-    tally.silences.push_back(producer.silence.lasted);
-    tally.acknowledged += producer.acknowledged;
-    tally.failed += producer.failed;
-    tally.lost += producer.lost;
-  }
+  for (const ProducerFigures& producer : outcome.impact.producers) tally.acknowledged += producer.acknowledged;
   tally.events = outcome.events;
   return tally;
 }
@@ -78,28 +66,12 @@ auto median(const std::vector<Tally>& tallies, Figure figure) {
   return *middle;
 }
 
-template <typename Part>
-Outage median_outage(const std::vector<Tally>& tallies, Part part) {
-  return {median(tallies, [&](const Tally& tally) { return part(tally).total; }),
-          median(tallies, [&](const Tally& tally) { return part(tally).longest; })};
-}
-
 }  // namespace
 
 Tally median_of(const std::vector<Tally>& tallies) {
   ENSURE(!tallies.empty());
-  const Tally& any = tallies.front();
   Tally middle;
-  middle.controller = median_outage(tallies, [](const Tally& tally) { return tally.controller; });
-  for (std::size_t i = 0; i < any.partitions.size(); ++i)
-    middle.partitions.push_back(median_outage(tallies, [i](const Tally& tally) { return tally.partitions[i]; }));
-  for (std::size_t i = 0; i < any.below_min_isr.size(); ++i)
-    middle.below_min_isr.push_back(median_outage(tallies, [i](const Tally& tally) { return tally.below_min_isr[i]; }));
-  for (std::size_t i = 0; i < any.silences.size(); ++i)
-    middle.silences.push_back(median(tallies, [i](const Tally& tally) { return tally.silences[i]; }));
   middle.acknowledged = median(tallies, [](const Tally& tally) { return tally.acknowledged; });
-  middle.failed = median(tallies, [](const Tally& tally) { return tally.failed; });
-  middle.lost = median(tallies, [](const Tally& tally) { return tally.lost; });
   for (std::size_t i = 0; i < kMessageGroups; ++i)
     middle.messages[i] = median(tallies, [i](const Tally& tally) { return tally.messages[i]; });
   middle.events = median(tallies, [](const Tally& tally) { return tally.events; });

@@ -1,4 +1,4 @@
-// The figures of one run that only `compare` shows: outages by partition, silences by producer, and messages.
+// The figures of one run that only `compare` shows: acknowledged records, messages and events.
 #pragma once
 
 #include <array>
@@ -7,9 +7,6 @@
 #include <vector>
 
 #include "sim/kernel/observer.h"
-#include "sim/kernel/plan.h"
-#include "sim/run/impact/impact.h"
-#include "sim/run/outages.h"
 #include "sim/run/run.h"
 
 namespace sim {
@@ -26,13 +23,7 @@ std::string_view name_of(MessageGroup group);
 MessageGroup group_of(model::ChannelKind kind);
 
 struct Tally {
-  Outage controller;                                    // without one
-  std::vector<Outage> partitions;                       // by PartitionId: without a leader
-  std::vector<Outage> below_min_isr;                    // by PartitionId
-  std::vector<model::Duration> silences;                // by producer: ProducerFigures::silence
   std::int64_t acknowledged = 0;                        // records
-  std::int64_t failed = 0;                              // given up by their producers
-  std::int64_t lost = 0;                                // of those acknowledged, by design or not
   std::array<std::int64_t, kMessageGroups> messages{};  // that arrived
   std::uint64_t events = 0;
   bool operator==(const Tally&) const = default;
@@ -50,7 +41,7 @@ class MessageCounter final : public Observer {
 };
 
 // What an outcome with figures says, but for the messages.
-Tally tally_of(const Plan& plan, const Outcome& outcome);
+Tally tally_of(const Outcome& outcome);
 
 // Of each figure by itself the median, of an even number of runs the lower of the two in the middle. Not empty.
 Tally median_of(const std::vector<Tally>& tallies);

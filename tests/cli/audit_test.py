@@ -66,11 +66,12 @@ def test_scenarios():
                 if file is None:
                     continue
                 run = json.loads(PLACE.run("run", file, "--format", "json").out)
+                vacancies = [one for one in run["impact"]["episodes"] if one["kind"] == "no_leader"]
                 shown = {
                     "records_lost": run["producers"][0]["lost"],
                     "acks1_records_lost": run["producers"][1]["lost"],
                     "writes_refused_us": run["producers"][0]["longest_silence_us"],
-                    "leaderless_us": max((outage["leaderless_us"] for outage in run["outages"]), default=0),
+                    "leaderless_us": max((one["until_us"] - one["from_us"] for one in vacancies), default=0),
                 }
                 same((file, name, shown[name]), (file, name, column[name]))
                 same(len(json.loads(PLACE.read(file))["faults"]) <= most, True)

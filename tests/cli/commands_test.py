@@ -308,7 +308,7 @@ def test_compare():
     same(found["comparisons"][0]["modes"], found["comparisons"][1]["modes"])
     mode = found["comparisons"][0]["modes"][0]
     # The leader's session lasts 6 s.
-    if not 5_000_000 < mode["without_leader"]["t-0"]["total_us"] < 8_000_000:
+    if not 5_000_000 < mode["harms"]["no_leader_us"] < 8_000_000:
         raise AssertionError(mode)
     same(run("compare", "s/red.json", "--modes", "zookeeper", "--set", "min.insync.replicas=9").returncode, 0)
     for arguments, code in [(["s/red.json", "--modes", "zk"], 64), (["s/red.json", "--modes", ""], 64), ([], 64),
@@ -323,9 +323,9 @@ def test_compare_sides():
     a, b = json.loads(run("compare", *slow, "--format", "json").out)["comparisons"][0]["modes"]
     same([a["side"], b["side"], a["changes"], b["changes"]], ["a", "b", "", "--set zookeeper.session.timeout.ms=18000"])
     alone = json.loads(run("compare", "s/red.json", "--modes", "zookeeper", "--format", "json").out)
-    same(a["without_leader"], alone["comparisons"][0]["modes"][0]["without_leader"])
+    same(a["harms"], alone["comparisons"][0]["modes"][0]["harms"])
     # Nobody can lead before the dead leader's session is over.
-    if b["without_leader"]["t-0"]["total_us"] - a["without_leader"]["t-0"]["total_us"] < 10_000_000:
+    if b["harms"]["no_leader_us"] - a["harms"]["no_leader_us"] < 10_000_000:
         raise AssertionError((a, b))
     text = run("compare", *slow, "--set", "linger.ms=5").out
     has(text, "\nA  --set linger.ms=5\nB  --set linger.ms=5 --set zookeeper.session.timeout.ms=18000\n")

@@ -134,7 +134,8 @@ def test_tables_are_complete():
     same(set(commands_in(PLACE.run("--help").out)), {"new", "serve", *COMMANDS, *WITHOUT_SCENARIO_OPTIONS})
     for command in ["new", "serve", *COMMANDS]:
         listed = PLACE.run(command, "--help").out.split("Scenario options:")[1].split("\n\n")[0]
-        same({"no file", *re.findall(r"^  (--[\w-]+)", listed, re.M)}, set(CASES))
+        lacking = {"--fault", "--rate", "--consumers", "--until", "--shift-writes"} if command == "audit" else set()
+        same({"no file", *re.findall(r"^  (--[\w-]+)", listed, re.M)}, set(CASES) - lacking)
     runs = [PLACE.run("run", "-", commands=PLACE.read(name)).out for name in ["base.json", *map(save, CASES)]]
     same(len(set(runs)), len(runs))
 
@@ -145,7 +146,7 @@ def check_pairs(commands):
             if (command, case) in REFUSED:
                 done = PLACE.run(command, *arguments)
                 same((command, case, done.returncode), (command, case, 64))
-                has(done.err, "chooses its own faults" if command == "audit" else "cannot undo")
+                has(done.err, "unknown option" if command == "audit" else "cannot undo")
             elif (command, case) not in OWN_MEANING:
                 typed, saved = result_of(command, arguments), result_of(command, [save(case)])
                 assert typed == saved, f"{command} {case}: {str(typed)[:600]} instead of {str(saved)[:600]}"

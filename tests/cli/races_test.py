@@ -168,7 +168,7 @@ def test_why_and_compare():
     has(ask(PLACE, f"compare -q {CRASH} --set-b acks=1 --seeds 1:2"), "Worse in B: records lost in a race")
     isolated = "--acks 1 --partitions 1 --seeds 1:2 --until 20s --fault 'isolate b1 at 1s..3s'"
     found = ask_json(PLACE, f"compare {isolated} --vary rate=100/s,1/s")["comparisons"][0]
-    same([side["worst_seed"]["records_lost"]["records"] > 0 for side in found["modes"]], [True, False])
+    same(["lost in a race" in side["headline"] for side in found["modes"]], [True, False])
     assert "records_lost" not in found["conclusions"][0]["better"]  # its race has only missed
 
 

@@ -47,7 +47,8 @@ def test_rolling():
     has(told(scenario), "because of the shutdown of b1 and the shutdown of b2", "waiting for enough in-sync replicas")
     scenario["faults"][2] = {"when": {"in_sync(b1)": True}, "after": "1s", "stop": "b2"}
     waited = figures(scenario)
-    same((waited["outages"], waited["end"]["down"]), ([], ["b2"]))
+    harms = waited["impact"]["harms"]
+    same((harms["no_leader_us"], harms["below_min_isr_us"], waited["end"]["down"]), (0, 0, ["b2"]))
 
 
 def test_throttle():

@@ -24,8 +24,15 @@ from fencepost.options import Options
 PLACE = Place(sys.argv[1])
 Names = Iterator[tuple[str, list[str]]]  # an owner, such as "command run", and its names
 
+SIDE = "json compare.comparisons[].modes[]"
 # Each of these has an upgrade step in CHANGELOG.md. An entry also covers the members inside it.
-REMOVED: list[str] = []
+REMOVED = [
+    *(f"command audit.{name}" for name in ("--fault", "--rate", "--consumers", "--until", "--shift-writes")),
+    "command find.--budget",
+    *(f"{SIDE}.{name}" for name in ("without_controller", "without_leader", "without_acknowledged_write_us")),
+    *(f"{SIDE}.{name}" for name in ("below_min_isr", "records_lost", "records_given_up", "worst_seed")),
+    "json one_run.outages",
+]
 
 
 def commands() -> Names:

@@ -122,7 +122,7 @@ def test_json():
     same((producer["name"], producer["acknowledged"], producer["lost"], producer["in_log"]), ("p1", 1500, 200, 1300))
     same(producer["sent"], producer["acknowledged"] + producer["failed"] + producer["open"])
     same(runs[0]["consumers"], [])
-    same([outage["partition"] for outage in runs[0]["outages"]], ["t-0"])
+    same({name for episode in runs[0]["impact"]["episodes"] for name in episode["partitions"]}, {"t-0"})
     same(runs[0]["end"]["controller"] in ("b1", "b2", "b3"), True)
     twice = json.loads(run("twice", "a/losing.json", "--format", "json").out)["runs"][0]
     same(twice["file"], "a/losing.json")

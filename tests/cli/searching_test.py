@@ -87,8 +87,8 @@ def test_honest_no():
     same(PLACE.run("find", file, "--offline", "60s", "--failures", "1", "--runs", "20").returncode, 14)
     code, result = printed("find", file, "--offline", "60s")
     same((code, len(result["findings"][0]["faults"])), (11, 2))
-    outages = printed("run", result["findings"][0]["scenario"])[1]["outages"]
-    same(outages[0]["leaderless_us"] >= 60_000_000, True)
+    harms = printed("run", result["findings"][0]["scenario"])[1]["impact"]["harms"]
+    same(harms["no_leader_us"] >= 60_000_000, True)
 
 
 def test_other_goals():

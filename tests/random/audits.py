@@ -100,7 +100,8 @@ def denied(column: Json, run: Json, failures: int) -> Iterator[str]:
         if column[name] == 0 and any(producer["lost"] for producer in producers):
             yield f"{name} is 0"
     silence = max(producer["longest_silence_us"] for producer in run["producers"][:2])
-    leaderless = max((outage["leaderless_us"] for outage in run["outages"]), default=0)
+    vacancies = [one for one in run["impact"]["episodes"] if one["kind"] == "no_leader"]
+    leaderless = max((one["until_us"] - one["from_us"] for one in vacancies), default=0)
     # A leader that was taken away on paper may take writes, and an audit does not count that.
     for name, lasted in [("writes_refused_us", silence), ("leaderless_us", min(leaderless, silence))]:
         # Timers have phases, and most pairs are not tried. So a time may be somewhat longer than the audit's.

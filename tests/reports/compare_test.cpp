@@ -15,11 +15,7 @@ namespace {
 
 sim::RunResult tally_of(std::int64_t lost, std::int64_t silence_ms) {
   sim::RunResult run;
-  sim::Tally& tally = run.tally.emplace();
-  tally.partitions = {{model::milliseconds(6'000), model::milliseconds(6'000)}};
-  tally.silences = {model::milliseconds(silence_ms)};
-  tally.acknowledged = 1'000;
-  tally.lost = lost;
+  run.tally.emplace().acknowledged = 1'000;
   run.harms.fill(sim::exactly(0));
   run.harms[static_cast<std::size_t>(sim::EpisodeKind::records_lost)] = sim::exactly(lost);
   run.harms[static_cast<std::size_t>(sim::EpisodeKind::writes_stopped)] = sim::exactly(silence_ms * 1'000);
@@ -53,8 +49,7 @@ TEST_CASE("two sides of a scenario stand side by side, and what B changes for us
   const auto json = tests::Json::parse(reports::json_of_comparisons({comparison}))["comparisons"][0];
   CHECK(json["modes"][1]["side"] == "b");
   CHECK(json["modes"][1]["changes"] == "--set linger.ms=5");
-  CHECK(json["modes"][0]["worst_seed"]["records_lost"]["records"] == 30);
-  CHECK(json["modes"][0]["worst_seed"]["without_acknowledged_write"]["p1"]["seed"] == 3);
+  CHECK(json["modes"][0]["harms"]["records_lost"] == 7);
 }
 
 TEST_CASE("a small difference of times is called small") {

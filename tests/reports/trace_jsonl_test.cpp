@@ -120,11 +120,11 @@ TEST_CASE("a trace tells what a fetch asks for and what it gets") {
   });
   CHECK(lines[0] ==
         R"({"n":8,"t_us":10000000,"node":"b2","event":"message","peer":"b1","via":"b1>b2/fetch.1#3","type":"Fetch",)"
-        R"("replica":"b3","max_wait_ms":500,"min_bytes":1,"partitions":[)"
-        R"({"partition":"t-0","leader_epoch":4,"last_fetched_epoch":3,"offset":172},)"
-        R"({"partition":"t-1","leader_epoch":2,"last_fetched_epoch":2,"offset":9}],)"
+        R"("replica":"b3","max_wait":500,"min_bytes":1,"partitions":[)"
+        R"({"partition":"t-0","current_leader_epoch":4,"last_fetched_epoch":3,"fetch_offset":172},)"
+        R"({"partition":"t-1","current_leader_epoch":2,"last_fetched_epoch":2,"fetch_offset":9}],)"
         R"("replica_epoch":-1,"client":"none","rack":"none","partition_max_bytes":0,"max_bytes":2147483647,)"
-        R"("turn":"t-0","fetch_kind":"sessionless","only_leader":false})");
+        R"("turn":"t-0","kind":"sessionless","only_leader":false})");
   const Json got = Json::parse(lines[1])["partitions"];
   CHECK(got[0] == Json{{"partition", "t-0"},
                        {"high_watermark", 171},

@@ -71,9 +71,10 @@ struct Tallied {
     tell(ms, kZooKeeper, PartitionStateChanged{1, kT0, {node, epoch, {node}, 1}, epoch});
     if (node != kNoNode) tell(ms + 20, node, BecameLeader{kT0, epoch, epoch - 1, epoch, 0, 0, {node}});
   }
-  Tally conclude() {
+  sim::Impact conclude() {
     figures.conclude(at_s(60), outcome);
-    return sim::tally_of(told.plan, outcome);
+    REQUIRE(outcome.impact.imbalances.empty());
+    return outcome.impact;
   }
 };
 
@@ -90,9 +91,9 @@ TEST_CASE("a controller is missing from its death until a broker obeys the next 
   run.tell(17'000, kB3, ControlRequestApplied{kB2, 2, 1});
   run.fault(sim::FaultKind::pause, 20'000, kB2);
   run.fault(sim::FaultKind::pause, 21'000, kB2, true);
-  const Tally tally = run.conclude();
-  CHECK(tally.controller.total == milliseconds(8'000));
-  CHECK(tally.controller.longest == milliseconds(7'000));
+  const sim::Impact impact = run.conclude();
+  CHECK(impact.controller.total == milliseconds(8'000));
+  CHECK(impact.controller.longest == milliseconds(7'000));
 }
 
 TEST_CASE("a zombie is no controller once its office has ended, whatever it believes") {
@@ -104,9 +105,9 @@ TEST_CASE("a zombie is no controller once its office has ended, whatever it beli
   run.controller(16'000, kB2, 2);
   run.fault(sim::FaultKind::resume, 30'000, kB1);
   run.tell(30'100, kB1, ControllerResigned{1});
-  const Tally tally = run.conclude();
-  CHECK(tally.controller.total == milliseconds(6'030));
-  CHECK(tally.controller.longest == milliseconds(6'030));
+  const sim::Impact impact = run.conclude();
+  CHECK(impact.controller.total == milliseconds(6'030));
+  CHECK(impact.controller.longest == milliseconds(6'030));
 }
 
 TEST_CASE("a controller that reaches no other broker, or not ZooKeeper, counts as none") {
@@ -143,9 +144,9 @@ TEST_CASE("a quorum's leader controls from its activation until it resigns, dies
   resigning.tell(22'000, kC2, QuorumRoleChanged{QuorumRole::leader, 2, kC2, kC2});
   resigning.tell(22'500, kC2, BelievesController{2});
   resigning.tell(30'000, kC2, QuorumFailed{QuorumFault::two_leaders, 2});
-  const Tally tally = resigning.conclude();
-  CHECK(tally.controller.total == milliseconds(32'500));
-  CHECK(tally.controller.longest == seconds(30));
+  const sim::Impact impact = resigning.conclude();
+  CHECK(impact.controller.total == milliseconds(32'500));
+  CHECK(impact.controller.longest == seconds(30));
 }
 
 TEST_CASE("a partition is without a leader until the next one has taken the role") {
@@ -158,10 +159,10 @@ TEST_CASE("a partition is without a leader until the next one has taken the role
   run.tell(16'150, kB1, BecameLeader{kT0, 2, 1, 2, 0, 0, {kB1}});  // not the leader any more
   run.leader(16'200, kB2, 3);
   run.tell(20'000, kB2, Stopped{});
-  const Tally tally = run.conclude();
-  REQUIRE(tally.partitions.size() == 1);
-  CHECK(tally.partitions[0].total == milliseconds(6'220 + 40'000));
-  CHECK(tally.partitions[0].longest == seconds(40));
+  const sim::Impact impact = run.conclude();
+  REQUIRE(impact.outages.size() == 1);
+  CHECK(impact.outages[0].leaderless.total == milliseconds(6'220 + 40'000));
+  CHECK(impact.outages[0].leaderless.longest == seconds(40));
 }
 
 TEST_CASE("a leader whose role is handed over goes on until it hears of that, unless it is cut off") {
@@ -173,7 +174,7 @@ TEST_CASE("a leader whose role is handed over goes on until it hears of that, un
     run.tell(10'000, kZooKeeper, PartitionStateChanged{2, kT0, {kB2, 1, {kB1, kB2}, 1}, 1});
     run.tell(10'400, kB1, BecameFollower{kT0, kB2, 1, 1, 0, 0});
     run.tell(10'450, kB2, BecameLeader{kT0, 1, 0, 1, 0, 0, {kB2}});
-    CHECK(run.conclude().partitions[0].total == milliseconds(is_cut_off ? 450 : 50));
+    CHECK(run.conclude().outages.at(0).leaderless.total == milliseconds(is_cut_off ? 450 : 50));
   }
 }
 
@@ -181,7 +182,7 @@ TEST_CASE("a partition does not miss a leader before it exists") {
   Scene cluster;
   Tallied run(cluster);
   run.leader(30'000, kB1, 0);
-  CHECK(run.conclude().partitions[0].total == milliseconds(20));
+  CHECK(run.conclude().outages.at(0).leaderless.total == milliseconds(20));
 }
 
 TEST_CASE("a producer's silence lasts from one acknowledgement to the next while records wait or fail") {
@@ -196,15 +197,15 @@ TEST_CASE("a producer's silence lasts from one acknowledgement to the next while
   run.tell(52'000, kP1, RecordsAcknowledged{kT0, 25, 75, 25});
   run.tell(53'000, kB1, RecordLost{kT0, kP1, 3, 2, -1, LossReason::none});
   run.tell(54'000, kB1, RecordLost{kT0, kP1, 9, 1, -1, LossReason::power_loss});
-  const Tally tally = run.conclude();
-  CHECK(tally.silences == std::vector<Duration>{seconds(44)});
-  CHECK(tally.acknowledged == 95);
-  CHECK(tally.lost == 3);
+  const sim::Impact impact = run.conclude();
+  CHECK(impact.producers.at(0).silence.lasted == seconds(44));
+  CHECK(sim::tally_of(run.outcome).acknowledged == 95);
+  CHECK(impact.producers.at(0).lost == 3);
 
   Tallied waiting(cluster);
   waiting.tell(10'000, kP1, ProducerStarted{});
   waiting.figures.report(at_s(10), kP1, RecordsDue{1});
-  CHECK(waiting.conclude().silences == std::vector<Duration>{seconds(50)});
+  CHECK(waiting.conclude().producers.at(0).silence.lasted == seconds(50));
 }
 
 TEST_CASE("messages are counted by the connection that they come on, from second 0 on") {
@@ -231,16 +232,13 @@ TEST_CASE("messages are counted by the connection that they come on, from second
 TEST_CASE("the median of several runs is taken of each figure by itself, of an even number the lower") {
   std::vector<Tally> tallies(4);
   for (std::size_t i = 0; i < 4; ++i) {
-    tallies[i].controller = {seconds(static_cast<std::int64_t>(i)), seconds(3 - static_cast<std::int64_t>(i))};
-    tallies[i].partitions = {{milliseconds(static_cast<std::int64_t>(10 * i)), {}}};
-    tallies[i].silences = {milliseconds(static_cast<std::int64_t>(7 * i))};
+    tallies[i].acknowledged = 3 - static_cast<std::int64_t>(i);
+    tallies[i].messages[0] = static_cast<std::int64_t>(7 * i);
     tallies[i].events = 100 * i;
   }
   const Tally middle = sim::median_of(tallies);
-  CHECK(middle.controller.total == seconds(1));
-  CHECK(middle.controller.longest == seconds(1));
-  CHECK(middle.partitions[0].total == milliseconds(10));
-  CHECK(middle.silences[0] == milliseconds(7));
+  CHECK(middle.acknowledged == 1);
+  CHECK(middle.messages[0] == 7);
   CHECK(middle.events == 100);
 }
 
@@ -262,10 +260,6 @@ TEST_CASE("the runs of several seeds do not depend on the number of threads") {
   REQUIRE(alone.size() == 4);
   CHECK(alone == tallies_on(3));
   for (const Tally& tally : alone) {
-    // The session lasts 6 s, since a sign of life that is at most 2 s old: nobody can lead t-0 before it is over.
-    CHECK(tally.partitions[0].total > seconds(4));
-    CHECK(tally.partitions[0].total < seconds(12));
-    CHECK(tally.silences[0] > seconds(4));
     CHECK(tally.acknowledged == 100);
     CHECK(tally.messages[0] > 0);
   }
@@ -276,20 +270,14 @@ TEST_CASE("modes stand side by side, with the harms that any of them suffers") {
   sim::Plan kraft = cluster.plan;
   cluster.plan.mode = "zookeeper";
   kraft.mode = "kraft";
-  Tally slow;
-  slow.controller = {seconds(8), seconds(7)};
-  slow.partitions = {{milliseconds(6'220), milliseconds(6'220)}};
-  slow.silences = {seconds(6)};
-  slow.acknowledged = 1'234;
-  Tally fast = slow;
-  const auto side = [](const sim::Plan& plan, const Tally& tally, std::int64_t without_controller_us) {
+  const Tally tally{.acknowledged = 1'234};
+  const auto side = [&](const sim::Plan& plan, std::int64_t without_controller_us) {
     sim::RunResult run{.tally = tally};
     run.harms.fill(sim::exactly(0));
     run.harms[sim::harm_index("no_controller_us")] = sim::exactly(without_controller_us);
     return reports::ComparedMode{&plan, "", tests::summary_of_results({run}), tests::summary_of_results({run})};
   };
-  fast.controller = {milliseconds(2'345), milliseconds(2'345)};
-  const reports::Comparison comparison{"x.json", 1, 9, {side(cluster.plan, slow, 8'000'000), side(kraft, fast, 0)}};
+  const reports::Comparison comparison{"x.json", 1, 9, {side(cluster.plan, 8'000'000), side(kraft, 0)}};
   const std::string text = reports::text_of_comparison(comparison);
   CHECK(text.find("x.json  medians of seeds 1 to 9  Kafka 3.9 rules") == 0);
   CHECK(text.find("\n                           zookeeper  kraft\n"
@@ -301,9 +289,8 @@ TEST_CASE("modes stand side by side, with the harms that any of them suffers") {
   const auto& row = json["comparisons"][0];
   CHECK(row["seeds"] == tests::Json({1, 9}));
   CHECK(row["modes"][1]["mode"] == "kraft");
-  CHECK(row["modes"][1]["without_controller"]["total_us"] == 2'345'000);
-  CHECK(row["modes"][0]["without_leader"]["t-0"]["longest_us"] == 6'220'000);
-  CHECK(row["modes"][0]["without_acknowledged_write_us"]["p1"] == 6'000'000);
+  CHECK(row["modes"][0]["harms"]["no_controller_us"] == 8'000'000);
+  CHECK(row["modes"][0]["records_acknowledged"] == 1'234);
 }
 
 }  // namespace tally_test

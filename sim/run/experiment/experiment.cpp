@@ -79,7 +79,7 @@ class RunQueue {
     if (planned.race) doubt_missed_races(plan, planned.race->missed, outcome);
     planned.result = result_of(plan, outcome, planned.race ? planned.race->moment.race : Race::none);
     if (experiment_.caveats_of && outcome.has_figures) planned.caveats = experiment_.caveats_of(plan, outcome);
-    if (experiment_.keeps_tallies) planned.result.tally.emplace(tally_of(plan, outcome)).messages = counter.messages();
+    if (experiment_.keeps_tallies) planned.result.tally.emplace(tally_of(outcome)).messages = counter.messages();
   }
 
   void finish_batch() {
