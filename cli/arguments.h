@@ -64,6 +64,7 @@ struct RunArguments {
   std::vector<std::string> never;     // facts that no run may tell, "record_lost producer=p1"; of run and test
   std::vector<std::string> expect;    // "writes_stopped <= 15s"
   bool checks_timeouts = false;       // every scenario without defects of its own checks timeouts-kept
+  bool tests_protocol = false;        // the scenarios run as written, and a loss fails only if it breaks an invariant
   bool is_on_kafka = false;           // the model will not run the scenario, which may have parts that only Kafka has
   bool skips_unfit = false;           // an invariant skips the scenarios that lack its mode, nodes or topics
   std::string invariants;             // a file with the user's own; empty: none

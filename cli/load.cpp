@@ -276,7 +276,6 @@ scenarios::Result<sim::Plan> load_plan(const std::string& path, const RunArgumen
         problem.hint = "add --mode zookeeper";
     }
   }
-  if (result.value) result.value->origins.has_written_end = false;
   if (result.value && arguments.cluster) {
     std::ranges::copy(arguments.cluster->assumptions, std::back_inserter(result.value->notes.sentences));
   }
@@ -350,6 +349,8 @@ void separate_static_members(const RunArguments& arguments, sim::Plan& plan) {
 
 bool change_plan(const RunArguments& arguments, sim::Plan& plan) {
   plan.config.checks_timeouts |= arguments.checks_timeouts && plan.defects.empty();
+  plan.origins.needs_its_times |= arguments.tests_protocol;
+  plan.origins.allows_losses = arguments.tests_protocol;
   const std::vector<scenarios::Problem> errors = add_own_invariants(arguments, plan);
   print_problems(errors);
   return errors.empty() && set(arguments, plan) && plant(arguments, plan) && add_typed_expectations(arguments, plan);

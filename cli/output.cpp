@@ -67,7 +67,7 @@ void note_unfinished(const OutputFile* owner, const std::string& path) {
   unfinished.has_path = true;
 }
 
-constexpr std::size_t kColumnsMin = 40, kColumnsMax = 100, kHeldBytesMax = std::size_t{1} << 20;
+constexpr std::size_t kColumnsMin = 40, kColumnsMax = 100;
 
 }  // namespace
 
@@ -143,31 +143,6 @@ bool OutputFile::close(bool is_complete) {
   std::ofstream target(target_, std::ios::binary);
   target << std::fstream(beside_, std::ios::in | std::ios::binary).rdbuf() << std::flush;
   return target.good();
-}
-
-void HeldText::append(std::string_view text) {
-  tail_ += text;
-  if (tail_.size() < kHeldBytesMax) return;
-  if (!file_) file_ = {std::tmpfile(), [](std::FILE* file) { return std::fclose(file); }};
-  if (!file_ ||
-      pwrite(fileno(file_.get()), tail_.data(), tail_.size(), static_cast<off_t>(stored_)) != std::ssize(tail_))
-    return;
-  stored_ += tail_.size();
-  tail_.clear();
-}
-
-void HeldText::clear() { *this = {}; }
-
-bool HeldText::print() {
-  bool is_printed = true;
-  for (std::size_t at = 0; at < stored_ && is_printed; at += kHeldBytesMax) {
-    std::string part(std::min(kHeldBytesMax, stored_ - at), '\0');
-    is_printed = pread(fileno(file_.get()), part.data(), part.size(), static_cast<off_t>(at)) == std::ssize(part) &&
-                 cli::print(part);
-  }
-  is_printed = is_printed && cli::print(tail_);
-  clear();
-  return is_printed;
 }
 
 bool replace_file(const std::string& path, std::string_view text) {

@@ -3,7 +3,6 @@
 
 #include <cstddef>
 #include <cstdio>
-#include <memory>
 #include <string>
 #include <string_view>
 
@@ -41,19 +40,6 @@ class OutputFile {
  private:
   std::string target_, beside_;  // empty: the file is written in place
   std::FILE* stream_ = nullptr;
-};
-
-// Text that is printed later or never. All but its last megabyte waits in a temporary file, if one can be made.
-class HeldText {
- public:
-  void append(std::string_view text);
-  void clear();
-  bool print();  // like print() above; the text is then cleared
-
- private:
-  std::string tail_;
-  std::unique_ptr<std::FILE, int (*)(std::FILE*)> file_{nullptr, nullptr};
-  std::size_t stored_ = 0;  // bytes in the file
 };
 
 // Removes what an OutputFile has written beside its target. A signal handler may call this.

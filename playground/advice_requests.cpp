@@ -20,13 +20,10 @@
 namespace playground {
 namespace {
 
-// A click gives a fault an exact time, but only a window has races. An expectation about an event is tied to the exact
-// time.
+// A click gives a fault an exact time, but only a window has races.
 sim::Plan at_any_moment(sim::Plan plan, model::Duration period) {
-  if (has_windows(plan)) return plan;
-  std::erase_if(plan.expectations,
-                [](const sim::Expectation& row) { return row.form != sim::Expectation::Form::harm; });
-  return with_window(std::move(plan), period);
+  if (!has_windows(plan)) make_movable(plan, period);
+  return plan;
 }
 
 ProblemList keep_range(const scenarios::Value& request, Session& session) {
@@ -79,7 +76,8 @@ std::string edits_for_moment(const KeptRange& kept, const sim::Moment& moment) {
   for (auto fault = written.rbegin(); fault != written.rend() && planned != plan.faults.rend(); ++fault, ++planned) {
     if (planned->window) member_in(*fault, "at") = scenarios::time_value({planned->at.us});
   }
-  member_in(changed, "until") = scenarios::time_value({plan.until.us});
+  if (!plan.origins.has_open_end) member_in(changed, "until") = scenarios::time_value({plan.until.us});
+  scenarios::write_moved_clients(plan, changed);
   member_in(changed, "seed") = scenarios::integer_value(static_cast<std::int64_t>(plan.seed));
   return json_of(edits_between(scenarios::tree_of_json(kept.text), changed));
 }
@@ -118,7 +116,7 @@ struct Subject {
 // The remedies are those of `why` for the user's own run. If another moment or a race has another harm, that run is
 // taken, and both harms are cured in it.
 Subject subject_of(sim::Plan own, const KeptRange& kept) {
-  Subject worst{plan_at(kept.plan, kept.summary.worst_moment), kept.summary.worst, {}};
+  Subject worst{plan_of_run(kept.plan, kept.summary.worst_moment, kept.summary.worst), kept.summary.worst, {}};
   std::vector<std::size_t>& harms = worst.request.harms;
   harms = remedies::harms_to_cure(worst.plan, worst.outcome, "");
   if (has_windows(kept.plan)) worst.request.range = &kept.summary;

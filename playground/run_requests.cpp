@@ -86,6 +86,7 @@ scenarios::Result<sim::Plan> load_within_limits(const scenarios::Value& request,
   scenarios::Result<sim::Plan> loaded = scenarios::load_scenario(file_name_in(request), text);
   if (!loaded.value) return loaded;
   if (ProblemList problems = check_plan_size(*loaded.value); !problems.empty()) return {{}, std::move(problems), {}};
+  end_within_limits(*loaded.value);
   return loaded;
 }
 

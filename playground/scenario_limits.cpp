@@ -4,6 +4,8 @@
 
 #include "reports/text/words.h"
 #include "sim/kernel/world.h"
+#include "sim/run/event_limit.h"
+#include "sim/run/story_end.h"
 
 namespace playground {
 namespace {
@@ -43,6 +45,14 @@ ProblemList check_plan_size(const sim::Plan& plan) {
                      R"(Use an earlier "until", a lower "rate" or fewer brokers.)");
   }
   return {};
+}
+
+void end_within_limits(sim::Plan& plan) {
+  if (!plan.origins.has_open_end) return;
+  run_to_end(plan, [](const sim::Plan& one) {
+    auto ran = sim::run_within(kEventsMax, one, {.keep_figures = true});
+    return std::holds_alternative<sim::Outcome>(ran) ? std::get<sim::Outcome>(std::move(ran)) : sim::Outcome{};
+  });
 }
 
 }  // namespace playground

@@ -23,4 +23,8 @@ ProblemList check_text_size(std::string_view text);
 // records nothing and stops at the limit. Call it before any other run of an untrusted plan.
 ProblemList check_plan_size(const sim::Plan& plan);
 
+// Lets a plan with an open end last as long as its story, as far as the limit of events allows. Call this function
+// after check_plan_size().
+void end_within_limits(sim::Plan& plan);
+
 }  // namespace playground

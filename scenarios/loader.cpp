@@ -31,13 +31,18 @@ bool is_foreign_member(const Problem& error) {
           error.message.ends_with("cluster\""));
 }
 
+struct AppliedOptions {
+  sim::Plan::Notes notes;
+  bool moves_schedule = false;  // --moment has a time for the faults with exact times, which only a plan can move
+};
+
 // Typed faults may name the servers of either mode, and --racks places those of the new mode.
-sim::Plan::Notes apply_options(const LoadOptions& options, Value& root, Problems& problems) {
+AppliedOptions apply_options(const LoadOptions& options, Value& root, Problems& problems) {
   sim::Plan::Notes notes;
   const Value* cluster = root.find("cluster");
   rename_props(root);
   expand_words(root);
-  if (cluster == nullptr || !cluster->is_object() || root.find("session") != nullptr) return notes;
+  if (cluster == nullptr || !cluster->is_object() || root.find("session") != nullptr) return {};
   if (cluster->find("mode") == nullptr && implies_kraft(cluster->find("version"), options.is_for_kafka)) {
     Value mode = *cluster->find("version");  // the edits read the mode from the JSON
     mode.text = "kraft";
@@ -48,7 +53,7 @@ sim::Plan::Notes apply_options(const LoadOptions& options, Value& root, Problems
     for (const std::string_view key : {"exposes", "lesson"}) erase_member(root, key);
     if (root.find("expect") != nullptr) std::erase_if(member_in(root, "expect").items, std::not_fn(is_own_invariant));
   }
-  const Value original = changes_mode ? root : Value{};
+  Value original = changes_mode ? root : Value{};
   add_typed_faults(options.edits, root, problems);
   expand_words(root);
   if (changes_mode) change_mode(options, root, notes);
@@ -66,12 +71,25 @@ sim::Plan::Notes apply_options(const LoadOptions& options, Value& root, Problems
   if ((options.edits.is_combined || !options.edits.controllers.empty()) &&
       is_other_mode(*root.find("cluster"), "kraft"))
     notes.sentences.emplace_back("--controllers and --combined have no effect in ZooKeeper mode");
-  notes.sentences.push_back(add_windows(options, root, problems));
+  notes.sentences.push_back(add_windows_and_end(options, root, problems));
   std::erase(notes.sentences, "");
-  fix_moment(options.edits.moment, root, problems);
+  const bool is_fixed = fix_moment(options.edits.moment, root, problems);
   shift_starts(options.edits.write_shift, root, problems);
+  if (const Value* until = root.find("until"); changes_mode && until != nullptr && original.find("until") == nullptr)
+    member_in(original, "until") = *until;
   if (changes_mode) notes.dropped_expectations = keep_portable_expectations(original, options, problems.source(), root);
-  return notes;
+  return {std::move(notes), !is_fixed};
+}
+
+// An end that the loader has put in has no line.
+void note_origins(const LoadOptions& options, const Value& root, sim::Plan& plan) {
+  const Value* until = root.find("until");
+  const bool is_lesson = root.find("lesson") != nullptr;
+  plan.origins.has_typed_faults = std::ranges::any_of(part_or_null(root, "faults").items, is_from_words);
+  plan.origins.has_open_end = (until == nullptr || until->at.line == 0) && options.edits.until.empty() && !is_lesson &&
+                              !plan.config.has_application();
+  plan.origins.needs_its_times =
+      is_lesson || root.find("seed") != nullptr || root.find("pins") != nullptr || !options.edits.moment.empty();
 }
 
 }  // namespace
@@ -82,13 +100,13 @@ Result<sim::Plan> load_scenario(std::string_view file_name, std::string_view tex
   sim::Plan plan;
   auto root = parse_json_file(problems, {"cluster{", "faults", "expect", "until"});
   if (root && !refuse_other_kind(*root, FileKind::scenario, problems)) {
-    sim::Plan::Notes notes = apply_options(options, *root, problems);
+    auto [notes, moves_schedule] = apply_options(options, *root, problems);
     plan = read_plan(*root, file_name, problems, options);
     plan.notes = std::move(notes);
-    plan.origins.has_typed_faults = std::ranges::any_of(part_or_null(*root, "faults").items, is_from_words);
-    plan.origins.has_written_end = root->find("until") != nullptr && root->find("until")->at.line > 0;
+    note_origins(options, *root, plan);
     if (!problems.has_errors()) {
       plan.write_shift = read_write_shift(options.edits.write_shift, problems);
+      if (moves_schedule) move_to_moment(options.edits.moment, plan, problems);
       mark_vacuous_expectations(plan);
       read_ignored_settings(*root, plan);
     }
@@ -105,7 +123,9 @@ Value edited_scenario(std::string_view text, const LoadOptions& options) {
   const Source source("", text);
   Problems problems(source);
   Value root = tree_of_json(text);
+  const bool has_end = root.find("until") != nullptr || !options.edits.until.empty() || options.served;
   apply_options(options, root, problems);
+  if (!has_end) erase_member(root, "until");
   return root;
 }
 

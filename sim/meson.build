@@ -31,7 +31,6 @@ impact_sources = number_words_source + files(
   'run/application_checks.cpp',
   'run/blind_spots.cpp',
   'run/checks.cpp',
-  'run/continued_stops.cpp',
   'run/event_limit.cpp',
   'run/experiment/aimed_races.cpp',
   'run/experiment/experiment.cpp',
@@ -60,6 +59,7 @@ impact_sources = number_words_source + files(
   'run/losses.cpp',
   'run/record_guards.cpp',
   'run/session_verdict.cpp',
+  'run/story_end.cpp',
   'why/causes_of_episodes.cpp',
   'why/tested_waits.cpp',
 )

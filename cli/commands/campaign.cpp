@@ -114,6 +114,7 @@ std::string blind_spot(const sim::Plan& plan, const sim::Goal& goal) {
 
 // The search ignores the scenario's expectations, so they are checked once, without added faults.
 void judge_scenario_itself(sim::Plan plan, Campaign& campaign) {
+  plan.origins.allows_losses = true;
   const sim::Outcome outcome = sim::run(plan, {.decides_liveness = true});
   campaign.own_exit = sim::exit_code(outcome.verdict);
   if (campaign.own_exit == kGood) return;

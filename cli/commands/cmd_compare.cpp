@@ -16,6 +16,7 @@
 #include "scenarios/json/text_parts.h"
 #include "scenarios/loader.h"
 #include "sim/kernel/fault_moment.h"
+#include "sim/run/story_end.h"
 #include "sim/why/causes_of_episodes.h"
 
 namespace cli {
@@ -37,7 +38,6 @@ struct Sides {
   std::vector<RunArguments> variants;  // with which the plans were loaded
   std::vector<std::string> changes;    // of A and B; of modes none
   std::vector<reports::LeftOutMode> left_out;
-  sim::StopBudget stop_budget = sim::budget_for_open_end();  // of each side
 };
 
 // Why the file's version of Kafka does not run in that mode; empty: it does, or the file has other errors.
@@ -70,23 +70,16 @@ int load_sides(const CompareArguments& arguments, std::size_t file, Sides& sides
     sides.changes.push_back((arguments.with.empty() ? "" : " " + shown_name(side.files[file])) + changes_of(side));
   std::vector<RunArguments>& variants = sides.variants =
       arguments.variants.empty() ? modes_of_file(arguments, file, sides) : arguments.variants;
-  for (RunArguments& variant : variants) {
-    variant.files = {variant.files[file]};
-    // The shared end will look like the user's choice.
-    const std::optional<sim::Plan> plan = load_plan(variant.files.front(), variant, true).value;
-    if (plan && stop_budget_of(variant, *plan).events == 0) sides.stop_budget = {};
-  }
-  const bool has_moved_end = share_window_and_end(variants);
+  for (RunArguments& variant : variants) variant.files = {variant.files[file]};
+  share_window(variants);
   for (const RunArguments& variant : variants) {
     LoadedPlans loaded = load_plans(variant, Notes::left_to_caller, true);
     if (loaded.exit != kGood) return loaded.exit;
     sides.plans.push_back(std::move(loaded.plans.front()));
-    if (has_moved_end)
-      sides.plans.back().plan.notes.sentences.push_back("all sides run until " + variant.edits.until +
-                                                        ", the latest of their ends");
     sim::set_seed(sides.plans.back().plan,
                   arguments.run.seeds ? arguments.run.seeds->first : sides.plans.front().plan.seed);
   }
+  share_end(sides.plans);
   return kGood;
 }
 
@@ -102,6 +95,7 @@ int print_comparison_page(Sides& sides) {
                             (sides.left_out.empty() ? "the options give " + std::to_string(sides.plans.size())
                                                     : sides.left_out.front().why));
   }
+  for (LoadedPlan& loaded : sides.plans) loaded.plan = with_story_end(std::move(loaded.plan));
   const auto side = [&](std::size_t i) -> reports::ComparedPlan {
     const sim::Plan& plan = sides.plans[i].plan;
     if (sides.changes.empty()) return {plan, plan.config.is_kraft() ? "KRaft" : "ZooKeeper"};
@@ -128,7 +122,6 @@ reports::Comparison run_comparison(const RunArguments& run, const std::string& p
   std::optional<std::uint64_t> seeds = UINT64_MAX;
   for (std::size_t i = 0; i < sides.plans.size(); ++i) {
     comparison.modes.push_back({&sides.plans[i].plan, comparison.is_of_sides ? sides.changes[i] : ""});
-    comparison.modes.back().shown.stop_budget = sides.stop_budget;
     seeds = std::min(seeds, seeds_of(run, sides.plans[i].plan));  // one side with windows gives all a range
   }
   Progress progress(0);
@@ -136,7 +129,7 @@ reports::Comparison run_comparison(const RunArguments& run, const std::string& p
   comparison.last_seed += comparison.modes.front().shown.moments - 1;
   for (std::size_t i = 0; i < sides.plans.size(); ++i) {
     reports::ComparedMode& side = comparison.modes[i];
-    sim::prove_causes(*side.plan, side.first);
+    sim::prove_causes(plan_of_run(*side.plan, moment_of(*side.plan), side.first), side.first);
     side.race_command = race_line(sides.variants[i], {sides.plans[i]}, side.shown);
   }
   return comparison;

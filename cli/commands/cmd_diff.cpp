@@ -3,6 +3,7 @@
 #include "cli/load.h"
 #include "cli/output.h"
 #include "reports/why/diff.h"
+#include "sim/run/story_end.h"
 
 namespace cli {
 namespace {
@@ -19,7 +20,8 @@ int diff_command(const DiffArguments& arguments) {
   if (a.exit != kGood) return a.exit;
   const LoadedPlans b = load_plans(arguments.b);
   if (b.exit != kGood) return b.exit;
-  reports::Diff diff = reports::diff_of(a.plans.front().plan, b.plans.front().plan);
+  const sim::Plan plan_a = with_story_end(a.plans.front().plan), plan_b = with_story_end(b.plans.front().plan);
+  reports::Diff diff = reports::diff_of(plan_a, plan_b);
   // The changes may be the only difference between the two sides.
   diff.a.name += changes_of(arguments.a);
   diff.b.name += changes_of(arguments.b);

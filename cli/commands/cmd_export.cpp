@@ -5,6 +5,7 @@
 #include "cli/targets.h"
 #include "reports/export/export.h"
 #include "reports/export/series.h"
+#include "sim/run/story_end.h"
 
 namespace cli {
 namespace {
@@ -38,7 +39,7 @@ int export_command(const ExportArguments& arguments) {
   if (!may_write("export", arguments.out, arguments.run)) return kUsage;
   const LoadedPlans loaded = load_plans(arguments.run);
   if (loaded.exit != kGood) return loaded.exit;
-  const std::string text = exported(loaded.plans.front().plan, arguments.format, arguments.labels);
+  const std::string text = exported(with_story_end(loaded.plans.front().plan), arguments.format, arguments.labels);
   return (arguments.out.empty() ? print(text) : write_file(arguments.out, text)) ? kGood : kUsage;
 }
 

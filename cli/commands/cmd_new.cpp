@@ -100,6 +100,10 @@ std::optional<std::string> with_options(const std::string& name, const std::stri
   scenarios::Result<sim::Plan> loaded = scenarios::load_scenario(shown_name(name), text, load_options(run));
   print_problems(name.empty() && !loaded.ok() ? load_plan("", run).errors : loaded.errors);
   if (!loaded.value || !change_plan(run, *loaded.value)) return std::nullopt;
+  if (loaded.value->schedule_shift.us > 0) {
+    print_error("fencepost new: no file can hold this --moment; write the times of the faults instead\n");
+    return std::nullopt;
+  }
   if (run.cluster) loaded.value->origins = {};  // write_cluster() prints them
   print_notes(*loaded.value);
   const std::string saved = saved_scenario(text, run, *loaded.value);

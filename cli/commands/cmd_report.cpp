@@ -12,6 +12,7 @@
 #include "reports/run/answer.h"
 #include "reports/run/verdict.h"
 #include "reports/text/words.h"
+#include "sim/run/story_end.h"
 
 namespace cli {
 namespace {
@@ -41,11 +42,12 @@ int report_command(const ReportArguments& arguments) {
     range = fmt::format("This is the worst of {}. {}", reports::runs_text(summary),
                         reports::range_sentences(one.plan, summary));
     repeat = command_for("run", arguments.run, question, summary.worst_moment);
-    one.plan = plan_at(one.plan, summary.worst_moment);
+    one.plan = worst_plan(question);
+  } else {
+    one.plan = with_story_end(std::move(one.plan));
   }
   print_notes(one.plan);
-  const reports::Page page =
-      reports::page_of(one.plan, repeat, arguments.has_curtain, range, stop_budget_of(arguments.run, one.plan));
+  const reports::Page page = reports::page_of(one.plan, repeat, arguments.has_curtain, range);
   if (out == "-") return print(page.html) ? kGood : kUsage;
   if (!write_file(out, page.html)) return kUsage;
   const bool has_passed = page.outcome.verdict == sim::Verdict::passed;

@@ -29,6 +29,7 @@
 #include "scenarios/plan/settings.h"
 #include "sim/kernel/fault_moment.h"
 #include "sim/run/run.h"
+#include "sim/run/story_end.h"
 #include "sim/run/story_facts.h"
 #include "sim/why/causes_of_episodes.h"
 
@@ -62,65 +63,52 @@ sim::Outcome run_with_facts(Runs& runs, const sim::Plan& plan, sim::Observer* tr
 
 // Only the run that decides the verdict is traced.
 void run_traced(Runs& runs, Question& question) {
-  const sim::Plan& plan = question.loaded.plan;
-  if (may_end_later(runs.arguments, question)) ask(runs.arguments, {&question, 1}, {});
+  const sim::Plan& plan = question.loaded.plan = with_story_end(question.loaded.plan);
   OutputFile file(runs.arguments.trace);
   runs.is_written = file.stream() != nullptr;
   if (runs.is_written) {
     reports::TraceWriter writer(file.stream(), plan);
     question.summary = summary_of(plan, run_with_facts(runs, plan, &writer));
     runs.is_written = file.close(writer.finish());
-    sim::StopBudget budget = stop_budget_of(runs.arguments, plan);
-    continue_stops(plan, question.summary.worst, budget);
   }
   if (!runs.is_written)
     print_error("fencepost: cannot write the trace to " + runs.arguments.trace + ": " + std::strerror(errno) + "\n");
 }
 
+// The question's plan gets the end of the run.
 void run_single(Runs& runs, Question& question) {
+  sim::Plan& plan = question.loaded.plan;
   if (runs.arguments.trace.empty()) {
-    ask(runs.arguments, {&question, 1},
-        {.run = [&](const sim::Plan& plan) { return run_with_facts(runs, plan, nullptr); }});
+    sim::Outcome outcome = run_to_end(plan, [&](const sim::Plan& one) { return run_with_facts(runs, one, nullptr); });
+    question.summary = summary_of(plan, std::move(outcome));
   } else {
     run_traced(runs, question);
   }
-  runs.meter.add(question.summary.worst);
   runs.progress.clear();
 }
 
-// `line_of` returns what to print about a run. The reader gets that at once, unless the end may still move.
+// `line_of` returns what to print about a run, which the reader gets at once.
 template <typename LineOf>
-void run_several(
-    Runs& runs, Question& question, const LineOf& line_of, const std::function<void()>& on_restart = [] {}) {
+void run_several(Runs& runs, Question& question, const LineOf& line_of) {
   sim::Experiment experiment = experiment_with(runs.arguments.jobs, runs.progress);
   if (runs.arguments.format == Format::text) {
     experiment.caveats_of = reports::range_caveats;
   } else {
     experiment.run = [](const sim::Plan& plan) {
-      sim::Outcome outcome = sim::run(plan, {.keep_facts = true, .decides_liveness = true});
-      sim::prove_causes(plan, outcome);
-      return outcome;
+      return sim::run(plan, {.keep_facts = true, .decides_liveness = true});
     };
+    experiment.explain = [](const sim::Plan& plan, sim::Outcome& outcome) { sim::prove_causes(plan, outcome); };
   }
-  HeldText pending;  // lines about runs that a later end may still replace
-  experiment.on_run = [&](const sim::Variant& /*variant*/, const sim::RunResult& result, const sim::Outcome& outcome) {
+  experiment.on_run = [&](const sim::Variant& /*variant*/, const sim::Plan& plan, const sim::RunResult& result,
+                          const sim::Outcome& outcome) {
     runs.meter.add(outcome);
-    const std::string line = line_of(result.moment, outcome);
-    if (may_end_later(runs.arguments, question)) {
-      pending.append(line);
-    } else if (!line.empty()) {
-      runs.print_text(line);
-    }
+    if (const std::string line = line_of(plan, result.moment, outcome); !line.empty()) runs.print_text(line);
     // This format prints no medians, so only the first result stays, which shows that the experiment has begun.
     if (runs.arguments.format == Format::jsonl && question.summary.runs.size() > 1) question.summary.runs.resize(1);
     return runs.is_written;
   };
-  ask(runs.arguments, {&question, 1}, experiment, [&] {
-    pending.clear();
-    on_restart();
-  });
+  ask(runs.arguments, {&question, 1}, experiment);
   runs.progress.clear();
-  runs.is_written = runs.is_written && pending.print();
 }
 
 // Explains each broken invariant. That takes a second run, which is the same but keeps every fact. A known gap of a
@@ -166,7 +154,8 @@ std::vector<std::string> idle_defects(const Runs& runs, const LoadedPlan& loaded
 void print_single(Runs& runs, Question& question) {
   const LoadedPlan& loaded = question.loaded;
   sim::Outcome& outcome = question.summary.worst;
-  reports::TextOptions options = prepare_answer(runs.arguments, question);
+  sim::prove_causes(loaded.plan, outcome);
+  reports::TextOptions options = answer_options(runs.arguments, question);
   if (!options.is_quiet) {
     sim::prove_timeouts(loaded.plan, scenarios::try_setting, outcome.impact.episodes, outcome);
     options.whys = whys_of(options.why_lost, loaded, outcome);
@@ -194,10 +183,9 @@ void print_seeds(Runs& runs, const Question& question) {
   if (loss.lost() > 0) text += "why: " + command_for("why", runs.arguments, question, loss.moment) + "\n";
   if (summary.worst.verdict == sim::Verdict::passed) return runs.print_text(text);
   runs.print_text(text + fmt::format("\nThe worst seed, {}:\n\n", summary.worst.seed));
-  Question worst{question.loaded, {}, question.later_end};
-  sim::Plan& plan = worst.loaded.plan;
-  sim::set_seed(plan, summary.worst.seed);
-  worst.summary = summary_of(plan, run_with_facts(runs, plan, nullptr));
+  Question worst{question.loaded};
+  sim::set_seed(worst.loaded.plan, summary.worst.seed);
+  run_single(runs, worst);
   print_single(runs, worst);
 }
 
@@ -206,6 +194,7 @@ void run_to_text(Runs& runs, Question& question) {
   const LoadedPlan& loaded = question.loaded;
   if (seeds_of(arguments, loaded.plan) == 1U) {
     run_single(runs, question);
+    runs.meter.add(question.summary.worst);
     if (runs.is_written) print_single(runs, question);
     return;
   }
@@ -214,43 +203,45 @@ void run_to_text(Runs& runs, Question& question) {
     runs.print_text(reports::one_line(loaded.path.empty() ? loaded.plan.file : loaded.path) + "\n");
   const reports::TextOptions plain{
       .colour = is_coloured(arguments.colour), .path = "", .repeat = "", .columns = columns()};
-  run_several(runs, question, [&](const sim::Moment& moment, const sim::Outcome& outcome) {
+  run_several(runs, question, [&](const sim::Plan& /*plan*/, const sim::Moment& moment, const sim::Outcome& outcome) {
     const bool is_listed = moment.race == sim::Race::none && (is_range ? arguments.verbose : !arguments.quiet);
     return is_listed ? reports::text_of_seed(outcome, plain) : "";
   });
   if (!is_range) return print_seeds(runs, question);
   if (arguments.verbose) runs.print_text(reports::text_of_spread(question.summary, columns()) + "\n");
-  const reports::TextOptions options = prepare_answer(arguments, question);
-  runs.print_text(reports::text_of_run(loaded.plan, question.summary.worst, options));
+  const sim::Plan worst = worst_plan(question);
+  sim::prove_causes(worst, question.summary.worst);
+  runs.print_text(reports::text_of_run(worst, question.summary.worst, answer_options(arguments, question)));
 }
 
 // The runs that --format json prints at the end.
 struct JsonRuns {
   std::vector<reports::JsonRun> rows;
+  std::deque<sim::Plan> plans;  // of the runs that lasted longer than their scenario's earliest end
   std::deque<sim::Outcome> outcomes;
 };
 
 void run_to_json(Runs& runs, Question& question, JsonRuns& kept) {
   const LoadedPlan& loaded = question.loaded;
   sim::Summary& summary = question.summary;
-  const auto take = [&](const sim::Moment& moment, const sim::Outcome& outcome) -> std::string {
+  const auto take = [&](const sim::Plan& plan, const sim::Moment& moment, const sim::Outcome& outcome) -> std::string {
     // A caller of --seeds expects one run for each seed, so a race is listed only if it decides the verdict.
     if (moment.race != sim::Race::none && runs.arguments.seeds &&
         severity_of(outcome.verdict) <= severity_of(summary.worst.verdict))
       return "";
-    reports::JsonRun row{&loaded.plan, &outcome, loaded.path, {}, moment.race, options_for(moment, question.later_end),
-                         &summary};
+    reports::JsonRun row{&plan, &outcome, loaded.path, {}, moment.race, options_for(moment), &summary};
     if (runs.arguments.format == Format::jsonl) return reports::json_line_of_run(row);
+    row.plan = plan.until == loaded.plan.until ? &loaded.plan : &kept.plans.emplace_back(plan);
     if (&outcome != &summary.worst) row.outcome = &kept.outcomes.emplace_back(outcome);
     kept.rows.push_back(std::move(row));
     return "";
   };
-  if (seeds_of(runs.arguments, loaded.plan) != 1U)
-    return run_several(runs, question, take, [&kept, earlier = kept.rows.size()] { kept.rows.resize(earlier); });
+  if (seeds_of(runs.arguments, loaded.plan) != 1U) return run_several(runs, question, take);
   run_single(runs, question);
   if (!runs.is_written) return;
+  runs.meter.add(summary.worst);
   sim::prove_causes(loaded.plan, summary.worst);
-  runs.print_text(take(summary.worst_moment, summary.worst));
+  runs.print_text(take(loaded.plan, summary.worst_moment, summary.worst));
 }
 
 int run_on_model(const RunArguments& arguments) {
@@ -264,6 +255,7 @@ int run_on_model(const RunArguments& arguments) {
   for (LoadedPlan& plan : loaded.plans) {
     if (arguments.format == Format::text && !questions.empty()) runs.print_text("\n");
     if (arguments.format != Format::json) questions.clear();
+    if (arguments.seeds) set_seed(plan.plan, arguments.seeds->first);
     Question& question = questions.emplace_back(Question{std::move(plan)});
     if (arguments.format == Format::text) {
       run_to_text(runs, question);
@@ -288,13 +280,16 @@ int run_command(const RunCommandArguments& arguments) {
 constexpr const char* kRunHelp = R"(
 Runs each scenario and prints its setup, one line for each change in the cluster, what the clients
 suffered and why, and the verdict. docs/reference/output.md explains each line. LOST means
-that every invariant held, but acknowledged records were lost and the scenario does not expect that.
+that acknowledged records were lost and the scenario does not allow that; the exit code is then 11.
+
+Unless you choose an end, a run lasts until the faults are over, every partition has a leader and no
+client waits, but at most 30 minutes beyond the last fault. Faults with exact times strike at those
+times, whereas "fencepost test" moves them too.
 
 A fault without a time, or with a window such as 'at 10s..25s', strikes at a time that the seed
 draws. The command then tries 20 seeds (fewer for a large scenario), and races with a write in
 flight. It prints the range of each harm, and requires each expectation in every run. --seed and
---moment show one of these runs. If you give no end and a limit is undecided, the command runs once
-more with a later end.
+--moment show one of these runs.
 
 With --seeds the command prints one line for each seed, the median and worst value of each harm,
 and the worst failing run in full. It exits with the code of the worst run.

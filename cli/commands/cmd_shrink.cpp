@@ -28,7 +28,7 @@ std::string size_words(const sim::Plan& plan) {
 
 int shrink_command(const SearchArguments& arguments) {
   int exit = kGood;
-  std::optional<Searched> searched = load_searched(arguments, exit);
+  std::optional<Searched> searched = load_searched(arguments, exit, SearchedEnd::of_story);
   if (!searched) return exit;
   extend_to_breach(*searched);
   const sim::Plan& plan = searched->plan;

@@ -13,6 +13,7 @@
 #include "cli/load.h"
 #include "cli/output.h"
 #include "cli/standard_input.h"
+#include "sim/run/story_end.h"
 
 namespace cli {
 namespace {
@@ -79,6 +80,7 @@ int step_command(const StepArguments& arguments) {
   }
   LoadedPlans loaded = load_plans(arguments.run);
   if (loaded.exit != kGood) return loaded.exit;
+  loaded.plans.front().plan = with_story_end(std::move(loaded.plans.front().plan));
   Script script;
   std::FILE* file = stdin;
   if (has_script) {

@@ -22,6 +22,7 @@
 #include "sim/kernel/fault_moment.h"
 #include "sim/run/event_limit.h"
 #include "sim/run/run.h"
+#include "sim/why/causes_of_episodes.h"
 
 namespace cli {
 namespace {
@@ -60,11 +61,17 @@ void add_answer(const RunArguments& run, Question& question, const reports::Entr
   const sim::Plan& plan = question.loaded.plan;
   sim::Summary& summary = question.summary;
   if (summary.worst.has_figures && (plan.origins.has_typed_faults || has_windows(plan))) {
-    reports::TextOptions options = prepare_answer(run, question);
+    const sim::Plan worst = worst_plan(question);
+    reports::TextOptions options = answer_options(run, question);
+    // A CI log needs only the figures of a pass.
+    const bool is_brief = summary.worst.verdict == sim::Verdict::passed && !run.verbose;
+    options.is_quiet |= is_brief;
+    options.explains_worst = !is_brief;
     options.columns -= 2;
     options.range = &summary;
-    scenario.answer = reports::text_of_answer(plan, summary.worst, options);
-    if (!run.quiet) scenario.race_command = options.race_command;
+    if (options.explains_worst || summary.runs.size() == 1) sim::prove_causes(worst, summary.worst);
+    scenario.answer = reports::text_of_answer(worst, summary.worst, options);
+    if (!options.is_quiet) scenario.race_command = options.race_command;
   }
   scenario.repeat = command_for("run", run, question, summary.worst_moment);
   const sim::RunResult& loss = reports::worst_loss_of(summary);
@@ -126,12 +133,12 @@ std::optional<std::vector<reports::TestedScenario>> test_files(const RunArgument
   sim::Experiment experiment = experiment_with(run.jobs, progress);
   if (events_most > 0) experiment.run = [&](const sim::Plan& plan) { return limited_outcome(events_most, plan); };
   experiment.caveats_of = reports::range_caveats;
-  experiment.on_run = [&](const sim::Variant& /*variant*/, const sim::RunResult& /*result*/,
+  experiment.on_run = [&](const sim::Variant& /*variant*/, const sim::Plan& /*plan*/, const sim::RunResult& /*result*/,
                           const sim::Outcome& outcome) {
     meter.add(outcome);
     return true;
   };
-  ask(run, questions, experiment);
+  ask_at_every_moment(run, questions, experiment);
   for (std::size_t i = 0; i < questions.size(); ++i) add_answer(run, questions[i], places[i], scenarios[asked_by[i]]);
   return scenarios;
 }
@@ -176,17 +183,21 @@ constexpr const char* kTestHelp = R"(
 Runs the given scenarios, and all scenarios in the given folders and their subfolders. It skips
 hidden files and *.schema.json, and lists other files that are not scenarios.
 
-A scenario fails if it breaks an invariant, misses an expectation, has a fault without effect (it is
-"vacuous"), or cannot be loaded. The last line is "N passed, N failed". The command exits with the
-code of the worst scenario. From worst to best, the codes are 65, 10, 11, 12 and 0.
-If a fault has a window or no time, the scenario must pass at 20 moments (fewer if it is large),
-and in races with a write in flight. A limit whose race no run has met is undecided.
+A scenario fails if it breaks an invariant, misses an expectation, loses an acknowledged record that
+it does not allow, has a fault without effect (it is "vacuous"), or cannot be loaded. The last line
+is "N passed, N failed". The command exits with the code of the worst scenario. From worst to best,
+the codes are 65, 10, 11, 12 and 0.
+
+The limits must hold, and no record may be lost, at 20 moments (fewer if the scenario is large) and
+in races with a write in flight. Faults with exact times move together, and the other expectations
+are judged at the written times. Exact times stay with --seed, --moment, or a "seed" in the file.
+A limit whose race no run has met is undecided.
 
 --format junit is for GitLab and Jenkins, and --format github writes annotations for GitHub Actions.
 With --out FILE, the report goes to that file and the text goes to standard output.
 
 --never record_lost fails every scenario that loses an acknowledged record, even if the scenario
-expects the loss. --never 'record_lost producer=p1' guards only that producer. --never accepts every
+allows the loss. --never 'record_lost producer=p1' guards only that producer. --never accepts every
 fact that "fencepost describe facts" lists.
 
 --protocol is the regression test of the model. It runs the scenarios that come with the program,
@@ -239,8 +250,7 @@ void add_test_options(Options& options, TestArguments& test) {
       true;
   add_quiet(options, test.run);
   add_colour(options);
-  options.add(
-      {"--verbose,-v", &test.run.verbose, "", "print the speed on standard error, even if that is not a terminal"});
+  options.add({"--verbose,-v", &test.run.verbose, "", "explain the worst run of a pass too, and print the speed"});
 }
 
 // The cluster of --from depends on the version, so this comes before choose_scenario().
@@ -264,6 +274,7 @@ Wrong read_test(const Texts& texts, TestArguments& test) {
   if (test.is_gate || run.is_on_kafka) run.jobs = 0;
   const bool searches = test.is_gate && !run.is_on_kafka;
   run.skips_unfit = run.checks_timeouts = searches;
+  run.tests_protocol = test.is_gate;
   if (auto wrong = read_runs(texts, run)) return wrong;
   if (auto wrong = read_tested_kafka(test)) return wrong;
   if (!test.is_gate && run.files.empty() && !run.describes_scenario())

@@ -9,6 +9,7 @@
 #include "reports/why/event_digest.h"
 #include "sim/kernel/fault_moment.h"
 #include "sim/run/run.h"
+#include "sim/run/story_end.h"
 
 namespace cli {
 namespace {
@@ -94,7 +95,7 @@ int twice_command(const RunArguments& arguments) {
     const auto [first, last] = arguments.seeds.value_or(std::pair{plan.seed, plan.seed});
     for (std::uint64_t i = 0; i <= last - first; ++i) {
       sim::set_seed(plan, first + i);
-      const Comparison result = compare(plan);
+      const Comparison result = compare(with_story_end(plan));
       if (!result.is_same) exit = kNondeterminism;
       if (is_json) {
         write(json, one, result);

@@ -33,6 +33,7 @@
 #include "scenarios/plan/settings.h"
 #include "sim/run/impact/mechanisms.h"
 #include "sim/run/record_guards.h"
+#include "sim/run/story_end.h"
 #include "sim/run/story_facts.h"
 #include "sim/why/causes_of_episodes.h"
 #include "sim/why/explain.h"
@@ -52,7 +53,6 @@ struct WhyArguments {
   std::vector<std::string> repeat_options;
   std::string preface;                  // says which moment of a window is explained
   const sim::Summary* range = nullptr;  // of that window
-  sim::StopBudget stop_budget;
 };
 
 const std::vector<std::string>& why_formats() {
@@ -165,13 +165,7 @@ std::optional<remedies::Advice> advice_on(const WhyArguments& arguments, const L
 
 std::string advice_text(const WhyArguments& arguments, const LoadedPlan& loaded, const sim::Outcome& outcome) {
   const std::optional<remedies::Advice> advice = advice_on(arguments, loaded, outcome);
-  if (!advice) return "";
-  std::string text = "\n" + remedies::text_of_advice(*advice, arguments.run.verbose, columns());
-  // The explanation has the whole length of such a stop, but each trial ends with the scenario.
-  if (std::ranges::any_of(outcome.impact.episodes, &sim::Episode::resumes_later))
-    text += wrapped_lines({"The trials count only the time until the run's end at " +
-                           sim::short_seconds({loaded.plan.until.us}) + "; a later --until compares whole stops."});
-  return text;
+  return advice ? "\n" + remedies::text_of_advice(*advice, arguments.run.verbose, columns()) : "";
 }
 
 // The history of a failed or repeated record does not say what the clients waited for.
@@ -320,17 +314,16 @@ void choose_run(WhyArguments& arguments, Question& question) {
   const bool is_range = !seeds_of(arguments.run, plan);
   const bool is_about_trouble =
       harm || event.empty() || event == "violation" || model::find_invariant(event) != nullptr;
-  arguments.repeat_options = options_for({plan.seed}, "");
+  arguments.repeat_options = options_for({plan.seed});
   if (is_range && !is_about_trouble) plan.notes.sentences.push_back(one_moment_note(plan));
-  if (!is_about_trouble || (!is_range && !may_end_later(arguments.run, question))) return;
+  if (!is_about_trouble || !is_range) return;
   Progress progress(0);
   ask(arguments.run, {&question, 1}, experiment_with(arguments.run.moment_jobs, progress));
   const sim::Summary& summary = question.summary;
   const sim::Moment moment = harm ? worst_run_for(summary, *harm).moment : summary.worst_moment;
-  arguments.repeat_options = options_for(moment, question.later_end);
+  arguments.repeat_options = options_for(moment);
   // The plan keeps its windows, because the remedies are tried at other moments too.
-  arguments.run = at_moment(arguments.run, {moment.seed}, question.later_end);
-  if (!is_range) return;
+  arguments.run = at_moment(arguments.run, {moment.seed});
   plan = plan_at(plan, moment);
   arguments.range = &summary;
   arguments.preface = fmt::format("This is the worst of {}: {}", reports::runs_text(summary),
@@ -339,16 +332,13 @@ void choose_run(WhyArguments& arguments, Question& question) {
 
 int explain_run(const WhyArguments& arguments, const LoadedPlan& loaded) {
   const sim::Plan& plan = loaded.plan;
-  sim::StopBudget budget = arguments.stop_budget;
   if (arguments.format == "text" && (arguments.event.empty() || names_episode(arguments.event))) {
     sim::Outcome outcome = sim::run_for_story(plan);
-    continue_stops(plan, outcome, budget);
     const std::string text = episode_answer(arguments, loaded, outcome);
     if (!text.empty()) return print_with_advice(text, arguments, loaded, outcome);
     if (!arguments.event.empty()) return refuse_question("this run has no episode of the kind " + arguments.event);
   }
   sim::CausalRun run = sim::run_with_causes(plan);
-  if (arguments.format == "json") continue_stops(plan, run.outcome, budget);
   std::string event = arguments.event.empty() ? default_event(plan, run.outcome) : arguments.event;
   if (!event.empty() && std::ranges::count(plan.expectations, event, &sim::Expectation::name) > 0) {
     event = culprit_of(plan, run.outcome, event);
@@ -403,8 +393,8 @@ int why_command(const WhyArguments& asked) {
   if (plans.exit != kGood) return plans.exit;
   WhyArguments arguments = asked;
   Question question{std::move(plans.plans.front())};
-  arguments.stop_budget = stop_budget_of(asked.run, question.loaded.plan);
   choose_run(arguments, question);
+  question.loaded.plan = with_story_end(std::move(question.loaded.plan));
   if (arguments.format != "text") print_notes(question.loaded.plan);
   return explain_run(arguments, question.loaded);
 }

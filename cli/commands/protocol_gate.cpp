@@ -105,7 +105,7 @@ struct GateStages {
     arguments.run.files = {failed.file};
     arguments.run.seed = failed.summary.worst_moment.seed;
     int exit = kGood;
-    std::optional<Searched> searched = load_searched(arguments, exit);
+    std::optional<Searched> searched = load_searched(arguments, exit, SearchedEnd::of_story);
     if (!searched) return "";
     extend_to_breach(*searched);
     // Past its end, the run had no new records. With them, a defect may keep it from ever ending.

@@ -18,6 +18,7 @@
 #include "scenarios/write/record_file.h"
 #include "scenarios/write/writer.h"
 #include "sim/kernel/fault_moment.h"
+#include "sim/run/story_end.h"
 
 namespace cli {
 namespace {
@@ -118,11 +119,12 @@ std::optional<Searched> searched_quietly(const std::string& text, const RunArgum
   return searched_of_plan("", text, run, std::move(*plan)).value;
 }
 
-std::optional<Searched> load_searched(const SearchArguments& arguments, int& exit) {
+std::optional<Searched> load_searched(const SearchArguments& arguments, int& exit, SearchedEnd end) {
   LoadedPlans loaded = load_plans(arguments.run);
   exit = loaded.exit == kGood ? kUsage : loaded.exit;
   if (loaded.exit != kGood) return std::nullopt;
   LoadedPlan& one = loaded.plans.front();
+  if (end == SearchedEnd::of_story) one.plan = with_story_end(std::move(one.plan));
   const std::string text = base_text(one.path, arguments.run).value.value();
   std::optional<Searched> searched = searched_aloud(one.path, text, arguments.run, std::move(one.plan));
   if (searched && !arguments.goal.expect.empty() && !take_expectation(arguments.goal, *searched)) return std::nullopt;

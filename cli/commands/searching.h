@@ -18,8 +18,12 @@ struct Searched {
   std::string name;           // for files: "leader-crash"
   bool names_version = true;  // the scenario or an option does
 };
+// What an open end becomes. A search adds faults and waits for their effects itself, whereas a given run that is to be
+// shrunk must be seen whole.
+enum class SearchedEnd : std::uint8_t { earliest, of_story };
 // nullopt: the problem is on standard error, and `exit` is set.
-std::optional<Searched> load_searched(const SearchArguments& arguments, int& exit);
+std::optional<Searched> load_searched(const SearchArguments& arguments, int& exit,
+                                      SearchedEnd end = SearchedEnd::earliest);
 // The same for the text of a scenario. `path` is for messages and for the name.
 std::optional<Searched> searched_of_text(const std::string& path, const std::string& text, const RunArguments& run,
                                          int& exit);

@@ -19,8 +19,7 @@ namespace {
 
 std::string application_script(const RehearsedFile& file, const RehearseArguments& arguments) {
   scenarios::Value script = scenarios::tree_of_json(script_as_written(file, arguments));
-  const bool has_end =
-      !arguments.run.edits.until.empty() || (!file.path.empty() && file.origin.find("until") != nullptr);
+  const bool has_end = file.origin.find("until") != nullptr;
   std::error_code error;
   scenarios::Value& application = member_in(script, "application");
   application = scenarios::tree_of_json(fmt::format(R"({{"command": "", "folder": "", "has_end": {}}})", has_end));

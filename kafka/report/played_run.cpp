@@ -113,7 +113,8 @@ std::string text_of_played_run(const sim::Plan& plan, const PlayedRun& run, Text
   const std::string_view word = word_of(tested);
   text += paint(word, ink_of_word(word), options.colour) + "  ";
   // The answer has the harms that do not fit.
-  append_parts(text, verdict_line_of(tested).text, " · ", word.size() + 2, options.columns, word.size() + 2);
+  append_parts(text, verdict_line_of(tested).text + " · " + tested.scope, " · ", word.size() + 2, options.columns,
+               word.size() + 2);
   if (options.is_verbose) text += text_of_unobserved({tested}, options.columns);
   text += "Kafka's logs and disks: " + one_line(run.folder) + "\n";
   if (options.is_quiet) return text;

@@ -55,10 +55,8 @@ std::string html_of(const PageParts& parts) {
   return html;
 }
 
-Page page_of(const sim::Plan& plan, const std::string& repeat, bool has_curtain, const std::string& range,
-             sim::StopBudget stop_budget) {
-  WatchedRun watched = watched_run(
-      plan, {.repeat = repeat, .with_causes = true, .times = {}, .range = range, .stop_budget = stop_budget});
+Page page_of(const sim::Plan& plan, const std::string& repeat, bool has_curtain, const std::string& range) {
+  WatchedRun watched = watched_run(plan, {.repeat = repeat, .with_causes = true, .times = {}, .range = range});
   sim::Outcome& outcome = watched.run.outcome;
   std::string html = html_of(
       {.title = fmt::format("{} · seed {} · Fencepost", plan.title.empty() ? plan.file : plan.title, outcome.seed),

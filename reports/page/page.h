@@ -6,7 +6,6 @@
 #include <string_view>
 
 #include "sim/kernel/plan.h"
-#include "sim/run/continued_stops.h"
 #include "sim/run/run.h"
 
 namespace reports {
@@ -19,8 +18,7 @@ struct Page {
 // Runs the plan twice, once to judge it and once to look at every event. Bytes depend on the plan and on `repeat`,
 // the command that the page shows to repeat the run. The page opens on the result, unless it `has_curtain`. `range`
 // says what the other moments of a window did.
-Page page_of(const sim::Plan& plan, const std::string& repeat, bool has_curtain = false, const std::string& range = "",
-             sim::StopBudget stop_budget = {});
+Page page_of(const sim::Plan& plan, const std::string& repeat, bool has_curtain = false, const std::string& range = "");
 
 // What differs between a report and the playground, which have the same script and the same style.
 struct PageParts {

@@ -7,7 +7,6 @@
 #include "reports/page/page_focus.h"
 #include "reports/story/narrate.h"
 #include "sim/kernel/plan.h"
-#include "sim/run/continued_stops.h"
 #include "sim/why/causes.h"
 
 namespace reports {
@@ -19,7 +18,6 @@ struct DataOptions {
   bool with_lanes = true;        // the playground asks for the data of the lanes only when it shows them
   bool with_reruns = true;       // they prove the causes of episodes, and are too slow for a click in the playground
   std::string range{};           // of the other moments of a window, as sentences
-  sim::StopBudget stop_budget{};
 };
 
 struct WatchedRun {

@@ -48,9 +48,9 @@ std::string range_sentence(const sim::Plan& plan, const sim::Summary& summary, s
   const auto lasting =
       std::ranges::count_if(summary.runs, [&](const sim::RunResult& run) { return run.unended[harm]; });
   if (lasting == std::ssize(summary.runs) && !sim::counts_records(kind)) {
-    return capitalized(sim::is_stop(kind)
-                           ? clause.substr(0, clause.find(" stopped")) + " were " + still_stopped_text(plan.until)
-                           : clause.substr(0, clause.find(" for {}")) + " until the end") +
+    return capitalized(sim::is_stop(kind) ? clause.substr(0, clause.find(" stopped")) + " were " +
+                                                still_stopped_text(summary.worst.until)
+                                          : clause.substr(0, clause.find(" for {}")) + " until the end") +
            ".";
   }
   const std::vector<sim::Measure> typical = measures_of(summary.typical(), harm);
@@ -94,7 +94,7 @@ std::vector<std::string> worst_run_lines(const sim::Plan& plan, const sim::Outco
 }  // namespace
 
 std::string runs_text(const sim::Summary& summary) {
-  return counted(std::ssize(summary.typical()), "moment") +
+  return counted(std::ssize(summary.typical()), summary.worst_moment.times.empty() ? "seed" : "moment") +
          (summary.races().empty() ? "" : " and " + counted(std::ssize(summary.races()), "race"));
 }
 
@@ -108,8 +108,7 @@ std::string range_text(const sim::Summary& summary, std::size_t harm) {
   return least.is_exact() ? from + " to " + rounded_amount(harm, worst) : "at least " + from + " to " + to;
 }
 
-std::string range_sentences(const sim::Plan& plan, const sim::Summary& measured) {
-  const sim::Summary summary = with_whole_stops(measured);
+std::string range_sentences(const sim::Plan& plan, const sim::Summary& summary) {
   const sim::Harms worst = worst_harms_of(summary);
   const bool is_joint = std::ranges::all_of(summary.runs, [](const sim::RunResult& run) {
     const sim::Measure writes = run.harms[kStoppedWrites], reads = run.harms[kStoppedReads];
@@ -159,7 +158,6 @@ std::vector<std::string> worst_episode_lines(const sim::Plan& plan, const sim::O
   for (std::string& line : server_wait_lines(plan.config, outcome.impact)) lines.push_back(std::move(line));
   lines.push_back(clients_sentence(plan, outcome));
   std::erase(lines, "");
-  drop_repeated_sequels(outcome.impact, lines);
   return lines;
 }
 
@@ -201,7 +199,7 @@ std::string text_of_answer(const sim::Plan& plan, const sim::Outcome& outcome, c
                0, options.columns, 0);
   if (is_range) {
     append_parts(text, range_sentences(plan, *options.range), ". ", 0, options.columns, 0);
-    lines = worst_run_lines(plan, outcome, options.is_quiet);
+    if (options.explains_worst) lines = worst_run_lines(plan, outcome, options.is_quiet);
     if (!lines.empty()) lines.front().insert(0, "The worst run: ");
     const std::string said = joined(lines, " ");
     std::ranges::copy_if(options.range->caveats, std::back_inserter(caveats),

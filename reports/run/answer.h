@@ -22,11 +22,11 @@ std::string text_of_checks(const sim::Plan& plan, const sim::Outcome& outcome, c
 // What the other runs of a range must add to an answer that explains only the worst run (Experiment::caveats_of).
 std::vector<std::string> range_caveats(const sim::Plan& plan, const sim::Outcome& outcome);
 
-std::string runs_text(const sim::Summary& summary);  // "20 moments and 2 races"
+std::string runs_text(const sim::Summary& summary);  // "20 moments and 2 races"; "20 seeds" if no fault moved
 // "30.8 to 44.8 s", "12", "3.0 to at least 50.0 s". `harm` is an index into sim::kHarmMeasures.
 std::string range_text(const sim::Summary& summary, std::size_t harm);
 // "Writes and reads stopped for 30.8 to 44.8 s (median 37.8 s). No record was lost."
-std::string range_sentences(const sim::Plan& plan, const sim::Summary& measured);
+std::string range_sentences(const sim::Plan& plan, const sim::Summary& summary);
 // Only the worst harm to records, the worst wait, the longest stop of other clients, the brokers that were stuck, and
 // the state of the clients.
 std::vector<std::string> worst_episode_lines(const sim::Plan& plan, const sim::Outcome& outcome);

@@ -6,6 +6,7 @@
 #include "reports/text/wrap.h"
 #include "scenarios/on_kafka/invariants.h"
 #include "sim/run/application_checks.h"
+#include "sim/run/losses.h"
 
 namespace reports {
 
@@ -50,7 +51,7 @@ bool is_complaint(const sim::Check& check) {
 std::vector<std::string> complaints_of(const sim::Plan& plan, const sim::Outcome& outcome, const std::string& path) {
   std::vector<std::string> texts;
   for (const sim::Check& check : outcome.checks) {
-    if (!is_complaint(check)) continue;
+    if (!is_complaint(check) || check.name == sim::kLossCheck) continue;
     const std::string place = fmt::format("{}:{}: ", path.empty() ? plan.file : path, check.line);
     texts.push_back((check.line > 0 ? place : "") + sentence_of(check));
   }

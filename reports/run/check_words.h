@@ -21,7 +21,7 @@ std::string text_of_check(const sim::Check& check, const std::string& path, cons
 // Whether the check prevents a pass, and is neither a broken invariant nor about an application, which have own
 // reports.
 bool is_complaint(const sim::Check& check);
-// Returns a sentence with its place for each such check.
+// Returns a sentence with its place for each such check. A loss is left out, because the callers tell its story.
 std::vector<std::string> complaints_of(const sim::Plan& plan, const sim::Outcome& outcome, const std::string& path);
 
 // The rest is about a real application. For a plan without a session, the lists are empty.

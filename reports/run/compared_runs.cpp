@@ -25,14 +25,6 @@ std::map<std::string, std::string> invariants_in(const ComparedMode& side,
   return found;
 }
 
-// A comparison has no limits, so nothing needs the stops as they were at the end.
-void take_whole_stops(std::span<ComparedMode> sides) {
-  for (ComparedMode& side : sides) {
-    side.shown = with_whole_stops(std::move(side.shown));
-    side.paired = with_whole_stops(std::move(side.paired));
-  }
-}
-
 }  // namespace
 
 void run_sides(sim::Experiment experiment, std::span<ComparedMode> sides, std::optional<std::uint64_t> seeds,
@@ -45,7 +37,8 @@ void run_sides(sim::Experiment experiment, std::span<ComparedMode> sides, std::o
   sim::Experiment asked = experiment;
   asked.keeps_tallies = true;
   asked.caveats_of = caveat_lines;
-  asked.on_run = [&](const sim::Variant& variant, const sim::RunResult& /*result*/, const sim::Outcome& outcome) {
+  asked.on_run = [&](const sim::Variant& variant, const sim::Plan& /*plan*/, const sim::RunResult& /*result*/,
+                     const sim::Outcome& outcome) {
     for (ComparedMode& side : sides) {
       if (&side.shown == variant.summary && side.shown.runs.empty()) side.first = outcome;
     }
@@ -54,19 +47,15 @@ void run_sides(sim::Experiment experiment, std::span<ComparedMode> sides, std::o
   run_range(asked, shown, seeds);
   for (ComparedMode& side : sides) {
     side.paired = has_windows(*side.plan) ? side.shown : summary_of(*side.plan, side.first);
-    side.paired.stop_budget = side.shown.stop_budget;
     experiment.period = std::max(experiment.period, longest_period(*side.plan));
   }
-  take_whole_stops(sides);
   if (!tests_differences || sides.size() < 2) return;
   const std::uint64_t affordable = affordable_moments(shown);
   run_moments(experiment, paired,
               std::max<std::uint64_t>(std::min(sim::kFewMoments, affordable), sides.front().shown.moments));
-  take_whole_stops(sides);
   for (const ComparedMode& side : sides.subspan(1)) {
     if (std::ranges::any_of(conclusion_of(sides.front(), side).differences, &HarmDifference::is_contested))
       run_moments(experiment, paired, affordable);
-    take_whole_stops(sides);
   }
 }
 

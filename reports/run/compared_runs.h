@@ -20,7 +20,7 @@ struct ComparedMode {
 };
 
 // Runs the plans, which have the same seed, as sim::run_range() does. To test their differences, it then brings them to
-// 8 moments, and to 20 if those 8 disagree. Both summaries have whole stops, within the budget that `shown` brings.
+// 8 moments, and to 20 if those 8 disagree.
 void run_sides(sim::Experiment experiment, std::span<ComparedMode> sides, std::optional<std::uint64_t> seeds,
                bool tests_differences);
 

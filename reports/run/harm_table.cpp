@@ -31,8 +31,7 @@ bool adds_nothing(const sim::Harms& harms, std::size_t harm) {
          measure.doubt != sim::Doubt::not_recovered;
 }
 
-std::string text_of_spread(const sim::Summary& measured, std::size_t columns) {
-  const sim::Summary summary = with_whole_stops(measured);
+std::string text_of_spread(const sim::Summary& summary, std::size_t columns) {
   const sim::Harms medians = medians_of(summary), worst = worst_harms_of(summary);
   std::vector<std::array<std::string, 4>> rows{{"harm", "median", "worst", "worst seed"}};
   for (std::size_t i = 0; i < worst.size(); ++i) {

@@ -16,7 +16,7 @@ std::string harm_text(std::size_t harm, sim::Measure measure);
 bool adds_nothing(const sim::Harms& harms, std::size_t harm);
 
 // Returns a table with the median, the worst value and the worst seed of each harm that some run had. May be empty.
-std::string text_of_spread(const sim::Summary& measured, std::size_t columns);
+std::string text_of_spread(const sim::Summary& summary, std::size_t columns);
 // Writes the member "harms", with the median, the worst value, their kinds and the worst seed of every harm.
 void write_spread(JsonWriter& json, const sim::Summary& summary);
 

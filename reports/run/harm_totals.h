@@ -1,5 +1,4 @@
-// What the episodes of a run do not show: the totals that limits test, what follows the end, and the clients that no
-// longer work.
+// What the episodes of a run do not show: the totals that limits test, and the clients that no longer work.
 #pragma once
 
 #include <string>
@@ -13,11 +12,6 @@ namespace reports {
 std::string totals_sentence(const sim::Impact& impact);
 // Returns " (23.5 s in total)" if the total of the episode's kind exceeds the episode, " (reads for 7.9 s)", or "".
 std::string total_beside(const sim::Impact& impact, const sim::Episode& episode);
-
-// Says what a longer run has shown about a stop that had not ended. The sentence begins with a space, or is empty.
-std::string sequel_sentence(const sim::Impact& impact, const sim::Episode& episode);
-// Keeps only the first such sentence about a length.
-void drop_repeated_sequels(const sim::Impact& impact, std::vector<std::string>& lines);
 
 // Returns clauses like "app1 and app2 ended with a fatal error".
 std::vector<std::string> dead_client_clauses(const model::ClusterConfig& config, const sim::Ending& ending);

@@ -6,7 +6,6 @@ namespace reports {
 
 void write_episode(JsonWriter& json, const model::ClusterConfig& config, const sim::Episode& episode) {
   write_harm_of(json, config, episode);
-  if (episode.resumes_later()) json.member("resumed_us", episode.last_seen().us);
   json.list("faults", episode.faults);
   json.member("faults_proven", episode.is_proven);
   std::vector<std::string> errors;

@@ -172,7 +172,7 @@ std::string repetitions(const std::vector<const Episode*>& group) {
   model::Duration longest;
   for (std::size_t i = 1; i < group.size(); ++i) {
     records += group[i]->records;
-    longest = std::max(longest, whole_episode(*group[i]).length());
+    longest = std::max(longest, group[i]->length());
   }
   const std::string size = records > 0 ? "harmed " + counted(records, "record")
                                        : fmt::format("lasted {}{}", group.size() > 2 ? "up to " : "", rounded(longest));
@@ -250,7 +250,7 @@ std::string cause_clause(const sim::Plan& plan, const sim::Outcome& outcome, con
 std::string episode_sentence(const sim::Plan& plan, const sim::Outcome& outcome, const Episode& episode) {
   const std::string causes = cause_clause(plan, outcome, episode);
   // A much shorter wait of other partitions may have a cause of its own, which the reruns have dropped.
-  Episode named = whole_episode(episode);
+  Episode named = episode;
   if (sim::is_stop(episode.kind) && !episode.worst_hit.empty() && episode.others_waited * 5 < episode.length())
     named.partitions = episode.worst_hit;
   const bool rebalances =
@@ -272,7 +272,6 @@ std::string episode_sentence(const sim::Plan& plan, const sim::Outcome& outcome,
     if (const std::string sentence = reason_sentence(plan.config, episode, *reason); !text.ends_with(sentence))
       text += " " + sentence;
   }
-  text += sequel_sentence(outcome.impact, episode);
   if (named.partitions != episode.partitions)
     return text + fmt::format(" Other partitions waited at most {} at a time.", rounded(episode.others_waited));
   if (sim::is_stop(episode.kind) && !episode.worst_hit.empty() && episode.worst_hit != episode.partitions &&
@@ -314,10 +313,9 @@ std::string harm_in_brief(const model::ClusterConfig& config, const Episode& epi
     return "at least " + counted(episode.records, "record") + text;
   if (sim::counts_records(episode.kind)) return counted(episode.records, "record") + text;
   if (text.starts_with(' ')) text = traffic_of(config, episode) + text;
-  const Episode whole = whole_episode(episode);
-  if (!whole.ended && sim::is_stop(episode.kind))
+  if (!episode.ended && sim::is_stop(episode.kind))
     return traffic_of(config, episode) + " were " + still_stopped_text(episode.until);
-  return text + " for " + rounded(whole.length()) + (whole.ended ? "" : ", until the end");
+  return text + " for " + rounded(episode.length()) + (episode.ended ? "" : ", until the end");
 }
 
 std::string still_stopped_text(sim::Time end) {
@@ -392,10 +390,9 @@ std::vector<std::string> impact_lines(const sim::Plan& plan, const sim::Outcome&
   if (!impact.producers.empty() && !plan.config.has_application() &&
       !has_episode(impact, {EpisodeKind::metadata_lost, EpisodeKind::records_lost, EpisodeKind::records_duplicated})) {
     last += fmt::format("{}No acknowledged record was lost{}, and no record was duplicated.", last.empty() ? "" : " ",
-                        impact.harms[sim::harm_index("records_lost")].doubt == sim::Doubt::uncommitted ? " yet" : "");
+                        needs_later_end(impact.harms[sim::harm_index("records_lost")].doubt) ? " yet" : "");
   }
   if (!last.empty()) lines.push_back(last);
-  drop_repeated_sequels(impact, lines);
   return lines;
 }
 

@@ -145,7 +145,6 @@ std::vector<Wait> waits_of(const sim::Plan& plan, const std::vector<sim::Phase>&
 }
 
 std::vector<std::string> phase_lines(const sim::Plan& plan, const sim::Episode& episode) {
-  if (episode.resumes_later()) return phase_lines(plan, whole_episode(episode));
   std::vector<std::string> lines;
   std::vector<Wait> waits = waits_of(plan, episode.phases);
   if (waits.size() == 1 && waits.front().phases.front().kind == sim::PhaseKind::other) return lines;

@@ -163,7 +163,7 @@ std::string story_of_run(const sim::Plan& plan, const sim::Outcome& outcome, con
 // A failure needs no warning that it had no limit.
 std::vector<std::string> leading_findings(const sim::Plan& plan, const sim::Outcome& outcome) {
   std::vector<std::string> parts = findings_of(outcome);
-  if (outcome.failing_loss > 0) parts.front() = real_loss_text(plan, outcome);
+  if (outcome.failing_loss > 0 && plan.config.has_application()) parts.front() = real_loss_text(plan, outcome);
   if (outcome.expectations.empty() && outcome.verdict != sim::Verdict::passed) parts.pop_back();
   return parts;
 }
@@ -275,7 +275,8 @@ std::string text_of_run(const sim::Plan& plan, const sim::Outcome& outcome, cons
   }
   const std::string_view word = is_range ? word_of(*options.range) : word_of(outcome);
   text += paint(word, ink_of_word(word), options.colour) + "  ";
-  append_parts(text, line.text, " · ", word.size() + 2, options.columns, word.size() + 2);
+  const std::string scope = plan.config.has_application() ? "" : " · " + scope_text(plan, is_range);
+  append_parts(text, line.text + scope, " · ", word.size() + 2, options.columns, word.size() + 2);
   return text + rest;
 }
 
@@ -307,6 +308,9 @@ std::string text_of_tally(const sim::Summary& summary) {
   };
   append(&sim::RunResult::lost_to_bugs, "to a Kafka bug");
   append(&sim::RunResult::lost_by_design, "by design");
+  const auto is_own = [](const sim::RecordedFault& fault) { return fault.applied.at >= sim::Time{0}; };
+  if (summary.worst_moment.times.empty() && model::has_any(summary.worst.faults, is_own))
+    text += "; the faults did not move";
   if (summary.worst.expectations.empty()) text += fmt::format("; {}", kNoLimit);
   return text + "\n";
 }

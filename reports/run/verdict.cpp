@@ -16,6 +16,20 @@
 #include "sim/run/checks.h"
 
 namespace reports {
+namespace {
+
+template <typename Check>
+std::string score_of_checks(const std::vector<Check>& checks) {
+  std::int64_t all = 0, held = 0;
+  for (const sim::Check& check : checks) {
+    if (check.subject != sim::Check::Subject::expectation) continue;
+    ++all;
+    if (check.state == sim::CheckState::held) ++held;
+  }
+  return all == 0 ? std::string(kNoLimit) : fmt::format("{} of {}", held, counted(all, "expectation"));
+}
+
+}  // namespace
 
 std::string_view loss_standing(bool is_expected, bool settings_allow_it) {
   if (is_expected) return "as the scenario expects";
@@ -38,6 +52,7 @@ std::string_view word_of(const sim::Outcome& outcome) {
 }
 
 std::string_view word_of(const sim::Summary& summary) {
+  if (summary.worst.failing_loss > 0) return "LOST";
   return word_of(summary.worst.verdict, worst_loss_of(summary).lost(), losses_are_expected(summary));
 }
 
@@ -61,22 +76,15 @@ VerdictLine verdict_line(std::vector<std::string> findings, const std::string& r
   return {joined(std::vector(findings.begin(), rest), " · "), {rest, findings.end()}};
 }
 
-std::string score_text(const sim::Outcome& outcome) {
-  if (outcome.expectations.empty()) return std::string(kNoLimit);
-  const auto met = std::count_if(outcome.expectations.begin(), outcome.expectations.end(),
-                                 [](const sim::ExpectationResult& result) { return result.met; });
-  return fmt::format("{} of {}", met, counted(static_cast<std::int64_t>(outcome.expectations.size()), "expectation"));
+std::string scope_text(const sim::Plan& plan, bool has_moved) {
+  const auto is_timed = [](const sim::Fault& fault) {
+    return is_disturbance(fault.kind) && !fault.when && !fault.when_state && fault.at >= sim::Time{0};
+  };
+  return "Kafka " + plan.version + (!has_moved && model::has_any(plan.faults, is_timed) ? ", one moment" : "");
 }
 
-std::string score_text(const sim::Summary& summary) {
-  std::int64_t all = 0, held = 0;
-  for (const sim::Check& check : summary.checks) {
-    if (check.subject != sim::Check::Subject::expectation) continue;
-    ++all;
-    if (check.state == sim::CheckState::held) ++held;
-  }
-  return all == 0 ? std::string(kNoLimit) : fmt::format("{} of {}", held, counted(all, "expectation"));
-}
+std::string score_text(const sim::Outcome& outcome) { return score_of_checks(outcome.checks); }
+std::string score_text(const sim::Summary& summary) { return score_of_checks(summary.checks); }
 
 std::string passed_text(const sim::Summary& summary) {
   const auto passed = std::ranges::count(summary.runs, sim::Verdict::passed, &sim::RunResult::verdict);
@@ -91,11 +99,13 @@ const sim::RunResult& worst_loss_of(const sim::Summary& summary) {
 
 std::vector<std::string> findings_of(const sim::Outcome& outcome) {
   std::vector<std::string> parts;
+  const std::int64_t lost = lost_with_reason(outcome);
+  const bool names_loss = lost > 0 && (outcome.verdict == sim::Verdict::passed || outcome.failing_loss > 0);
   const bool is_named = outcome.verdict == sim::Verdict::passed || outcome.verdict == sim::Verdict::vacuous;
-  if (!is_named)
+  if (!is_named && !names_loss)
     parts.emplace_back(outcome.failing_loss > 0 ? counted(outcome.failing_loss, "record")
                                                 : std::string(sim::name_of(outcome.verdict)));
-  if (const std::int64_t lost = lost_with_reason(outcome); outcome.verdict == sim::Verdict::passed && lost > 0) {
+  if (names_loss) {
     const std::int64_t to_bugs = lost_to_bugs(outcome);
     std::string text = to_bugs > 0 ? bug_loss_text(lost, to_bugs) : counted(lost, "acknowledged record");
     if (to_bugs == 0 || outcome.losses_are_expected) {

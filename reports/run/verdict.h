@@ -19,8 +19,8 @@ std::string_view loss_standing(bool is_expected, bool settings_allow_it);
 // "1 acknowledged record lost to a Kafka bug", "41 acknowledged records, 1 of them lost to a Kafka bug"
 std::string bug_loss_text(std::int64_t lost, std::int64_t to_bugs);
 
-// PASS, FAIL, VACUOUS. A run that passed and lost acknowledged records never reads PASS alone: it is PASS WITH LOSS if
-// the scenario expects each loss, else LOST.
+// PASS, FAIL, VACUOUS. A run that lost acknowledged records never reads PASS alone: it is PASS WITH LOSS if the
+// scenario allows the loss, and LOST if only the loss fails it.
 std::string_view word_of(sim::Verdict verdict, std::int64_t lost, bool is_expected);
 std::string_view word_of(const sim::Outcome& outcome);
 std::string_view word_of(const sim::Summary& summary);
@@ -35,6 +35,9 @@ struct VerdictLine {
 // `findings` come first, the most important first, and then the worst harms. `reassurance` stands between them if there
 // is room, and is otherwise left out. So is any empty text.
 VerdictLine verdict_line(std::vector<std::string> findings, const std::string& reassurance, const std::string& harms);
+
+// Ends the line of a verdict with what it is about: "Kafka 3.9", or "Kafka 3.9, one moment" if the faults did not move.
+std::string scope_text(const sim::Plan& plan, bool has_moved);
 
 inline constexpr std::string_view kNoLimit = "no limit was set";
 // "4 of 4 expectations", or kNoLimit

@@ -20,10 +20,8 @@ bool coincide(const sim::Episode& writes, const sim::Episode& reads) {
   return ((writes.kind == writes_stopped && reads.kind == reads_stopped) ||
           (writes.kind == writes_slow && reads.kind == reads_slow &&
            std::abs((writes.longest_wait - reads.longest_wait).us) <= slack)) &&
-         std::abs((writes.from - reads.from).us) <= slack &&
-         std::abs((writes.last_seen() - reads.last_seen()).us) <= slack &&
-         writes.resumes_later() == reads.resumes_later() && writes.ended == reads.ended &&
-         writes.partitions == reads.partitions && writes.faults == reads.faults;
+         std::abs((writes.from - reads.from).us) <= slack && std::abs((writes.until - reads.until).us) <= slack &&
+         writes.ended == reads.ended && writes.partitions == reads.partitions && writes.faults == reads.faults;
 }
 
 Line line_of_wait(const model::ClusterConfig& config, const sim::Episode& wait, bool has_length) {

@@ -25,6 +25,7 @@ std::string text_of(const std::string& file, const Annotation& annotation) {
 }
 
 std::string title_of(const TestedScenario& scenario, const sim::WorstCheck& check) {
+  if (check.name == sim::kLossCheck) return scenario.name + ": records lost";
   if (check.subject == sim::Check::Subject::fault) return scenario.name + ": a fault had no effect";
   if (check.subject == sim::Check::Subject::invariant) {
     return scenario.name + ": " + check.name +
@@ -38,10 +39,6 @@ std::vector<Annotation> annotations_of(const TestedScenario& scenario) {
   for (const FileProblem& problem : scenario.problems) {
     annotations.push_back({problem.is_warning, problem.line, problem.column,
                            fmt::format("{}: {}", scenario.name, problem.code), sentence_of(problem)});
-  }
-  if (const std::string loss = loss_text(scenario); !loss.empty()) {
-    const std::string why = scenario.why_lost.empty() ? "" : "\nwhy: " + scenario.why_lost;
-    annotations.push_back({true, 1, 1, scenario.name + ": records lost", loss + why});
   }
   for (const std::string& caveat : scenario.summary.caveats)
     annotations.push_back({true, 0, 0, scenario.name + ": note", caveat});
@@ -71,7 +68,8 @@ std::string github_of_test(const std::vector<TestedScenario>& scenarios) {
 std::string markdown_of_test(const std::vector<TestedScenario>& scenarios) {
   std::string out = fmt::format("## Fencepost: {}\n\n| | scenario | |\n|---|---|---|\n", text_of_totals(scenarios));
   for (const TestedScenario& scenario : scenarios) {
-    out += fmt::format("| {} | {} | {} |\n", word_of(scenario), markdown(scenario.file), figures_of(scenario));
+    out += fmt::format("| {} | {} | {} |\n", word_of(scenario), markdown(scenario.file),
+                       figures_of(scenario) + (scenario.scope.empty() ? "" : " · " + scenario.scope));
     for (const GateFinding& finding : scenario.findings)
       out += fmt::format("| FINDING | {} | {} |\n", markdown(finding.file), markdown(finding.sentence));
   }

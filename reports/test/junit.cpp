@@ -68,19 +68,17 @@ JunitCase case_of_failed(const TestedScenario& scenario) {
     if (check == worst || !prevents_pass(*check)) continue;
     result.details += fmt::format("\n{}: {}", place(scenario, check->line), sentence_of(scenario, *check));
   }
+  if (word_of(scenario) == "LOST" && !scenario.why_lost.empty()) result.details += "\nwhy: " + scenario.why_lost;
   if (!scenario.repeat.empty()) result.details += "\nagain: " + scenario.repeat;
   return result;
 }
 
-// What the text says of it: how much was judged, and which losses nobody expected.
+// What the text says of it: how much was judged, and the notes.
 std::string output_of(const TestedScenario& scenario) {
   std::string text = fmt::format("{}  {}", word_of(scenario), figures_of(scenario));
   // The pytest plugin warns of every later line, and a scenario's own settings are no reason to fail `-W error`.
   if (!scenario.is_bad()) text += ". " + scenario.assumptions;
   for (const std::string& note : scenario.notes) text += " (" + note + ")";
-  if (const std::string loss = loss_text(scenario); !loss.empty()) {
-    text += "\n" + loss + (scenario.why_lost.empty() ? "" : "\nwhy: " + scenario.why_lost);
-  }
   for (const std::string& caveat : scenario.summary.caveats) {
     if (std::ranges::count(scenario.notes, caveat) == 0) text += "\n" + caveat;
   }

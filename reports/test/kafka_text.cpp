@@ -47,8 +47,7 @@ VerdictLine kafka_verdict_line(const TestedScenario& scenario, const KafkaTest& 
            !check.is_suspended;
   });
   const bool is_known = scenario.is_known_bug();
-  const std::string invariants =
-      counted(held, "invariant") + " held" + (kafka.is_in_suite ? "" : " on Kafka " + kafka.version);
+  const std::string invariants = counted(held, "invariant") + " held" + (kafka.is_in_suite ? "" : " on Kafka's code");
   std::vector<std::string> harms = played_harms(scenario.summary);
   if (kafka.is_in_suite && is_good(scenario)) harms.resize(is_known && !harms.empty() ? 1 : 0);
   const auto rest = harms.begin() + std::min(std::ssize(harms), kHarmsOnLine);

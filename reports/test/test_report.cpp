@@ -19,6 +19,7 @@
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
 #include "scenarios/on_kafka/invariants.h"
+#include "sim/kernel/fault_moment.h"
 #include "sim/run/exit_codes.h"
 
 namespace reports {
@@ -60,10 +61,6 @@ std::string details(const TestedScenario& scenario, std::size_t columns) {
   std::string text;
   if (scenario.kafka && scenario.kafka->is_in_suite && is_good(scenario)) return text;
   for (const FileProblem& problem : scenario.problems) text += text_of(problem, 2);
-  if (const std::string loss = loss_text(scenario); !loss.empty()) {
-    text += with_broken_lines(fmt::format("  {}: {}\n", one_line(scenario.file), loss), columns);
-    if (!scenario.why_lost.empty()) text += fmt::format("  why: {}\n", one_line(scenario.why_lost));
-  }
   text += indented(scenario.answer);
   if (scenario.answer.empty()) {
     if (!scenario.is_bad()) text += with_broken_lines("  " + one_line(scenario.assumptions) + "\n", columns);
@@ -81,8 +78,23 @@ std::string details(const TestedScenario& scenario, std::size_t columns) {
   }
   if (scenario.kafka && !scenario.kafka->folders.empty())
     text += fmt::format("  Kafka's logs: {}\n", one_line(joined(scenario.kafka->folders, ", ")));
+  if (word_of(scenario) == "LOST" && !scenario.why_lost.empty())
+    text += fmt::format("  why: {}\n", one_line(scenario.why_lost));
   if (!is_good(scenario) && !scenario.repeat.empty()) text += fmt::format("  again: {}\n", one_line(scenario.repeat));
   return text + indented(scenario.race_command);
+}
+
+// The totals of a suite name its release.
+std::string headline(const TestedScenario& scenario, const VerdictLine& line, bool colour, std::size_t columns,
+                     std::size_t width) {
+  const std::string_view word = word_of(scenario);
+  const bool is_in_suite = scenario.kafka && scenario.kafka->is_in_suite;
+  width = std::max({width, word.size(), is_in_suite ? std::string_view("not seen").size() : 0});
+  std::string text = paint(word, ink_of_word(word), colour) + std::string(width + 2 - word.size(), ' ');
+  const std::string scope = scenario.scope.empty() || is_in_suite ? "" : " · " + scenario.scope;
+  append_parts(text, one_line(is_in_suite ? scenario.name : scenario.file) + "  " + line.text + scope, " · ", width + 4,
+               columns, width + 2);
+  return text;
 }
 
 void write_check(JsonWriter& json, const TestedScenario& scenario, const sim::WorstCheck& check) {
@@ -165,6 +177,7 @@ void write_scenario_members(JsonWriter& json, const TestedScenario& scenario) {
 
 void add_summary(TestedScenario& scenario, const sim::Plan& plan, sim::Summary summary, const EntryPlaces& places) {
   scenario.title = plan.title;
+  scenario.scope = scope_text(plan, summary.runs.size() > 1 && has_windows(plan));
   scenario.assumptions = assumptions_sentence(plan);
   scenario.dropped_expectations = plan.notes.dropped_expectations;
   scenario.expects_harms =
@@ -255,18 +268,6 @@ const sim::RunResult& largest_loss(const TestedScenario& scenario) {
   return *std::ranges::max_element(scenario.summary.runs, {}, &sim::RunResult::lost);
 }
 
-std::string loss_text(const TestedScenario& scenario) {
-  if (word_of(scenario) != "LOST") return "";
-  const sim::RunResult& loss = worst_loss_of(scenario.summary);
-  std::string text = loss.lost_to_bugs > 0
-                         ? bug_loss_text(loss.lost(), loss.lost_to_bugs)
-                         : fmt::format("{} lost, {}", counted(loss.lost(), "acknowledged record"),
-                                       loss.settings_allow_losses ? "as the settings allow" : "by design");
-  text += scenario.summary.worst.expectations.empty() ? ", and the scenario has no expectations"
-                                                      : ", and no expectation names them";
-  return is_single(scenario) ? text : text + " (" + moment_text(loss.moment) + ")";
-}
-
 std::string sentence_of(const TestedScenario& scenario, const sim::WorstCheck& check) {
   return one_line(sentence_of(check, is_single(scenario) ? "" : moment_text(check.moment)));
 }
@@ -281,30 +282,36 @@ std::string text_of_totals(const std::vector<TestedScenario>& scenarios) {
 }
 
 std::string text_of_scenario(const TestedScenario& scenario, bool colour, std::size_t columns, std::size_t width) {
-  const std::string_view word = word_of(scenario);
-  const bool is_in_suite = scenario.kafka && scenario.kafka->is_in_suite;
-  width = std::max({width, word.size(), is_in_suite ? std::string_view("not seen").size() : 0});
-  std::string text = paint(word, ink_of_word(word), colour) + std::string(width + 2 - word.size(), ' ');
   // An answer has the harms.
   const VerdictLine line =
       scenario.answer.empty()
           ? verdict_line_of(scenario)
           : verdict_line({score_text(scenario.summary), is_single(scenario) ? "" : passed_text(scenario.summary)}, "",
                          "");
-  append_parts(text, one_line(is_in_suite ? scenario.name : scenario.file) + "  " + line.text, " · ", width + 4,
-               columns, width + 2);
+  std::string text = headline(scenario, line, colour, columns, width);
   if (!line.remarks.empty()) text += with_broken_lines("  also: " + joined(line.remarks, "; ") + "\n", columns);
   return text + details(scenario, columns);
 }
 
+std::string quiet_text_of_scenario(const TestedScenario& scenario, bool colour, std::size_t columns, bool is_alone,
+                                   std::size_t width) {
+  if (!is_good(scenario)) return text_of_scenario(scenario, colour, columns, width);
+  const bool is_in_suite = scenario.kafka && scenario.kafka->is_in_suite;
+  const std::int64_t notes = is_in_suite ? 0 : std::ssize(scenario.summary.caveats) + std::ssize(scenario.problems);
+  if (!is_alone && notes == 0 && word_of(scenario) == "PASS") return "";
+  constexpr std::size_t kUnbroken = 10'000;
+  return headline(scenario, verdict_line_of(scenario), colour, kUnbroken, width) +
+         (notes == 0 ? "" : "  " + counted(notes, "note") + "; leave out -q to read more\n");
+}
+
 std::string text_of_test(const std::vector<TestedScenario>& scenarios, bool colour, std::size_t columns,
-                         bool omits_passes) {
+                         bool is_quiet) {
   std::size_t width = 0;
   for (const TestedScenario& scenario : scenarios) width = std::max(width, word_of(scenario).size());
   std::string text;
   for (const TestedScenario& scenario : scenarios) {
-    if (omits_passes && word_of(scenario) == "PASS" && scenario.summary.caveats.empty()) continue;
-    text += text_of_scenario(scenario, colour, columns, width);
+    text += is_quiet ? quiet_text_of_scenario(scenario, colour, columns, scenarios.size() == 1, width)
+                     : text_of_scenario(scenario, colour, columns, width);
   }
   return text + text_of_totals(scenarios) + "\n";
 }

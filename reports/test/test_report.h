@@ -44,11 +44,12 @@ struct TestedScenario {
   sim::Summary summary{};
   std::vector<std::int32_t> columns{};  // by Summary::checks, from 1; 0 or missing: unknown
   std::string title{}, assumptions{};
+  std::string scope{};                              // as scope_text() gives it
   std::vector<std::string> notes{};                 // those caveats of the summary that follow from the settings alone
   std::vector<std::string> dropped_expectations{};  // by --mode
   std::string harm_text{};                          // of the worst run
   bool expects_harms = false;                       // only then does the text show the spread
-  std::string answer{};              // whole lines, of a scenario with windows or --fault (reports/run/answer.h)
+  std::string answer{};              // whole lines, if faults have moved or are words (reports/run/answer.h)
   std::string repeat{}, why_lost{};  // commands for the worst run and for the worst loss
   std::string race_command{};        // a whole line, if the worst run is a race
   std::vector<GateFinding> findings{};
@@ -74,9 +75,6 @@ std::string_view verdict_of(const TestedScenario& scenario);
 VerdictLine verdict_line_of(const TestedScenario& scenario);
 // The same line with its remarks in parentheses, for a format that has no other place for them.
 std::string figures_of(const TestedScenario& scenario);
-// "6,000 acknowledged records lost, as these settings allow, and no expectation names them"; empty if the scenario
-// expects them, or none were lost.
-std::string loss_text(const TestedScenario& scenario);
 // A check that did not hold, as one sentence without a place: "expected controller_elected ...; found: ...".
 std::string sentence_of(const TestedScenario& scenario, const sim::WorstCheck& check);
 // "8 passed, 0 failed", and ", 2 findings" if there are any; what is vacuous or bad has failed.
@@ -84,9 +82,13 @@ std::string text_of_totals(const std::vector<TestedScenario>& scenarios);
 
 // One line, whose first word is padded to `width`. Below it comes what failed, with its place and how to repeat it.
 std::string text_of_scenario(const TestedScenario& scenario, bool colour, std::size_t columns, std::size_t width = 0);
+// The same for -q. A pass takes one line, and one more if it has notes. Among other scenarios, a pass with neither a
+// note nor a loss takes none.
+std::string quiet_text_of_scenario(const TestedScenario& scenario, bool colour, std::size_t columns, bool is_alone,
+                                   std::size_t width = 0);
 // The text of each scenario, and then the totals.
 std::string text_of_test(const std::vector<TestedScenario>& scenarios, bool colour, std::size_t columns = 100,
-                         bool omits_passes = false);
+                         bool is_quiet = false);
 // {"version": 1, "scenarios": [{"name", "file", "title", "assumptions", "notes", "verdict", "exit",
 //  "seeds": [first, last], "seed", "events",
 //  "expectations": [{"text", "line", "column", "met", "decided", "found", "seed"}],

@@ -325,7 +325,7 @@ Result<Lesson> load_lesson(std::string_view file_name, std::string_view text) {
   Lesson lesson;
   if (auto root = parse_json_file(problems, {"lesson", "cluster{"})) {
     expand_words(*root);
-    add_windows({}, *root, problems);
+    add_windows_and_end({}, *root, problems);
     read_plan(*root, file_name, problems);
     if (!problems.has_errors() && root->find("lesson") == nullptr) {
       problems.error("missing-key", root->at, root->at.offset + 1, "the scenario has no \"lesson\"");

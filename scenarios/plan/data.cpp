@@ -31,8 +31,7 @@ void read_bytes_a_second(const Value& value, const model::ClusterConfig& config,
 
 void read_count(const ProducerParts& parts, model::Duration lasts, model::ProducerConfig& producer,
                 Problems& problems) {
-  const std::int64_t most =
-      producer.burst == 1 ? kRecordsMax : std::min(kBurstsMax * producer.burst, kValuesOfBurstsMax);
+  const std::int64_t most = most_records(producer);
   std::int64_t count = (lasts.us / producer.interval.us + 1) * producer.burst;
   if (parts.count != nullptr) {
     count = read_integer(*parts.count, "\"count\"", 1, most, problems).value_or(1);
@@ -104,6 +103,10 @@ void read_bandwidth(const Value& value, const std::string& what, std::int64_t si
 }
 
 }  // namespace
+
+std::int64_t most_records(const model::ProducerConfig& producer) {
+  return producer.burst == 1 ? kRecordsMax : std::min(kBurstsMax * producer.burst, kValuesOfBurstsMax);
+}
 
 void read_topic_data(const TopicParts& parts, model::TopicConfig& topic, Problems& problems) {
   if (parts.record_size == nullptr && parts.holds == nullptr) return;

@@ -9,6 +9,9 @@ namespace scenarios {
 
 inline constexpr std::int64_t kRecordBytesMax = 100'000'000;
 
+// Returns the largest "count" of a producer whose rate is known.
+std::int64_t most_records(const model::ProducerConfig& producer);
+
 // "record_size" and "holds". Records have a kilobyte if the topic holds data and names no size.
 void read_topic_data(const TopicParts& parts, model::TopicConfig& topic, Problems& problems);
 

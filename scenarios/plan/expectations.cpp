@@ -173,6 +173,7 @@ bool read_instants(const Value& object, const Member& state, Expectation& expect
   if (expectation.always) expectation.text = "always " + expectation.text;
   read_window(object, expectation, context);
   expectation.from = std::max(expectation.from, context.plan.begins);
+  expectation.lasts_to_end = expectation.to > context.plan.until;
   expectation.to = std::min(expectation.to, context.plan.until);
   return true;
 }

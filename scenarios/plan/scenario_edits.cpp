@@ -13,9 +13,6 @@
 #include "scenarios/plan/layout_edits.h"
 #include "scenarios/plan/plan_builder.h"
 #include "scenarios/plan/plan_reader.h"
-#include "scenarios/plan/rolling_restart.h"
-#include "scenarios/plan/spoken_entries.h"
-#include "scenarios/plan/upgrade.h"
 #include "sim/kernel/session.h"
 
 namespace scenarios {
@@ -305,28 +302,6 @@ void add_typed_faults(const ScenarioEdits& edits, Value& root, Problems& problem
   for (const std::string& words : edits.faults) list.items.push_back(typed_words(words));
 }
 
-std::int64_t default_seconds(const ScenarioEdits& edits, std::int64_t brokers) {
-  model::Duration last = model::seconds(30), upgrades;
-  const Source source("", "");
-  Problems ignored(source);
-  for (const std::string& words : edits.faults) {
-    const Value fault = object_of_words(EntryKind::fault, typed_words(words)).value.value_or(Value{});
-    const auto length = [&](std::string_view key, model::Duration otherwise) {
-      const Value* value = fault.find(key);
-      return value == nullptr ? otherwise : read_duration(*value, key, {{0}, kUntilMax}, ignored).value_or(otherwise);
-    };
-    const std::int64_t turns =
-        fault.find(kRollingRestart) == nullptr ? 0 : std::max(count_or(edits.brokers, brokers), kDefaultBrokers) - 1;
-    last = std::max(
-        last, length("at", {}) +
-                  length("for", turns > 0 || fault.find("restart") != nullptr ? kRestartDowntime : model::Duration{}) +
-                  length("every", kRestartInterval) * turns);
-    if (fault.find(kUpgrade) != nullptr)
-      upgrades = upgrades + time_for_upgrade(count_or(edits.brokers, brokers), count_or(edits.controllers, 1));
-  }
-  return std::min(last + upgrades + model::seconds(edits.consumers.empty() ? 30 : 60), kUntilMax).us / 1'000'000;
-}
-
 std::string default_scenario(const ScenarioEdits& edits, std::string_view mode) {
   const std::int64_t replicas =
       count_or(edits.replicas, std::min(count_or(edits.brokers, kDefaultBrokers), kDefaultBrokers));
@@ -338,7 +313,7 @@ std::string default_scenario(const ScenarioEdits& edits, std::string_view mode) 
   return R"({"cluster": {)" + release +
          R"(, "version": "3.9", "brokers": 3, "topics": {"t": {"partitions": 3, "replicas": )" +
          std::to_string(replicas) + R"(, "config": {"min.insync.replicas": )" + (replicas > 2 ? "2" : "1") + "}}}}," +
-         clients + R"("faults": [], "until": ")" + std::to_string(default_seconds(edits, kDefaultBrokers)) + "s\"}";
+         clients + R"("faults": []})";
 }
 
 }  // namespace scenarios

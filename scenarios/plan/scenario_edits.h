@@ -46,7 +46,8 @@ inline constexpr auto kEditOptions = std::to_array<EditOption>({
     {"--library", "NAME", "the library of all clients: java or librdkafka", &ScenarioEdits::library},
     {"--client-version", "VERSION", "the Kafka version of all Java clients", &ScenarioEdits::client_version},
     {"--until", "TIME", "when the run ends, such as 5m", &ScenarioEdits::until},
-    {"--moment", "TIME,...", "replace each window of the faults by this exact time", &ScenarioEdits::moment},
+    {"--moment", "TIME,...", "let the faults strike at this time, to repeat one of the moments",
+     &ScenarioEdits::moment},
     {"--shift-writes", "TIME", "start the producers this much later, to repeat a race", &ScenarioEdits::write_shift},
 });
 
@@ -74,12 +75,8 @@ inline constexpr std::int64_t kOpenEndSeconds = 43'200;
 // and declared topics replace the topic of the default cluster.
 void apply_served_edits(const ServedEdits& served, const ScenarioEdits& edits, Value& root, Problems& problems);
 
-// Returns an end of the run that leaves half a minute for the recovery from the last typed fault. A group
-// gets a minute, because a member's session lasts 45 s.
-std::int64_t default_seconds(const ScenarioEdits& edits, std::int64_t brokers);
-
 // Returns the scenario that the options edit if there is no file: a KRaft cluster with one topic, a producer with keys
-// and a consumer. Its replication and its end fit the options.
+// and a consumer. Its replication fits the options.
 std::string default_scenario(const ScenarioEdits& edits, std::string_view mode);
 
 }  // namespace scenarios

@@ -42,7 +42,8 @@ bool still_tests(Value scenario, const Shrunk& finding, const sim::Outcome& orig
   const auto reached = sim::reached_by(goal, *plan, outcome);
   if (!reached || reached->cause != finding.reached.cause) return false;
   erase_member(scenario, "defects");
-  const std::optional<sim::Plan> sound = plan_of_tree(scenario);
+  std::optional<sim::Plan> sound = plan_of_tree(scenario);
+  if (sound) sound->origins.allows_losses = true;
   return sound && sim::run(*sound, {.decides_liveness = true}).verdict != sim::Verdict::vacuous;
 }
 

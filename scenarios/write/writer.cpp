@@ -244,6 +244,24 @@ Value strings_value(const std::vector<std::string>& texts) {
   return list;
 }
 
+void write_moved_clients(const sim::Plan& plan, Value& scenario) {
+  if (plan.schedule_shift.us == 0 || scenario.find("clients") == nullptr) return;
+  for (Value& client : member_in(scenario, "clients").items) {
+    const Value* name = client.find(client.find("producer") != nullptr ? "producer" : "consumer");
+    const auto start = std::ranges::find_if(plan.starts, [&](const sim::Start& one) {
+      return name != nullptr && plan.config.name_of(one.node) == name->text;
+    });
+    if (start == plan.starts.end()) continue;
+    if (start->at > sim::Time{0}) member_in(client, "start") = time_value({start->at.us});
+    if (!plan.config.is_producer(start->node)) continue;
+    const model::ProducerConfig& producer = plan.config.producer(start->node);
+    if (client.find("count") != nullptr)
+      member_in(client, "count") = integer_value(producer.count - std::ssize(producer.extra_records));
+    for (std::size_t i = 0; i < producer.extra_records.size(); ++i)
+      member_in(client, "also_at").items.at(i) = time_value({(start->at + producer.extra_records[i]).us});
+  }
+}
+
 Value scenario_of(const sim::Plan& plan, const Value& origin) {
   Value scenario = origin;
   rename_props(scenario);  // the origin may come from a stored recording or campaign
@@ -266,6 +284,7 @@ Value scenario_of(const sim::Plan& plan, const Value& origin) {
   }
   member_in(scenario, "until") = time_value({plan.until.us});
   member_in(scenario, "seed") = integer_value(static_cast<std::int64_t>(plan.seed));
+  write_moved_clients(plan, scenario);
   write_changed_settings(plan, scenario);
   return scenario;
 }

@@ -15,6 +15,8 @@ namespace scenarios {
 // A scenario whose run is that of `plan`. Since it was read from `origin`, the plan may have got another mode, version,
 // seed and end, other settings, defects and faults; and it may have lost its expectations.
 Value scenario_of(const sim::Plan& plan, const Value& origin);
+// Writes the starts, the counts and the single records of the clients, if they have moved with Plan::schedule_shift.
+void write_moved_clients(const sim::Plan& plan, Value& scenario);
 
 // Completes the result of edited_scenario() with the version, the undone changes, the defects and the settings that the
 // options have given to `plan`. Unlike scenario_of(), it keeps the notes and the wording of the faults.

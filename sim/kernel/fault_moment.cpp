@@ -24,38 +24,82 @@ model::Duration part_of_window(model::Duration length, std::uint64_t seed, std::
   return {length < model::seconds(1) ? us : us - us % kStepUs};
 }
 
-void move_writes(model::ProducerConfig& producer, model::Duration first_fault, model::Duration shift) {
-  const std::int64_t bursts = (producer.count - std::ssize(producer.extra_records)) / producer.burst;
-  for (model::Duration& extra : producer.extra_records) {
-    if (extra + model::seconds(1) >= first_fault) extra = extra + shift;
-  }
-  if (producer.interval * bursts < first_fault) return;
-  const std::int64_t more = shift.us / producer.interval.us * producer.burst;
-  if (producer.count + more < INT32_MAX) producer.count += static_cast<std::int32_t>(more);
+bool waits_for_trigger(const Fault& fault) { return fault.when || fault.when_state; }
+bool is_in(const Fault& fault, const std::optional<Window>& window) {
+  return fault.window && Window(fault.window->first, fault.window->last) == window;
 }
 
-void move_faults(Plan& plan, model::Duration shift) {
-  Time first{INT64_MAX};
+// The loader gives a producer without a count as many records as fit before the end.
+std::int64_t fitting_records(const model::ProducerConfig& producer, Time start, Time end) {
+  return ((end - start).us / producer.interval.us + 1) * producer.burst + std::ssize(producer.extra_records);
+}
+
+void set_count(model::ProducerConfig& producer, std::int64_t count) {
+  producer.count = static_cast<std::int32_t>(std::clamp<std::int64_t>(count, 1, INT32_MAX));
+}
+
+std::optional<Time> start_of_schedule(const Plan& plan) {
+  std::optional<Time> first;
+  for (const Fault& fault : plan.faults) {
+    const Time time = waits_for_trigger(fault) ? fault.waits_from : fault.at;
+    if (is_disturbance(fault.kind) && !fault.window && time >= Time{0}) first = std::min(time, first.value_or(time));
+  }
+  return first && *first <= plan.until ? first : std::nullopt;
+}
+
+// One move of a schedule. Each test compares with the written time of the first fault, so it gives the same answer
+// after any earlier move.
+struct ScheduleMove {
+  Time first;
+  model::Duration from, to;  // Plan::schedule_shift
+
+  void apply(Time& time) const {
+    if (time >= first && time.us != INT64_MAX) time = time + (to - from);
+  }
+};
+
+// A client that runs before the first fault keeps its start, so the faults meet its own periodic tasks at other moments
+// too. Its writes still end at the same distance from the faults.
+void move_client(const ScheduleMove& move, Start& start, Plan& plan) {
+  const model::Duration more = move.to - move.from;
+  model::ProducerConfig* producer =
+      plan.config.is_producer(start.node) ? &plan.config.producers[plan.config.producer_index(start.node)] : nullptr;
+  const bool is_shifted = producer != nullptr && producer->extra_records.empty();
+  const Time written = start.at - (is_shifted ? plan.write_shift : model::Duration{});
+  if (written >= move.first && written > Time{0}) {
+    start.at = start.at + more;
+    return;
+  }
+  if (producer == nullptr) return;
+  for (model::Duration& extra : producer->extra_records) {
+    if (written + extra + model::seconds(1) >= move.first) extra = extra + more;
+  }
+  const std::int64_t interval = producer->interval.us;
+  const std::int64_t bursts = (producer->count - std::ssize(producer->extra_records)) / producer->burst;
+  if (producer->count == fitting_records(*producer, start.at, plan.until)) {
+    set_count(*producer, fitting_records(*producer, start.at, plan.until + more));
+  } else if (written + producer->interval * bursts >= move.first) {
+    set_count(*producer, producer->count + (move.to.us / interval - move.from.us / interval) * producer->burst);
+  }
+}
+
+void shift_schedule(Plan& plan, Time first, model::Duration shift) {
+  const ScheduleMove move{first, std::exchange(plan.schedule_shift, shift), shift};
+  const model::Duration more = move.to - move.from;
   for (Fault& fault : plan.faults) {
-    Time& time = fault.when || fault.when_state ? fault.waits_from : fault.at;
-    if (time < Time{0}) continue;
-    first = std::min(first, time);
-    time = time + shift;
-  }
-  if (first > plan.until) return;
-  plan.until = plan.until + shift;
-  for (Start& start : plan.starts) {
-    if (start.at > first) {
-      start.at = start.at + shift;
-    } else if (plan.config.is_producer(start.node)) {
-      move_writes(plan.config.producers[plan.config.producer_index(start.node)], first - start.at, shift);
+    if (fault.window && !is_in(fault, plan.schedule)) {
+      fault.window->offset = fault.window->offset + more;
+      fault.at = fault.at + more;
+    } else {
+      move.apply(waits_for_trigger(fault) ? fault.waits_from : fault.at);
     }
   }
+  for (Start& start : plan.starts) move_client(move, start, plan);
   for (Expectation& row : plan.expectations) {
-    for (Time* bound : {&row.from, &row.to}) {
-      if (first <= *bound && bound->us != INT64_MAX) *bound = *bound + shift;
-    }
+    move.apply(row.from);
+    move.apply(row.to);
   }
+  plan.until = plan.until + more;
 }
 
 }  // namespace
@@ -84,16 +128,18 @@ std::map<Window, Time> windows_of(const Plan& plan) {
 }
 
 void set_time(Plan& plan, Window window, Time at) {
+  if (window == plan.schedule) return shift_schedule(plan, window.first, at - window.first);
   for (Fault& fault : plan.faults) {
-    if (fault.window && Window(fault.window->first, fault.window->last) == window) fault.at = at + fault.window->offset;
+    if (is_in(fault, window)) fault.at = at + fault.window->offset;
   }
 }
 
 void set_seed(Plan& plan, std::uint64_t seed) {
   plan.seed = seed;
+  if (plan.schedule) set_time(plan, *plan.schedule, plan.schedule->first);
   std::vector<Window> seen;
   for (Fault& fault : plan.faults) {
-    if (!fault.window) continue;
+    if (!fault.window || is_in(fault, plan.schedule)) continue;
     const FaultWindow window = *fault.window;
     const auto number =
         static_cast<std::size_t>(std::ranges::find(seen, std::pair(window.first, window.last)) - seen.begin());
@@ -102,17 +148,39 @@ void set_seed(Plan& plan, std::uint64_t seed) {
   }
 }
 
+void make_movable(Plan& plan, model::Duration length) {
+  const std::optional<Time> first = start_of_schedule(plan);
+  if (!first || plan.schedule) return;
+  Window window{*first, *first + length};
+  // A window is known by its times, so the schedule's must differ from the others.
+  while (windows_of(plan).contains(window)) window.second = window.second + model::microseconds(1);
+  for (Fault& fault : plan.faults) {
+    if (fault.window || waits_for_trigger(fault) || fault.at < *first) continue;
+    fault.window = FaultWindow{window.first, window.second, fault.at - *first};
+    plan.schedule = window;
+  }
+}
+
+void draw_schedule(Plan& plan) {
+  if (!plan.schedule) return;
+  const auto [first, last] = *plan.schedule;
+  shift_schedule(plan, first, part_of_window(last - first, plan.seed, windows_of(plan).size() - 1));
+}
+
+void fix_times(Plan& plan) {
+  for (Fault& fault : plan.faults) fault.window.reset();
+  plan.schedule.reset();
+}
+
 void shift_writes(Plan& plan, model::Duration shift) {
   const model::Duration more = shift - std::exchange(plan.write_shift, shift);
   for (Start& start : plan.starts) {
     if (!plan.config.is_producer(start.node)) continue;
     model::ProducerConfig& producer = plan.config.producers[plan.config.producer_index(start.node)];
     if (!producer.extra_records.empty()) continue;
-    // The loader gives a producer without a count as many records as fit before the end.
-    const auto fitting = [&] { return ((plan.until - start.at).us / producer.interval.us + 1) * producer.burst; };
-    const bool writes_until_end = producer.count == fitting();
+    const bool writes_until_end = producer.count == fitting_records(producer, start.at, plan.until);
     start.at = start.at + more;
-    if (writes_until_end) producer.count = static_cast<std::int32_t>(std::clamp<std::int64_t>(fitting(), 1, INT32_MAX));
+    if (writes_until_end) set_count(producer, fitting_records(producer, start.at, plan.until));
   }
 }
 
@@ -145,33 +213,29 @@ model::Duration longest_period(const Plan& plan) {
 
 Plan at_moment(Plan plan, std::uint64_t nth, model::Duration period) {
   set_seed(plan, plan.seed + nth);
-  if (period.us > 0 && !has_windows(plan)) move_faults(plan, part_of_window(period, nth, 0));
+  if (nth == 0) return plan;
+  draw_schedule(plan);
+  const std::optional<Time> first = has_windows(plan) ? std::nullopt : start_of_schedule(plan);
+  if (first && period.us > 0) {
+    const model::Duration earlier = plan.schedule_shift;  // of --moment
+    shift_schedule(plan, *first - earlier, earlier + part_of_window(period, nth, 0));
+  }
   return plan;
 }
 
 Plan with_later_end(Plan plan, model::Duration more) {
+  const Time end = plan.until + more;
   for (const Start& start : plan.starts) {
     if (!plan.config.is_producer(start.node)) continue;
     model::ProducerConfig& producer = plan.config.producers[plan.config.producer_index(start.node)];
-    const std::int64_t bursts = (producer.count - std::ssize(producer.extra_records)) / producer.burst;
-    const std::int64_t added = (more.us / producer.interval.us + 1) * producer.burst;
-    if (start.at + producer.interval * bursts >= plan.until && producer.count + added < INT32_MAX)
-      producer.count += static_cast<std::int32_t>(added);
+    if (producer.count == fitting_records(producer, start.at, plan.until))
+      set_count(producer, fitting_records(producer, start.at, end));
   }
-  plan.until = plan.until + more;
+  for (Expectation& row : plan.expectations) {
+    if (row.lasts_to_end) row.to = end;
+  }
+  plan.until = end;
   return plan;
-}
-
-Plan with_window(Plan plan, model::Duration length) {
-  const auto is_timed = [](const Fault& fault) { return !fault.when && !fault.when_state && fault.at >= Time{0}; };
-  Time first{INT64_MAX};
-  for (const Fault& fault : plan.faults) first = is_timed(fault) ? std::min(first, fault.at) : first;
-  if (has_windows(plan) || first > plan.until) return plan;
-  for (Fault& fault : plan.faults) {
-    if (is_timed(fault)) fault.window = FaultWindow{first, first + length, fault.at - first};
-  }
-  set_seed(plan, plan.seed);
-  return with_later_end(std::move(plan), length);
 }
 
 }  // namespace sim

@@ -20,6 +20,9 @@ DoubtWords words_of(Doubt doubt) {
               "choose a later --until, let the fault end, or keep the clients at work"};
     case Doubt::uncommitted:
       return {"acknowledged records were still uncommitted at the end", "choose a later --until, or let the fault end"};
+    case Doubt::leaderless:
+      return {"a partition with acknowledged records had no leader at the end",
+              "choose a later --until, or let the fault end"};
     case Doubt::producer_down:
       return {"a producer went down or stayed paused before its records had an outcome", "keep the producer running"};
     case Doubt::other_seeds:

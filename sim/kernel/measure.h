@@ -18,6 +18,7 @@ enum class Doubt : std::uint8_t {
   ongoing,          // the harm lasted until the run or the real application ended
   records_waiting,  // so did an outage whose records could still add to the measure
   uncommitted,      // acknowledged records can still be lost
+  leaderless,       // so can those of a partition without a leader, whose next leader may lack them
   producer_down,    // a producer ended or stayed paused before its records had their outcomes
   other_seeds,      // a summary includes runs that did not measure it exactly
   unreached,        // a fault hit partitions of a real cluster that no client stands for
@@ -48,7 +49,7 @@ struct DoubtWords {
 };
 DoubtWords words_of(Doubt doubt);
 std::string explanation_of(Doubt doubt);  // the reason and the cure
-constexpr bool needs_later_end(Doubt doubt) { return Doubt::not_recovered <= doubt && doubt <= Doubt::uncommitted; }
+constexpr bool needs_later_end(Doubt doubt) { return Doubt::not_recovered <= doubt && doubt <= Doubt::leaderless; }
 constexpr Doubt first_doubt(Doubt a, Doubt b) { return a == Doubt::none ? b : a; }
 
 struct Measure {

@@ -176,6 +176,7 @@ struct Expectation {
   std::optional<FactPattern> restart{};  // a relation forgets the earlier facts of that group
   std::vector<std::string> once_per{};   // a fact counts only if no earlier match has had its values in these fields
   bool needs_calm = false;               // the rule applies only while the cluster is calm (expect.h)
+  bool lasts_to_end = false;             // state: `to` is the end of the run, and moves with it
 
   bool is_relation() const { return form >= Form::same; }
   bool is_invariant() const { return !name.empty(); }
@@ -264,7 +265,9 @@ struct Plan {
     std::vector<std::string> not_understood;  // sentences; with any, no expectation counts as met
     bool samples_clients = false;             // the clients stand for the traffic of all partitions
     bool has_typed_faults = false;            // the faults without a line come from --fault
-    bool has_written_end = false;             // the scenario's text sets `until`, and no option has changed it
+    bool has_open_end = false;                // the user has chosen no end, so `until` may grow (sim/run/story_end.h)
+    bool needs_its_times = false;  // `test` does not move the faults of a lesson, or of a scenario with a seed
+    bool allows_losses = false;    // a test of the protocol asks only whether a loss breaks an invariant
     std::vector<IgnoredSetting> ignored;
   } origins;
   std::string file;                  // name of the scenario, without folders
@@ -291,6 +294,9 @@ struct Plan {
   model::Shared<Session> session{};             // if the cluster has a real application
   model::Duration write_shift{};                // `starts` already include it (shift_writes in fault_moment.h)
   std::vector<std::string> external_clients{};  // the names of the clients that only another engine runs
+  // The window of the faults that were written with exact times, once they can move (make_movable in fault_moment.h).
+  std::optional<std::pair<Time, Time>> schedule{};
+  model::Duration schedule_shift{};  // how far they have moved; all times of the plan already include it
 
   std::string_view place_of(model::NodeId node) const {
     return places.empty() ? std::string_view() : places[static_cast<std::size_t>(config.machine_of(node))];

@@ -69,6 +69,9 @@ model::Replicas World::assignment(model::PartitionId partition) const {
   return assignment_of(engine_->view(), partition);
 }
 const std::vector<FaultEffect>& World::fault_effects() const { return engine_->fault_effects; }
+std::int32_t World::times_triggered(std::size_t row) const {
+  return engine_->plan.faults[row].times - engine_->times_left[row];
+}
 
 // One of them may take the power away.
 void World::expect_more_faults() {

@@ -60,6 +60,7 @@ class World {
 
   // Effects by Plan::faults row, counted so far.
   const std::vector<FaultEffect>& fault_effects() const;
+  std::int32_t times_triggered(std::size_t row) const;  // of a fault with a trigger; it strikes Fault::after later
 
   // --- several futures of one past ---
   // Before the first event: faults will be added to the plan while it runs.

@@ -258,7 +258,7 @@ void doubt_blind_limits(const Plan& plan, Outcome& outcome) {
     } else {
       continue;
     }
-    result.met = result.decided = false;
+    result.met = result.decided = result.needs_later_end = false;
   }
 }
 

@@ -35,12 +35,12 @@ struct Check {
   std::string reason{};  // a clause: what was found, or why the check is undecided
   std::string cure{};    // a clause: the step that would decide the check
   Verdict if_broken = Verdict::not_met;
-  bool is_required = true;  // otherwise the check is only reported
-  bool is_allowed = false;  // the scenario or its release allows the check to break
-  bool needs_later_end = false;
-  bool is_suspended = false;  // a gap has excused the invariant for a while
-  std::int64_t amount = 0;    // ranks runs with the same state; larger is worse
-  std::int32_t line = 0;      // in the scenario's file; 0 if the check stands in none
+  bool is_required = true;       // otherwise the check is only reported
+  bool is_allowed = false;       // the scenario or its release allows the check to break
+  bool needs_later_end = false;  // it is undecided because its harm was still open at the end
+  bool is_suspended = false;     // a gap has excused the invariant for a while
+  std::int64_t amount = 0;       // ranks runs with the same state; larger is worse
+  std::int32_t line = 0;         // in the scenario's file; 0 if the check stands in none
 };
 
 Verdict verdict_of(const Check& check);

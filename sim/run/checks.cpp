@@ -100,6 +100,25 @@ Check check_invariant(const Plan& plan, const Outcome& outcome, std::size_t i) {
   return check;
 }
 
+std::string cure_of_open_harm(const Plan& plan, const Outcome& outcome) {
+  for (const ImpairmentSpan& span : spans_of(outcome.impairments)) {
+    if (span.until != kNoEnd || span.what.fault == 0 || span.what.fault > outcome.faults.size()) continue;
+    const Fault& fault = plan.faults[outcome.faults[span.what.fault - 1].applied.row];
+    if (!fault.lasts && traits_of(fault).can_last() && outcome.last_fault <= plan.until)
+      return fmt::format(R"(give "{}" an end, such as "for 30s")", fault.text);
+  }
+  const auto has_run_out = [&](const Start& start) {
+    if (!plan.config.is_producer(start.node)) return false;
+    const model::ProducerConfig& producer = plan.config.producer(start.node);
+    return start.at + producer.due_after(producer.count - 1) + producer.interval < plan.until;
+  };
+  const Ending& ending = outcome.impact.ending;
+  if (ending.leaderless.empty() && ending.under_replicated.empty() && outcome.last_fault <= plan.until &&
+      model::has_any(plan.starts, has_run_out))
+    return R"(keep the producers at work with a higher "count")";
+  return plan.origins.has_open_end ? "choose a later --until" : "leave out the end, or choose a later --until";
+}
+
 }  // namespace
 
 ExpectationResult judge_limit(const Expectation& row, const Impact& impact, DoubtWords doubt) {
@@ -147,6 +166,23 @@ std::optional<Time> end_for_liveness(const model::Invariant& row, const Plan& pl
   return Time{(end.us + 999'999) / 1'000'000 * 1'000'000};
 }
 
+void name_cure_of_open_harms(const Plan& plan, Outcome& outcome) {
+  if (plan.config.has_application()) return;  // a session ends with its command
+  for (ExpectationResult& result : outcome.expectations) {
+    if (result.needs_later_end) result.cure = cure_of_open_harm(plan, outcome);
+  }
+}
+
+void keep_checks_of_moment(const Plan& plan, std::vector<Check>& checks) {
+  if (plan.schedule_shift.us == 0) return;
+  std::erase_if(checks, [&](const Check& check) {
+    if (check.subject == Check::Subject::expectation) return !limited_harm(plan.expectations[check.row]);
+    // The run at the written times shows that each fault has an effect, and that each exposed invariant is exercised.
+    const bool is_idle = check.state == CheckState::undecided && check.is_required;
+    return is_idle && (check.subject == Check::Subject::fault || check.subject == Check::Subject::invariant);
+  });
+}
+
 std::vector<Check> checks_of(const Plan& plan, const Outcome& outcome) {
   std::vector<Check> checks;
   checks.reserve(outcome.expectations.size() + outcome.invariants.size());
@@ -160,6 +196,7 @@ std::vector<Check> checks_of(const Plan& plan, const Outcome& outcome) {
     if (prevents_pass(check) || model::applies_to(model::invariants()[i], plan.config))
       checks.push_back(std::move(check));
   }
+  keep_checks_of_moment(plan, checks);
   return checks;
 }
 

@@ -12,6 +12,13 @@ ExpectationResult judge_limit(const Expectation& row, const Impact& impact, Doub
 // Returns the check of one of the outcome's expectations.
 Check check_expectation(const Plan& plan, const Outcome& outcome, std::size_t i);
 
+// Replaces the cure of each expectation whose harm was still open at the end by the one step that this run needs.
+void name_cure_of_open_harms(const Plan& plan, Outcome& outcome);
+
+// If the faults have moved from their written times (Plan::schedule_shift), this function keeps only the checks that
+// must hold at every moment: the limits, the guards on records, and the invariants. Both engines use this rule.
+void keep_checks_of_moment(const Plan& plan, std::vector<Check>& checks);
+
 // Returns the checks of the ledger, the expectations, the faults and the invariants. An invariant that the run has not
 // exercised is required only if the plan exposes it. Faults of the boot are listed only if they had no effect.
 std::vector<Check> checks_of(const Plan& plan, const Outcome& outcome);

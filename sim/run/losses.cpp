@@ -1,10 +1,30 @@
 #include "sim/run/losses.h"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 
 #include "model/rules/gaps.h"
+#include "sim/kernel/number_words.h"
+#include "sim/run/record_guards.h"
 
 namespace sim {
+namespace {
+
+constexpr std::size_t kLostRecords = harm_index("records_lost");
+
+bool expects_loss(const Plan& plan, const RecordedFact& loss) {
+  const model::LossReason reason = std::get<model::RecordLost>(loss.fact).reason;
+  return model::has_any(plan.expectations, [&](const Expectation& row) {
+    if (row.form == Expectation::Form::violates)
+      return model::row_of(row.invariant).name == "acked-record-not-lost" &&
+             (reason == model::LossReason::fixed_replication_bug || reason == model::LossReason::none);
+    return row.form == Expectation::Form::fact && row.from <= loss.at && loss.at <= row.to &&
+           matches(row.pattern, plan.config, loss.node, loss.fact);
+  });
+}
+
+}  // namespace
 
 std::int64_t lost_with_reason(const Outcome& outcome) {
   std::int64_t lost = 0;
@@ -29,6 +49,41 @@ bool settings_allow_losses(const Outcome& outcome) {
     const model::LossReason reason = std::get<model::RecordLost>(told.fact).reason;
     return reason == model::LossReason::acks || reason == model::LossReason::unclean_election;
   });
+}
+
+std::int64_t unexpected_losses(const Plan& plan, const Outcome& outcome) {
+  std::int64_t lost = 0;
+  for (const RecordedFact& loss : outcome.impact.losses) {
+    if (!expects_loss(plan, loss)) lost += std::get<model::RecordLost>(loss.fact).count;
+  }
+  return lost;
+}
+
+void add_loss_check(const Plan& plan, std::int64_t unexpected, Outcome& outcome) {
+  if (unexpected == 0) return;
+  const auto is_limit = [](const Expectation& row) {
+    return row.form == Expectation::Form::harm && row.harm == kLostRecords;
+  };
+  const auto is_broken = [](const Check& check) { return check.state == CheckState::broken && prevents_pass(check); };
+  const auto reports_loss = [&](const Check& check) {
+    const bool is_guard =
+        check.subject == Check::Subject::expectation && limited_harm(plan.expectations[check.row]) == kLostRecords;
+    return is_broken(check) && (is_guard || check.if_broken == Verdict::safety_violated);
+  };
+  if (model::has_any(outcome.checks, reports_loss)) return;
+  outcome.losses_are_expected = model::has_any(plan.expectations, is_limit);
+  if (outcome.losses_are_expected || plan.origins.allows_losses) return;
+  if (!model::has_any(outcome.checks, is_broken)) outcome.failing_loss = unexpected;
+  // A limit counts the expected losses too, and those with acks=0.
+  const std::int64_t all = std::max(unexpected, outcome.impact.harms[kLostRecords].value);
+  Check check{Check::Subject::run,
+              0,
+              std::string(kLossCheck),
+              CheckState::broken,
+              counted(unexpected, "acknowledged record") + (unexpected == 1 ? " was lost" : " were lost"),
+              fmt::format("to allow that, expect 'records_lost <= {}'", all)};
+  check.amount = all;
+  outcome.checks.insert(outcome.checks.begin(), std::move(check));
 }
 
 }  // namespace sim

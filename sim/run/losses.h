@@ -1,4 +1,4 @@
-// The acknowledged records that a run has lost without breaking an invariant.
+// The acknowledged records that a run has lost without breaking an invariant, and the rule that such a loss fails.
 #pragma once
 
 #include "sim/run/run.h"
@@ -11,5 +11,14 @@ std::int64_t lost_with_reason(const Outcome& outcome);
 std::int64_t lost_to_bugs(const Outcome& outcome);
 // Whether only settings of the scenario allowed the losses, and no power failure or the like.
 bool settings_allow_losses(const Outcome& outcome);
+
+// Returns how many acknowledged records were lost although no expected record_lost matches them.
+std::int64_t unexpected_losses(const Plan& plan, const Outcome& outcome);
+
+inline constexpr std::string_view kLossCheck = "no acknowledged record is lost";
+// Adds a broken check of that name to the outcome's other checks if records were lost unexpectedly, and sets
+// Outcome::failing_loss if no other check is broken. A limit on records_lost replaces that check, and so does a guard
+// or an invariant that has failed on the loss. Both engines use this rule.
+void add_loss_check(const Plan& plan, std::int64_t unexpected, Outcome& outcome);
 
 }  // namespace sim

@@ -7,6 +7,7 @@
 #include "sim/run/blind_spots.h"
 #include "sim/run/checks.h"
 #include "sim/run/exit_codes.h"
+#include "sim/run/losses.h"
 #include "sim/run/recorder.h"
 #include "sim/run/session_verdict.h"
 #include "sim/run/story_facts.h"
@@ -14,14 +15,25 @@
 namespace sim {
 namespace {
 
-bool expects_loss(const Plan& plan, const RecordedFact& loss) {
-  return std::any_of(plan.expectations.begin(), plan.expectations.end(), [&](const Expectation& row) {
-    if (row.form == Expectation::Form::violates)
-      return model::row_of(row.invariant).name == "acked-record-not-lost" &&
-             std::get<model::RecordLost>(loss.fact).reason == model::LossReason::fixed_replication_bug;
-    return row.form == Expectation::Form::fact && row.from <= loss.at && loss.at <= row.to &&
-           matches(row.pattern, plan.config, loss.node, loss.fact);
-  });
+// A trigger does not say when it fired, so its fault may strike as late as Fault::after from now on.
+Time time_of_last_fault(const Plan& plan, const World& world, const std::vector<RecordedFault>& faults) {
+  Time last;
+  std::vector<std::int32_t> times_struck(plan.faults.size());
+  const auto include = [&](const Fault& fault, Time at) {
+    last = std::max(last, at + fault.lasts.value_or(model::Duration{}));
+  };
+  for (const RecordedFault& fault : faults) {
+    if (fault.applied.undo) continue;
+    ++times_struck[fault.applied.row];
+    include(plan.faults[fault.applied.row], fault.applied.at);
+  }
+  for (std::size_t row = 0; row < plan.faults.size(); ++row) {
+    const Fault& fault = plan.faults[row];
+    const bool has_trigger = fault.when || fault.when_state;
+    if (!has_trigger) include(fault, fault.at);
+    if (has_trigger && times_struck[row] < world.times_triggered(row)) include(fault, plan.until + fault.after);
+  }
+  return last;
 }
 
 // A saved finding tests nothing once its faults no longer meet the step that its defect changes.
@@ -111,15 +123,21 @@ void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& out
   outcome.fingerprint = world.fingerprint();
   outcome.events = world.events();
   outcome.simulated = plan.until - plan.begins;
+  outcome.until = plan.until;
+  outcome.last_fault = time_of_last_fault(plan, world, outcome.faults);
   recorder.decide_liveness(world);
   outcome.expectations = recorder.expectations().conclude(outcome.impact);
   judge_catches(plan, outcome);
   doubt_blind_limits(plan, outcome);
-  outcome.losses_are_expected =
-      !outcome.impact.losses.empty() && std::all_of(outcome.impact.losses.begin(), outcome.impact.losses.end(),
-                                                    [&](const RecordedFact& loss) { return expects_loss(plan, loss); });
+  name_cure_of_open_harms(plan, outcome);
+  const std::int64_t unexpected = unexpected_losses(plan, outcome);
+  outcome.losses_are_expected = !outcome.impact.losses.empty() && unexpected == 0;
   outcome.checks = checks_of(plan, outcome);
-  if (plan.config.has_application()) add_session_checks(plan, outcome);
+  if (plan.config.has_application()) {
+    add_session_checks(plan, outcome);
+  } else {
+    add_loss_check(plan, unexpected, outcome);
+  }
   outcome.verdict = verdict_of(outcome.checks);
 }
 

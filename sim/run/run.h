@@ -51,15 +51,17 @@ struct Outcome {
   std::uint64_t fingerprint = 0;
   std::uint64_t events = 0;
   model::Duration simulated;
+  Time until;       // of the plan that ran
+  Time last_fault;  // when the last fault strikes or ends, as far as the run knows; that may be after `until`
   std::vector<RecordedFact> facts;  // if asked for
   std::vector<RecordedFault> faults;
   std::vector<ExpectationResult> expectations;  // by Plan::expectations
   std::vector<InvariantResult> invariants;
   std::vector<model::OpenGap> gaps;  // in the order of their opening
   Impact impact;
-  // Each loss is one that an expectation {"fact": "record_lost", ...} names.
+  // A limit on records_lost allows the losses, or an expectation {"fact": "record_lost", ...} names each.
   bool losses_are_expected = false;
-  std::int64_t failing_loss = 0;  // lost records of a real application that no expectation allows
+  std::int64_t failing_loss = 0;  // lost records that nothing allows, if they decide the word of the verdict
   // If facts or figures were asked for, has_figures:
   bool has_figures = false;
   std::vector<RecordedImpairment> impairments;

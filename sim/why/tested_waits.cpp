@@ -38,8 +38,7 @@ bool is_seen(PhaseKind kind) {
 
 bool needs_longer_run(const Episode& episode) {
   if (episode.ended || episode.phases.empty()) return false;
-  return episode.resumes_later() || !is_seen(episode.phases.back().kind) ||
-         std::ranges::any_of(episode.phases, &Phase::is_guess);
+  return !is_seen(episode.phases.back().kind) || std::ranges::any_of(episode.phases, &Phase::is_guess);
 }
 
 // A changed or longer run may meet a node that repeats its work without a pause.
@@ -130,10 +129,6 @@ model::Duration time_in_harm(const Episode& episode, const std::vector<Episode>&
 void test_waits(const Plan& plan, Outcome& outcome) {
   const std::uint64_t cost = cost_of(plan, outcome), events = 2 * cost + kRerunEvents;
   std::vector<Episode>& episodes = outcome.impact.episodes;
-  model::Duration more = longest_workaround(plan.config);
-  for (const Episode& episode : episodes) {
-    if (episode.resumes_later()) more = std::max(more, episode.last_seen() - plan.until);
-  }
   // Without a fault or after the end, a real application would have sent other requests.
   if (plan.config.has_application() || cost > 2 * kRerunEvents) return;
   const auto confirm = [&](const Plan& tested, std::vector<Episode>& found) {
@@ -141,7 +136,7 @@ void test_waits(const Plan& plan, Outcome& outcome) {
       confirm_guesses(kind, events, tested, found);
   };
   if (std::ranges::none_of(episodes, needs_longer_run)) return confirm(plan, episodes);
-  const Plan longer = with_later_end(plan, more + kLate);
+  const Plan longer = with_later_end(plan, longest_workaround(plan.config) + kLate);
   std::optional<std::vector<Episode>> continued = episodes_within(events, longer);
   if (!continued) return confirm(plan, episodes);
   std::erase_if(*continued, [&](const Episode& one) { return one.from >= plan.until || one.phases.empty(); });
@@ -152,7 +147,6 @@ void test_waits(const Plan& plan, Outcome& outcome) {
     const auto same = std::ranges::max_element(*continued, {}, rank);
     if (same == continued->end() || shared_harm(episode, *same).us == 0) continue;
     take_phases(*same, episode);
-    if (episode.sequel) episode.sequel->phases = same->phases;
   }
 }
 

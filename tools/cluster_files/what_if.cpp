@@ -144,9 +144,8 @@ void cover_faults(const Value& scenario, const ScenarioEdits& edits, SampledClie
 std::string what_if_scenario(const WhatIfCluster& cluster, const ScenarioEdits& edits) {
   sim::Plan plan = load_scenario("", cluster.story).value.value();
   Value scenario = tree_of_json(cluster.story);
-  merge_patch(scenario, tree_of_json(fmt::format(R"({{"story": null, "faults": [], "expect": null, "until": "{}s",)"
-                                                 R"( "origins": {{"samples_clients": true}}}})",
-                                                 default_seconds(edits, std::ssize(plan.config.brokers)))));
+  merge_patch(scenario, tree_of_json(R"({"story": null, "faults": [], "expect": null, "until": null,)"
+                                     R"( "origins": {"samples_clients": true}})"));
   Value spread = scenario;
   spread_placed_topics(cluster.placed_topics, plan.config, spread);
   // A cluster at the limits of a scenario has no room for more partitions, and needs none.

@@ -165,7 +165,7 @@ void propose_slower_roll(const Symptom& symptom, std::vector<Proposal>& found) {
   const auto turns = std::ranges::count(symptom.plan.faults, FaultKind::stop, &sim::Fault::kind) - 1;
   found.push_back(
       with_fault_member(symptom, Remedy::slower_roll, scenarios::kRollingRestart, "every", whole_seconds(slower)));
-  found.back().options.push_back(end_later_by(symptom, (slower - now) * turns));
+  end_later_by(symptom, (slower - now) * turns, found.back().options);
 }
 
 // Returns the one broker whose link, cut by this fault, the clients have waited for this long, or kNoNode.
@@ -214,7 +214,7 @@ Options options_for_brokers(const Symptom& symptom, std::size_t brokers) {
   model::Duration turn;
   for (const auto& [place, roll] : written_faults(symptom, scenarios::kRollingRestart))
     turn = std::max(turn, duration_in(*roll, "every", scenarios::kRestartInterval));
-  if (turn.us > 0) options.push_back(end_later_by(symptom, turn * added));
+  if (turn.us > 0) end_later_by(symptom, turn * added, options);
   return options;
 }
 

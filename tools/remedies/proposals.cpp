@@ -38,8 +38,9 @@ std::string reaction_price(model::Duration time) {
   return "an alarm and an operator must react within " + sim::short_seconds(time);
 }
 
-Option end_later_by(const Symptom& symptom, model::Duration time) {
-  return {"--until", whole_seconds({(symptom.plan.until + time).us})};
+void end_later_by(const Symptom& symptom, model::Duration time, Options& options) {
+  if (!symptom.plan.origins.has_open_end)
+    options.push_back({"--until", whole_seconds({(symptom.plan.until + time).us})});
 }
 
 Proposal together(Proposal a, const Proposal& b) {

@@ -100,7 +100,8 @@ std::optional<Proposal> stops_after_recovery(const Symptom& symptom);
 
 std::string whole_seconds(model::Duration time);   // rounded up: "40s"
 std::string reaction_price(model::Duration time);  // of an action that comes so long after its cause
-Option end_later_by(const Symptom& symptom, model::Duration time);
+// Adds --until, unless the end is open and follows the faults by itself.
+void end_later_by(const Symptom& symptom, model::Duration time, Options& options);
 // Returns --brokers if the cluster has fewer, and the --until that a rolling restart of them needs.
 Options options_for_brokers(const Symptom& symptom, std::size_t brokers);
 

@@ -73,7 +73,7 @@ class RecoveryProposer {
     }
     if (!proposal.edits.empty()) proposal.instructions = {instruction};
     if (const sim::Time end = last + slack_ + kComeback; end > plan_.until)
-      proposal.options.push_back(end_later_by(symptom_, end - plan_.until));
+      end_later_by(symptom_, end - plan_.until, proposal.options);
     found_.push_back(std::move(proposal));
   }
 

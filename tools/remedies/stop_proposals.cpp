@@ -157,7 +157,8 @@ Proposal postponed(const Symptom& symptom, std::span<const TimedEntry> stops, mo
     const auto is_ended = [&](const TimedEntry& one) { return one.targets == start.targets && one.at < start.at; };
     if (std::ranges::any_of(stops, is_ended)) entries.push_back(start);
   }
-  Proposal proposal = proposal_of(Remedy::wait_for_isr, {end_later_by(symptom, delay)});
+  Proposal proposal = proposal_of(Remedy::wait_for_isr);
+  end_later_by(symptom, delay, proposal.options);
   std::vector<std::string> moves;
   for (const TimedEntry& entry : entries) {
     const std::string at = whole_seconds({(entry.at + delay).us});
@@ -242,7 +243,7 @@ std::optional<Proposal> stops_in_turn(const Symptom& symptom) {
   }
   if (moves.empty()) return std::nullopt;
   proposal.instructions = {fmt::format("wait until the ISR is full: stop {}", fmt::join(moves, ", "))};
-  proposal.options = {end_later_by(symptom, delay)};
+  end_later_by(symptom, delay, proposal.options);
   return proposal;
 }
 

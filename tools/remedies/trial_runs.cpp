@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "sim/kernel/fault_moment.h"
+#include "sim/run/story_end.h"
 #include "tools/remedies/safety.h"
 
 namespace remedies {
@@ -79,8 +80,9 @@ bool TrialRuns::run_at_all_moments(Variant& variant) {
 }
 
 sim::RunResult TrialRuns::run_alone(const sim::Plan& plan) const {
-  const sim::Plan timed = plan_at(plan, before_.runs.front().moment);
-  return result_of(timed, experiment_.run(timed));
+  sim::Plan timed = plan_at(plan, before_.runs.front().moment);
+  const sim::Outcome outcome = run_to_end(timed, experiment_.run);
+  return result_of(timed, outcome);
 }
 
 // A scenario at the limit of consumers has no room for a group.

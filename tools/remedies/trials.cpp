@@ -55,7 +55,8 @@ void discount_outage(std::size_t harm, const sim::RunResult& before, sim::RunRes
   constexpr std::size_t kNoLeader = sim::harm_index("no_leader_us"),
                         kBelowMinimum = sim::harm_index("below_min_isr_us");
   sim::Measure& measure = after.harms[harm];
-  const bool is_waiting = measure.doubt == sim::Doubt::uncommitted || measure.doubt == sim::Doubt::records_waiting;
+  const bool is_waiting = measure.doubt == sim::Doubt::uncommitted || measure.doubt == sim::Doubt::leaderless ||
+                          measure.doubt == sim::Doubt::records_waiting;
   if (is_waiting && (after.unended[kNoLeader] || after.unended[kBelowMinimum])) measure.doubt = sim::Doubt::none;
   if (after.harms[kNoLeader].value >= before.harms[kNoLeader].value + sim::kLate.us)
     after.felt_faults = std::max(after.felt_faults, before.felt_faults);

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "sim/run/checks.h"
+#include "sim/run/story_end.h"
 
 namespace sim {
 namespace {
@@ -84,7 +85,9 @@ class RaceSearch {
       });
       if (open_.empty()) break;
       set_seed(plan_, first + nth);
-      try_seed(std::next(windows.begin(), static_cast<std::ptrdiff_t>(nth % windows.size()))->first);
+      const Window window = std::next(windows.begin(), static_cast<std::ptrdiff_t>(nth % windows.size()))->first;
+      if (window == plan_.schedule) draw_schedule(plan_);
+      try_seed(window);
     }
     AimedRace doubt;
     for (const Search& one : open_) {
@@ -211,7 +214,11 @@ std::vector<AimedRace> further_races(const Plan& plan, const Summary& summary, s
   if (!has_windows(plan) || !summary.worst.has_figures) return {};
   std::vector<WantedRace> wanted = wanted_races(plan, summary);
   if (wanted.empty()) return {};
-  return RaceSearch(plan, std::move(wanted)).search(summary.moments, budget);
+  // The trial runs must see the late elections of the story too, whatever their moment.
+  const Time end = end_of_story(plan, summary.worst);
+  const bool is_longer = plan.origins.has_open_end && end > plan_at(plan, summary.worst_moment).until;
+  const Plan whole = is_longer ? with_later_end(plan, end - plan.until + longest_period(plan)) : plan;
+  return RaceSearch(whole, std::move(wanted)).search(summary.moments, budget);
 }
 
 void doubt_missed_races(const Plan& plan, const std::vector<WantedRace>& races, Outcome& outcome) {

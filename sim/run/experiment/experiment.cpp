@@ -1,9 +1,11 @@
 #include "sim/run/experiment/experiment.h"
 
 #include <algorithm>
+#include <map>
 
 #include "sim/kernel/fault_moment.h"
 #include "sim/run/experiment/aimed_races.h"
+#include "sim/run/story_end.h"
 #include "sim/run/threads.h"
 
 namespace sim {
@@ -13,6 +15,7 @@ struct PlannedRun {
   Variant variant;
   std::uint64_t nth = 0;
   std::optional<AimedRace> race{};
+  Plan plan{};
   RunResult result{};
   Outcome outcome{};
   std::vector<std::string> caveats{};
@@ -71,15 +74,19 @@ class RunQueue {
   }
 
   void carry_out(PlannedRun& planned) const {
-    const Plan plan = plan_for(planned);
-    MessageCounter counter;
-    const RunOptions usual{
-        .keep_figures = true, .observer = experiment_.keeps_tallies ? &counter : nullptr, .decides_liveness = true};
-    Outcome& outcome = planned.outcome = experiment_.run ? experiment_.run(plan) : sim::run(plan, usual);
+    Plan& plan = planned.plan = plan_for(planned);
+    std::map<Time, MessageCounter> counters;  // by the end of the run
+    Outcome& outcome = planned.outcome = run_to_end(plan, [&](const Plan& one) {
+      Observer* counter = experiment_.keeps_tallies ? &counters[one.until] : nullptr;
+      return experiment_.run ? experiment_.run(one)
+                             : sim::run(one, {.keep_figures = true, .observer = counter, .decides_liveness = true});
+    });
+    if (experiment_.explain) experiment_.explain(plan, outcome);
     if (planned.race) doubt_missed_races(plan, planned.race->missed, outcome);
     planned.result = result_of(plan, outcome, planned.race ? planned.race->moment.race : Race::none);
     if (experiment_.caveats_of && outcome.has_figures) planned.caveats = experiment_.caveats_of(plan, outcome);
-    if (experiment_.keeps_tallies) planned.result.tally.emplace(tally_of(outcome)).messages = counter.messages();
+    if (experiment_.keeps_tallies)
+      planned.result.tally.emplace(tally_of(outcome)).messages = counters[plan.until].messages();
   }
 
   void finish_batch() {
@@ -87,10 +94,8 @@ class RunQueue {
     for_each_on_threads(batch_.size(), experiment_.jobs, [&](std::size_t i) { carry_out(batch_[i]); });
     for (PlannedRun& done : batch_) {
       Summary& summary = *done.variant.summary;
-      if (needs_continuation(done.outcome, summary.stop_budget))
-        continue_stops(plan_for(done), done.outcome, summary.stop_budget);
       if (experiment_.on_run && !is_stopped_)
-        is_stopped_ = !experiment_.on_run(done.variant, done.result, done.outcome);
+        is_stopped_ = !experiment_.on_run(done.variant, done.plan, done.result, done.outcome);
       if (summary.runs.empty()) summary.cost = cost_of(*done.variant.plan, done.outcome);
       summary.caveats.insert(done.caveats.begin(), done.caveats.end());
       add_run(summary, std::move(done.result), std::move(done.outcome));
@@ -126,25 +131,6 @@ void run_range(const Experiment& experiment, std::span<const Variant> variants, 
     seeds = affordable_moments(variants);
   }
   queue.run(variants, seeds.value_or(1), seeds.value_or(1) > 1);
-}
-
-// A harm that goes on must be able to exceed its limit, and a waiting record must be able to expire.
-std::optional<Time> later_end_for(const Plan& plan, const Summary& summary) {
-  constexpr model::Duration kMargin = model::seconds(30), kLongestWait = model::seconds(3'600);
-  if (summary.worst.verdict != Verdict::vacuous || std::ranges::none_of(summary.checks, &Check::needs_later_end))
-    return std::nullopt;
-  const model::Duration length = plan.until - Time{0};
-  model::Duration wait = length;
-  const auto cover = [&](model::Duration time) {
-    if (time <= kLongestWait) wait = std::max(wait, time + kMargin);
-  };
-  for (const model::ProducerConfig& producer : plan.config.producers) cover(producer.delivery_timeout);
-  for (const Expectation& row : plan.expectations) {
-    if (row.form == Expectation::Form::harm && kHarmMeasures[row.harm].is_time())
-      cover({row.most == INT64_MAX ? row.least : row.most});
-  }
-  const auto lengths = static_cast<std::int64_t>(2 * kVariantBudget / (summary.cost * summary.moments));
-  return plan.until + std::min(wait, length * std::max<std::int64_t>(lengths, 1));
 }
 
 }  // namespace sim

@@ -25,12 +25,14 @@ struct Experiment {
   model::Duration period{};              // over which exact times move after the first moment (at_moment)
   std::vector<Moment> chosen_moments{};  // if there are any, they replace the consecutive seeds
   bool keeps_tallies = false;
-  // These two are called on any thread. Without `run`, a run keeps its figures and decides liveness.
+  // These three are called on any thread. Without `run`, a run keeps its figures and decides liveness. A plan with an
+  // open end may run several times (story_end.h), and the other two see only the run that counts.
   std::function<Outcome(const Plan&)> run{};
+  std::function<void(const Plan&, Outcome&)> explain{};
   std::function<std::vector<std::string>(const Plan&, const Outcome&)> caveats_of{};
   // These two are called on the caller's thread, in the order of the runs. The summary does not have the run yet.
-  // `on_run` returns whether the experiment goes on.
-  std::function<bool(const Variant&, const RunResult&, const Outcome&)> on_run{};
+  // `on_run` gets the plan of the run too, and returns whether the experiment goes on.
+  std::function<bool(const Variant&, const Plan&, const RunResult&, const Outcome&)> on_run{};
   std::function<void(std::uint64_t done, std::uint64_t planned)> on_progress{};
 };
 
@@ -43,9 +45,5 @@ void run_moments(const Experiment& experiment, std::span<const Variant> variants
 // Runs each variant with this many seeds. Without a number, variants with windows get the affordable moments, and
 // others one. The races follow if there are several moments.
 void run_range(const Experiment& experiment, std::span<const Variant> variants, std::optional<std::uint64_t> seeds);
-
-// Returns an end that may decide the limits which are undecided because the runs ended too early. nullopt: there is no
-// such limit, or a broken check has decided the verdict.
-std::optional<Time> later_end_for(const Plan& plan, const Summary& summary);
 
 }  // namespace sim

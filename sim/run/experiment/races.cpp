@@ -1,5 +1,8 @@
 #include "sim/run/experiment/races.h"
 
+#include <algorithm>
+#include <utility>
+
 #include "sim/kernel/fault_moment.h"
 
 namespace sim {
@@ -34,16 +37,28 @@ bool is_exposed(const model::ProducerConfig& producer, EpisodeKind harm) {
 
 Moment moment_of(const Plan& plan) {
   Moment moment{.seed = plan.seed, .shift = plan.write_shift};
-  for (const auto& [window, at] : windows_of(plan)) moment.times.push_back(at);
+  for (const auto& [window, at] : windows_of(plan)) {
+    if (window != plan.schedule) moment.times.push_back(at);
+  }
+  if (plan.schedule) moment.times.push_back(plan.schedule->first + plan.schedule_shift);
   return moment;
 }
 
 Plan plan_at(Plan plan, const Moment& moment) {
   plan.seed = moment.seed;
   auto at = moment.times.begin();
-  for (const auto& drawn : windows_of(plan)) set_time(plan, drawn.first, *at++);
+  for (const auto& drawn : windows_of(plan)) {
+    if (drawn.first != plan.schedule) set_time(plan, drawn.first, *at++);
+  }
+  if (plan.schedule) set_time(plan, *plan.schedule, *at);
   shift_writes(plan, moment.shift);
   return plan;
+}
+
+Plan plan_of_run(const Plan& plan, const Moment& moment, const Outcome& outcome) {
+  Plan timed = plan_at(plan, moment);
+  const model::Duration more = std::max(outcome.until - timed.until, model::Duration{});
+  return with_later_end(std::move(timed), more);
 }
 
 }  // namespace sim

@@ -27,12 +27,14 @@ bool is_exposed(const model::ProducerConfig& producer, EpisodeKind harm);
 // What distinguishes one run of an experiment from the other runs of its variant.
 struct Moment {
   std::uint64_t seed = 0;
-  std::vector<Time> times{};  // in the order of windows_of()
+  std::vector<Time> times{};  // in the order of windows_of(), but the time of Plan::schedule comes last
   Race race = Race::none;     // the seed alone does not give the times of a race
   model::Duration shift{};    // Plan::write_shift
   bool operator==(const Moment&) const = default;
 };
 Moment moment_of(const Plan& plan);
 Plan plan_at(Plan plan, const Moment& moment);
+// Returns the plan of a run at that moment, with the end that the run has had.
+Plan plan_of_run(const Plan& plan, const Moment& moment, const Outcome& outcome);
 
 }  // namespace sim

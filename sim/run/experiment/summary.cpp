@@ -23,13 +23,16 @@ std::set<std::string> idle_clients_of(const Plan& plan, const Impact& impact) {
 }
 
 std::vector<std::int64_t> rank_of_run(const Outcome& outcome) {
-  const Harms harms = with_whole_waits(outcome.impact.harms, outcome.impact.later_harms);
+  const Harms& harms = outcome.impact.harms;
   const bool has_lasting_stop =
-      std::ranges::any_of(outcome.impact.episodes, [](const Episode& one) { return one.sequel && !one.sequel->ended; });
-  std::vector<std::int64_t> rank{severity_of(outcome.verdict)};
+      std::ranges::any_of(outcome.impact.episodes, [](const Episode& one) { return is_stop(one.kind) && !one.ended; });
+  std::vector<std::int64_t> rank(1 + 2 * outcome.expectations.size());
+  rank.front() = severity_of(outcome.verdict);
   for (const Check& check : outcome.checks) {
-    if (check.subject != Check::Subject::expectation) continue;
-    rank.insert(rank.end(), {severity_of(verdict_of(check)), prevents_pass(check) ? check.amount : 0});
+    if (check.subject != Check::Subject::expectation || !prevents_pass(check)) continue;
+    rank.resize(std::max(rank.size(), 3 + 2 * check.row));
+    rank[1 + 2 * check.row] = severity_of(verdict_of(check));
+    rank[2 + 2 * check.row] = check.amount;
   }
   rank.insert(rank.end(),
               {harms[harm_index("metadata_lost_us")].value, harms[harm_index("records_lost")].value,
@@ -49,10 +52,8 @@ void add_check(const Check& check, const Moment& moment, bool wins_ties, std::ve
     return;
   }
   const bool is_suspended = known->is_suspended || check.is_suspended;
-  const bool needs_later_end = known->needs_later_end || check.needs_later_end;
   if (wins_ties ? rank(check) >= rank(*known) : rank(check) > rank(*known)) *known = {check, moment};
   known->is_suspended = is_suspended;
-  known->needs_later_end = needs_later_end;
 }
 
 }  // namespace
@@ -87,11 +88,6 @@ void add_run(Summary& summary, RunResult result, Outcome outcome) {
   const bool is_worst = summary.runs.empty() || is_worse_run(outcome, summary.worst);
   for (const Check& check : outcome.checks) add_check(check, result.moment, is_worst, summary.checks);
   summary.events += outcome.events;
-  result.later_harms = outcome.impact.later_harms;
-  result.resumed_later = result.unended;
-  for (const Episode& episode : outcome.impact.episodes) {
-    if (!episode.ended && !episode.resumes_later()) result.resumed_later.reset(static_cast<std::size_t>(episode.kind));
-  }
   if (is_worst) {
     summary.worst = std::move(outcome);
     summary.worst_moment = result.moment;
@@ -108,14 +104,6 @@ Summary summary_of(const Plan& plan, Outcome outcome) {
   summary.cost = cost_of(plan, outcome);
   RunResult result = result_of(plan, outcome);
   add_run(summary, std::move(result), std::move(outcome));
-  return summary;
-}
-
-Summary with_whole_stops(Summary summary) {
-  for (RunResult& run : summary.runs) {
-    run.harms = with_whole_waits(run.harms, run.later_harms);
-    run.unended &= ~run.resumed_later;
-  }
   return summary;
 }
 

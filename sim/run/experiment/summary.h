@@ -8,7 +8,6 @@
 #include <string>
 #include <vector>
 
-#include "sim/run/continued_stops.h"
 #include "sim/run/experiment/races.h"
 #include "sim/run/run.h"
 #include "sim/run/tally.h"
@@ -28,8 +27,6 @@ struct RunResult {
   std::int64_t lost_to_bugs = 0, lost_by_design = 0;  // records (sim/run/losses.h)
   bool losses_are_expected = false, settings_allow_losses = false;
   std::optional<Tally> tally{};  // if Experiment::keeps_tallies
-  std::optional<Harms> later_harms{};
-  std::bitset<kEpisodeKinds> resumed_later{};  // all unended episodes of this kind have ended in the longer run
 
   std::int64_t lost() const { return lost_to_bugs + lost_by_design; }
 };
@@ -53,7 +50,6 @@ struct Summary {
   std::set<std::string> caveats;  // of all runs
   std::uint64_t events = 0;       // of all runs
   std::uint64_t cost = 0;         // of the first run
-  StopBudget stop_budget;         // the caller of an experiment sets it if the user has chosen no end
 
   // Races are aimed, so they count only for the worst case.
   std::span<const RunResult> typical() const { return std::span(runs).first(moments); }
@@ -62,10 +58,6 @@ struct Summary {
 void add_run(Summary& summary, RunResult result, Outcome outcome);
 // Returns the summary of a single run.
 Summary summary_of(const Plan& plan, Outcome outcome);
-
-// Gives each run the whole length of the stops that have ended in a longer run. The checks and `worst` stay as they
-// are.
-Summary with_whole_stops(Summary summary);
 
 // In these functions `harm` is an index into kHarmMeasures, and there is at least one run.
 std::vector<Measure> measures_of(std::span<const RunResult> runs, std::size_t harm);

@@ -81,28 +81,6 @@ void append_phase(std::vector<Phase>& phases, const Phase& next) {
   phases.back().until = next.until;
 }
 
-Episode whole_episode(Episode episode) {
-  if (!episode.resumes_later()) return episode;
-  const Episode::Sequel sequel = *episode.sequel;
-  const auto fill_until = [&](Time at) {
-    if (episode.phases.back().until < at)
-      append_phase(episode.phases, {PhaseKind::other, episode.phases.back().until, at});
-  };
-  episode.sequel.reset();
-  episode.until = sequel.until;
-  episode.ended = true;
-  if (episode.phases.empty()) return episode;
-  for (Phase phase : sequel.phases) {
-    phase.from = std::max(phase.from, episode.phases.back().until);
-    phase.until = std::min(phase.until, sequel.until);
-    if (phase.from >= phase.until) continue;
-    fill_until(phase.from);
-    append_phase(episode.phases, phase);
-  }
-  fill_until(sequel.until);
-  return episode;
-}
-
 std::vector<Phase> stated_phases(const std::vector<Phase>& phases) {
   std::vector<Phase> stated;
   for (const Phase& phase : phases)
@@ -122,7 +100,7 @@ bool is_worse(const Episode& a, const Episode& b) {
   const auto rank = [](const Episode& one) {
     const bool is_slow = is_client_wait(one.kind) && !is_stop(one.kind);
     return std::tuple(is_client_wait(one.kind) ? EpisodeKind::writes_stopped : one.kind, -one.records,
-                      -(is_slow ? one.longest_wait : one.last_seen() - one.from).us, one.kind);
+                      -(is_slow ? one.longest_wait : one.length()).us, one.kind);
   };
   return rank(a) < rank(b);
 }

@@ -134,24 +134,12 @@ struct Episode {
   bool is_proven = false;
   std::vector<EpisodeError> errors{};  // the commonest first
   RoleLoss role_loss = RoleLoss::missing;
-  // How a stop that has not ended goes on in a longer run (sim/run/continued_stops.h).
-  struct Sequel {
-    Time until;
-    bool ended = false;
-    std::vector<Phase> phases{};  // of the longer run's episode; sim/why/tested_waits.h adds them
-    bool operator==(const Sequel&) const = default;
-  };
-  std::optional<Sequel> sequel{};
 
-  bool resumes_later() const { return sequel && sequel->ended; }
-  Time last_seen() const { return sequel ? sequel->until : until; }
   model::Duration length() const { return until - from; }
   model::Duration time_in(PhaseKind wait) const;
   bool operator==(const Episode&) const = default;
 };
 
-// Returns the episode with the end and the phases of its sequel if it resumes later, and else unchanged.
-Episode whole_episode(Episode episode);
 // Whether a wait counts as a stop, given its longest time without progress in one partition. This decides for the
 // model's runs and for the recordings of Kafka's code.
 constexpr bool is_stall(model::Duration without_progress, model::Duration wait) {

@@ -133,7 +133,7 @@ class HarmMeter {
     std::vector<StreamEnd> streams;
     for (const ProducerFigures& one : producers) streams.insert(streams.end(), one.streams.begin(), one.streams.end());
     const Doubt of_streams = doubt_of_losses(streams);
-    const Doubt of_losses = of_streams == Doubt::uncommitted ? of_streams : first_doubt(writes_.missing, of_streams);
+    const Doubt of_losses = needs_later_end(of_streams) ? of_streams : first_doubt(writes_.missing, of_streams);
     harms_[harm_index("records_lost")] = {sum_over(producers, &ProducerFigures::lost), of_losses};
     harms_[harm_index("records_failed")] = {sum_over(producers, &ProducerFigures::failed), writes_.of_outcomes()};
     harms_[harm_index("records_duplicated")] = {sum_over(producers, &ProducerFigures::duplicated),

@@ -148,7 +148,6 @@ struct Impact {
   // From this time on there is no episode and no impaired server or link, and every ISR is full. Empty: never.
   // Trouble that is over within kLate, such as a periodic election, does not count.
   std::optional<Time> healthy_from;
-  std::optional<Harms> later_harms;  // of the longer run from which the episodes have their sequels
 };
 
 }  // namespace sim

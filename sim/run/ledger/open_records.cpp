@@ -127,6 +127,7 @@ StreamEnd Ledger::end_of_stream(Time end, model::NodeId producer, model::Partiti
   // The loss goes on if the latest records were lost, and the producer has not yet paused for longer than usual.
   const bool is_losing = last != nullptr && last->fate == Fate::lost && !config_.is_real(producer) &&
                          end - stream.entries.back().due <= longest_gap + kStillOnTheWay;
+  if (state.has_acknowledged && is_leaderless(partition, plan_.until)) state.of_losses = Doubt::leaderless;
   if (is_losing) state.of_losses = Doubt::ongoing;
   return state;
 }

@@ -12,7 +12,7 @@ inline std::vector<sim::Outcome> outcomes_of_seeds(sim::Plan plan, std::uint64_t
   plan.seed = first;
   std::vector<sim::Outcome> outcomes;
   sim::Experiment experiment{.jobs = jobs, .run = [](const sim::Plan& one) { return sim::run(one, {}); }};
-  experiment.on_run = [&](const sim::Variant& /*variant*/, const sim::RunResult& /*result*/,
+  experiment.on_run = [&](const sim::Variant& /*variant*/, const sim::Plan& /*plan*/, const sim::RunResult& /*result*/,
                           const sim::Outcome& outcome) {
     outcomes.push_back(outcome);
     return true;
