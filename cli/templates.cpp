@@ -39,7 +39,6 @@ constexpr std::string_view kCrash = R"json({
       "at": "10s", "crash": "leader(t-0)", "for": "20s"
     }
   ],
-  "until": "60s",
   "expect": [
     {
       "note": "What must come true. Write 10s and 12s here to see a failure.",
@@ -83,7 +82,6 @@ constexpr std::string_view kPause = R"json({
       "at": "10s", "pause": "leader(t-0)", "for": "15s"
     }
   ],
-  "until": "60s",
   "expect": [
     {
       "note": "The first two are what others decide while b2 sleeps.",
@@ -132,7 +130,6 @@ constexpr std::string_view kCut = R"json({
       "at": "10s", "cut": ["b3", "b2"], "for": "30s"
     }
   ],
-  "until": "100s",
   "expect": [
     {
       "note": "Leaders look every half replica.lag.time.max.ms for followers that have been behind for longer than it.",
@@ -172,7 +169,6 @@ constexpr std::string_view kUpgrade = R"json({
   "faults": [
     {"note": "A new controller does not change that.", "at": "5s", "move_controller": true}
   ],
-  "until": "30s",
   "expect": [
     {
       "note": "fencepost describe rules shows how the versions decide.",

@@ -10,6 +10,7 @@
 #include "model/rules/rules.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/plan/mode_change.h"
+#include "scenarios/write/writer.h"
 
 namespace playground {
 namespace {
@@ -133,6 +134,8 @@ void write_mode_switch(reports::JsonWriter& json, const sim::Plan& plan, const V
   }
 
   scenarios::Problems problems(source);
+  // An open end must not refuse a late fault.
+  if (tree.find("until") == nullptr) member_in(tree, "until") = scenarios::time_value({plan.until.us});
   scenarios::read_plan(tree, plan.file, problems);
   const std::vector<scenarios::Problem> errors = problems.finish(0).errors;
   remove_refused(edits, tree.find("faults"), R"("faults")", errors);

@@ -87,6 +87,7 @@ scenarios_sources = with_rules + files(
   'schema.cpp',
   'write/critical_situation.cpp',
   'write/cuts.cpp',
+  'write/finding_limits.cpp',
   'write/random_cluster.cpp',
   'write/record_file.cpp',
   'write/replay_writer.cpp',

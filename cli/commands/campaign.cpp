@@ -18,6 +18,7 @@
 #include "reports/text/words.h"
 #include "scenarios/plan/props.h"
 #include "scenarios/write/critical_situation.h"
+#include "scenarios/write/finding_limits.h"
 #include "scenarios/write/shrink.h"
 #include "scenarios/write/writer.h"
 #include "sim/search/ephemeral_voters.h"
@@ -54,6 +55,7 @@ bool take_hit(const sim::Hit& hit, const Campaign& campaign, const std::string& 
         scenarios::shrink(scenarios::scenario_of(hit.plan, campaign.origin_of(hit)), goal, how_far,
                           scenarios::FaultsAre::drawn, campaign.fixed_faults, is_known);
     ENSURE(small.has_value());
+    small = with_limit_of_goal(*std::move(small), goal, campaign.fixed_faults);
     found.sentence = small->reached.sentence;
     found.is_unsafe = small->reached.is_unsafe;
     if (record.has_random_clusters) found.cluster = reports::cluster_words(small->plan);

@@ -84,6 +84,12 @@ std::string details(const TestedScenario& scenario, std::size_t columns) {
   return text + indented(scenario.race_command);
 }
 
+// An answer has the harms.
+VerdictLine shown_line(const TestedScenario& scenario) {
+  if (scenario.answer.empty()) return verdict_line_of(scenario);
+  return verdict_line({score_text(scenario.summary), is_single(scenario) ? "" : passed_text(scenario.summary)}, "", "");
+}
+
 // The totals of a suite name its release.
 std::string headline(const TestedScenario& scenario, const VerdictLine& line, bool colour, std::size_t columns,
                      std::size_t width) {
@@ -282,12 +288,7 @@ std::string text_of_totals(const std::vector<TestedScenario>& scenarios) {
 }
 
 std::string text_of_scenario(const TestedScenario& scenario, bool colour, std::size_t columns, std::size_t width) {
-  // An answer has the harms.
-  const VerdictLine line =
-      scenario.answer.empty()
-          ? verdict_line_of(scenario)
-          : verdict_line({score_text(scenario.summary), is_single(scenario) ? "" : passed_text(scenario.summary)}, "",
-                         "");
+  const VerdictLine line = shown_line(scenario);
   std::string text = headline(scenario, line, colour, columns, width);
   if (!line.remarks.empty()) text += with_broken_lines("  also: " + joined(line.remarks, "; ") + "\n", columns);
   return text + details(scenario, columns);
@@ -300,7 +301,7 @@ std::string quiet_text_of_scenario(const TestedScenario& scenario, bool colour, 
   const std::int64_t notes = is_in_suite ? 0 : std::ssize(scenario.summary.caveats) + std::ssize(scenario.problems);
   if (!is_alone && notes == 0 && word_of(scenario) == "PASS") return "";
   constexpr std::size_t kUnbroken = 10'000;
-  return headline(scenario, verdict_line_of(scenario), colour, kUnbroken, width) +
+  return headline(scenario, shown_line(scenario), colour, kUnbroken, width) +
          (notes == 0 ? "" : "  " + counted(notes, "note") + "; leave out -q to read more\n");
 }
 

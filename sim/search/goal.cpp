@@ -153,6 +153,10 @@ std::optional<Reached> reached_by(const Goal& goal, const Plan& plan, const Outc
   return goal.is_about_expectations() ? decided_expectation(goal, plan, outcome) : long_stretch(goal, plan, outcome);
 }
 
+model::Duration longest_time(const Goal& goal, const Plan& plan, const Outcome& outcome) {
+  return longest_stretch(goal, plan, outcome).lasted;
+}
+
 std::int64_t nearness(const Goal& goal, const Plan& plan, const Outcome& outcome) {
   std::int64_t near = 0;
   if (goal.least.us > 0) near = 100 * longest_stretch(goal, plan, outcome).lasted.us / goal.least.us;

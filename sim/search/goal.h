@@ -43,6 +43,8 @@ struct Reached {
 RunOptions options_for(const Goal& goal);
 // nullopt: the run does not reach the goal.
 std::optional<Reached> reached_by(const Goal& goal, const Plan& plan, const Outcome& outcome);
+// Returns the run's longest silence or time without a leader, as a goal of that kind counts it.
+model::Duration longest_time(const Goal& goal, const Plan& plan, const Outcome& outcome);
 // From 0 to 100.
 std::int64_t nearness(const Goal& goal, const Plan& plan, const Outcome& outcome);
 // The worst thing that this run shows: a broken invariant, an unmet expectation, or records that are lost,

@@ -3,11 +3,19 @@
 #include <fmt/format.h>
 
 #include "scenarios/json/quantities.h"
+#include "scenarios/write/finding_limits.h"
 #include "scenarios/write/shrink.h"
 #include "scenarios/write/writer.h"
 #include "tools/audit/search/loss_causes.h"
 
 namespace scenarios {
+namespace {
+
+constexpr std::size_t kStoppedWrites = sim::harm_index("writes_stopped_us"),
+                      kNoLeader = sim::harm_index("no_leader_us"), kBelowMinimum = sim::harm_index("below_min_isr_us"),
+                      kNoController = sim::harm_index("no_controller_us");
+
+}  // namespace
 
 std::string failure_words(const sim::Attempt& attempt) {
   if (attempt.failures.empty()) return "nothing fails";
@@ -68,6 +76,11 @@ sim::AuditCell evidence_of(const ChosenAttempt& choice, sim::Harm harm, model::D
       scenario = small->scenario;
       cell.damage = sim::damage_of(small->plan, attempt)[harm];
     }
+    scenario = with_loss_limit(std::move(scenario), goal.acks);
+  } else {
+    scenario = with_time_limit(std::move(scenario), harm == sim::Harm::writes_refused
+                                                        ? std::vector{kStoppedWrites, kBelowMinimum}
+                                                        : std::vector{kNoLeader, kStoppedWrites});
   }
   cell.scenario = probe_text(choice, does_of(harm), scenario);
   cell.file =
@@ -81,7 +94,8 @@ sim::AuditCell quorum_evidence_of(const ChosenAttempt& choice, model::Duration r
   const sim::Attempt shown = sim::with_crash_of_leader(probe.plan, *choice.attempt);
   const sim::Plan plan = sim::plan_of(probe.plan, shown, repair, true);
   const std::string text =
-      probe_text({choice.of, &shown}, "has no controller to elect a leader", scenario_of(plan, probe.scenario));
+      probe_text({choice.of, &shown}, "has no controller to elect a leader",
+                 with_time_limit(scenario_of(plan, probe.scenario), {kNoController, kStoppedWrites}));
   return {{}, failure_words(*choice.attempt), file_name_for("no-controller", text), text};
 }
 
@@ -89,9 +103,11 @@ sim::AuditCell lasting_evidence_of(const ChosenAttempt& choice, model::Duration 
   const bool is_lost = choice.attempt->loses_metadata;
   sim::Plan plan = sim::plan_of(choice.of->probe.plan, *choice.attempt, repair, false);
   if (!is_lost) plan.until = plan.until + sim::kTimeToRecover;
-  const std::string text =
-      probe_text(choice, is_lost ? "is in a cluster that loses its metadata" : "is in a cluster that does not recover",
-                 scenario_of(plan, choice.of->probe.scenario));
+  const std::string text = probe_text(
+      choice, is_lost ? "is in a cluster that loses its metadata" : "is in a cluster that does not recover",
+      with_time_limit(
+          scenario_of(plan, choice.of->probe.scenario),
+          {sim::harm_index("metadata_lost_us"), kStoppedWrites, kNoController, sim::harm_index("recovery_us")}));
   return {{}, failure_words(*choice.attempt), file_name_for(is_lost ? "metadata-lost" : "no-recovery", text), text};
 }
 

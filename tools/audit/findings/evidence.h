@@ -1,4 +1,4 @@
-// Writes an attempt of an audit as a scenario that shows its harm.
+// Writes an attempt of an audit as a scenario that shows its harm, and fails `test` until that harm is cured.
 #pragma once
 
 #include <string>

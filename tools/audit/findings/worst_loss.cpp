@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "scenarios/write/finding_limits.h"
 #include "scenarios/write/writer.h"
 #include "sim/run/run.h"
 #include "tools/audit/findings/audit.h"
@@ -25,7 +26,8 @@ struct Loss {
   std::size_t failures = 0;
 };
 
-// The scenario expects its loss. If none with so few failures has it with every seed, the worst shows it with its own.
+// Prefers an attempt that has its loss with every seed. If none with so few failures has, the worst shows it with its
+// own seed. The scenario fails if a record with acks=all is lost.
 Loss worst_loss_of(const TriedProbe& one, Harm harm, model::Duration repair) {
   std::vector<sim::Attempt> attempts = one.attempts;
   std::erase_if(attempts, [&](const sim::Attempt& attempt) { return attempt.damage[harm].amount.value == 0; });
@@ -38,12 +40,11 @@ Loss worst_loss_of(const TriedProbe& one, Harm harm, model::Duration repair) {
   for (const sim::Attempt& attempt : attempts) {
     if (attempt.failures.size() > attempts.front().failures.size()) break;
     Value scenario = scenario_of(sim::plan_of(one.probe.plan, attempt, repair, false), one.probe.scenario);
-    const auto loss = [&] {
-      return Loss{probe_text({&one, &attempt}, does_of(harm), scenario), attempt.failures.size()};
-    };
-    if (by_luck.text.empty()) by_luck = loss();
+    const Loss loss{probe_text({&one, &attempt}, does_of(harm), with_loss_limit(scenario, model::Acks::all)),
+                    attempt.failures.size()};
+    if (by_luck.text.empty()) by_luck = loss;
     member_in(scenario, "expect") = tree_of_json(expectations);
-    if (passes_with_usual_seeds(plan_of_tree(scenario).value())) return loss();
+    if (passes_with_usual_seeds(plan_of_tree(scenario).value())) return loss;
   }
   return by_luck;
 }

@@ -91,7 +91,8 @@ ClusterStory rolling_restart(ClusterSketch& sketch, const SketchFacts& facts, st
       fmt::format("{} stops cleanly and starts again after {} seconds. The next broker stops {} seconds after {}.",
                   count < running.size() ? fmt::format("Each of the first {} brokers", count) : each, kDown, kNext,
                   waits ? "it is in all its ISRs again" : "that start");
-  story.until = std::min(kDay, usual.crash + static_cast<std::int64_t>(count) * (kStops + kDown + recovery));
+  const std::int64_t until =
+      std::min(kDay, usual.crash + static_cast<std::int64_t>(count) * (kStops + kDown + recovery));
   std::string turn = "\"at\": " + seconds(usual.crash);
   bool has_fixed_wait = false;
   for (std::size_t i = 0; i < count; ++i) {
@@ -109,7 +110,7 @@ ClusterStory rolling_restart(ClusterSketch& sketch, const SketchFacts& facts, st
       turn = fmt::format(R"("when": {{{}}}, "after": "{}s")", in_sync, kNext);
     }
     if (is_calm(facts) && usual.until <= kCertainUntil && !is_doomed)
-      story.expectations.push_back(fmt::format(R"({{"at": "{}s", {}}})", story.until - 1, in_sync));
+      story.expectations.push_back(fmt::format(R"({{"at": "{}s", {}}})", until - 1, in_sync));
   }
   if (has_fixed_wait) {
     story.story +=
@@ -119,7 +120,7 @@ ClusterStory rolling_restart(ClusterSketch& sketch, const SketchFacts& facts, st
   if (forgets) story.story += " A voter forgets its metadata log too, so the quorum may lose committed metadata.";
   // A broker with an empty disk copies all that was written so far, so a busy producer would make each turn longer.
   const auto producer = [&](const std::string& name, const SketchTopic& topic) {
-    return sketch.ephemeral.empty() ? busy_producer(name, topic) : producer_of(name, topic.name, story.until);
+    return sketch.ephemeral.empty() ? busy_producer(name, topic) : producer_of(name, topic.name, until);
   };
   story.clients = {producer("p1", sketch.topics.front())};
   if (weakest != 0) story.clients.push_back(producer("p2", sketch.topics[weakest]));
@@ -148,7 +149,7 @@ ClusterStory reassignment(ClusterSketch& sketch, const SketchFacts& facts) {
   sketch.network = kGuessedNetwork;
   topic.holds = "1GB";
   ClusterStory story;
-  story.until = usual.until + kEach * static_cast<std::int64_t>(kMovedMax);
+  const std::int64_t until = usual.until + kEach * static_cast<std::int64_t>(kMovedMax);
   for (const PartitionAtStart& partition : moved) {
     const std::string name = name_of(sketch, partition);
     Brokers to = partition.replicas;
@@ -161,8 +162,7 @@ ClusterStory reassignment(ClusterSketch& sketch, const SketchFacts& facts) {
     story.faults.push_back(fmt::format(R"({{"at": "{}s", "reassign": "{}", "to": {}, "throttle": "50MB/s"}})",
                                        usual.crash, name, brokers_of(to)));
     if (!is_certain) continue;
-    story.expectations.push_back(
-        fmt::format(R"j({{"at": "{}s", "isr({})": {}}})j", story.until - 1, name, brokers_of(to)));
+    story.expectations.push_back(fmt::format(R"j({{"at": "{}s", "isr({})": {}}})j", until - 1, name, brokers_of(to)));
   }
   story.title = "Replicas of this cluster move to other brokers";
   story.story = fmt::format(

@@ -258,7 +258,6 @@ ClusterStory story_about(const ClusterSketch& sketch, const SketchFacts& facts, 
   story.clients = {producer};
   story.faults = {"{\"at\": " + seconds(times.crash) + ", " + outage.fault + ", \"for\": " + seconds(times.length) +
                   "}"};
-  story.until = times.until;
   story.expectations = expectations_of(sketch, claims, times, outage);
   return story;
 }

@@ -150,7 +150,7 @@ std::vector<std::string> notes_on_cluster(const ClusterSketch& sketch) {
   if (!sketch.network.empty()) {
     notes.emplace_back(
         "network: the bandwidth of each broker. The files say nothing about data, so this value, the producers' rates "
-        "and the partitions' sizes are guesses. Write your own values, add a \"disk\", and set a later \"until\" if "
+        "and the partitions' sizes are guesses. Write your own values, add a \"disk\", and set an \"until\" if "
         "copying takes longer.");
   }
   if (!sketch.down.empty()) notes.emplace_back("down: these servers do not run until a \"start\" fault starts them.");
@@ -267,7 +267,6 @@ std::string text_of(const ClusterSketch& sketch, const ClusterStory& story) {
   text += "  \"story\": " + quoted(story.story) + ",\n" + note_of("  ", notes) + text_of_cluster(sketch) + ",\n";
   text += "  \"clients\": [\n" + rows_of(story.clients) + ",\n";
   text += "  \"faults\": [\n" + rows_of(story.faults) + ",\n";
-  text += "  \"until\": " + seconds(story.until) + ",\n";
   return text + "  \"expect\": [\n" + rows_of(story.expectations) + "\n}\n";
 }
 

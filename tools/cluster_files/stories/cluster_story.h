@@ -39,7 +39,6 @@ bool is_calm(const SketchFacts& facts);
 struct ClusterStory {
   std::string title, story;
   std::vector<std::string> clients, faults;  // entries of the lists, in JSON
-  std::int64_t until = 60;
   std::vector<std::string> expectations;
 };
 // A story that takes the sketch to change it adds what the files do not say: a network, and data.

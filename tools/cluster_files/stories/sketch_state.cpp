@@ -88,7 +88,6 @@ std::optional<ClusterStory> story_of_dead_cluster(const ClusterSketch& sketch, c
                 " at the start, so nothing is left that could fail. The servers that are down start instead.";
   story.clients = {producer_of("p1", sketch.topics.front().name, times.until)};
   story.faults = {"{\"at\": " + seconds(times.crash) + ", \"start\": [" + names + "]}"};
-  story.until = times.until;
   story.expectations = {R"({"never": "record_lost"})"};
   return story;
 }
