@@ -8,7 +8,7 @@ inputs:
     description: Scenario files and folders, separated by spaces. '' only adds the program to the PATH.
     default: scenarios
   seeds:
-    description: The range of seeds, written as FIRST:LAST. Each scenario runs once per seed.
+    description: The range of seeds, written as FIRST:LAST. Each seed tries the faults at another moment.
     default: '1:20'
   arguments:
     description: Extra arguments for `fencepost test`, such as --expect 'writes_stopped <= 15s'.

@@ -8,7 +8,7 @@
 # FENCEPOST_URL        The URL of a Fencepost release tarball.
 # FENCEPOST_SHA256     The expected SHA-256 of the tarball. By default, it is read from SHA256SUMS next to the tarball.
 # FENCEPOST_SCENARIOS  Scenario files and folders, separated by spaces. The default is scenarios.
-# FENCEPOST_SEEDS      The range of seeds. Each scenario runs once per seed. The default is '1:20'.
+# FENCEPOST_SEEDS      The range of seeds. Each seed tries another moment. The default is '1:20'.
 # FENCEPOST_ARGUMENTS  Extra arguments for `fencepost test`, such as --expect 'writes_stopped <= 15s'.
 #
 # If your job defines its own `script`, the program is on its PATH. Write the JUnit report to junit.xml.

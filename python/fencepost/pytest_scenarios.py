@@ -117,7 +117,7 @@ def _before_totals(answer: Answer) -> str:
 
 
 def _remarks_in(junit: str) -> str:
-    """Returns what failed, and then the losses and caveats. The text for people wraps its lines, so it is not read."""
+    """Returns what failed, and then the caveats. The text for people wraps its lines, so it is not read."""
     if not junit:
         return ""
     case = next(ElementTree.fromstring(junit).iter("testcase"))

@@ -51,7 +51,7 @@ class Run(dict[str, Any]):
 
     @property
     def ok(self) -> bool:
-        """Every expectation was met and no invariant was broken. Records may be lost all the same: see `lost`."""
+        """Every expectation was met, no invariant was broken, and the scenario allows each loss."""
         return self.verdict == "passed"
 
     @property
@@ -148,7 +148,7 @@ class Run(dict[str, Any]):
         return self._asked.answer(command, *arguments, *self.get("repeat_options", ["--seed", str(self.seed)])).out
 
     def __repr__(self) -> str:
-        lost = f", {self.lost:,} acknowledged records lost" if self.lost else ""
+        lost = f", {self.lost:,} acknowledged records lost" if self.lost and "failing_loss" not in self else ""
         reason = next(reasons(self), "")
         return f"<Run {self._name()}, seed {self.seed}: {self.verdict}{lost}{reason and '; '}{reason}>"
 
@@ -268,6 +268,8 @@ def _warn(answer: Answer) -> None:
 def reasons(run: Run) -> Iterator[str]:
     """Why it did not pass, as far as a line has room. Run.text() has all of it."""
     yield from run.get("session", {}).get("problems", ())
+    if "failing_loss" in run:
+        yield run["failing_loss"]
     for row in run.checks.values():
         if run["session"]["strict"] and row["state"] == "broken" and not row["allowed"]:
             yield row["text"]

@@ -4,6 +4,7 @@
 #include <iterator>
 #include "model/text.h"
 #include "reports/run/assumptions.h"
+#include "reports/run/check_words.h"
 #include "reports/run/client_summary.h"
 #include "reports/run/gaps.h"
 #include "reports/run/harm_table.h"
@@ -17,6 +18,7 @@
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"
 #include "sim/run/alike.h"
+#include "sim/run/losses.h"
 
 namespace reports {
 namespace {
@@ -137,6 +139,9 @@ void write_run(JsonWriter& json, const JsonRun& run) {
   json.member("verdict", sim::name_of(outcome.verdict));
   json.member("exit", run.exit.value_or(sim::exit_code(outcome.verdict)));
   if (plan.config.has_application()) write_session(json, plan, outcome);
+  if (const auto loss = std::ranges::find(outcome.checks, sim::kLossCheck, &sim::Check::name);
+      loss != outcome.checks.end())
+    json.member("failing_loss", sentence_of(*loss));
   write_expectations(json, plan, outcome);
   json.list("dropped_expectations", plan.notes.dropped_expectations);
   json.member("assumptions", assumptions_sentence(plan));

@@ -16,7 +16,7 @@ struct ExitCode {
 inline constexpr auto kExitCodes = std::to_array<ExitCode>({
     {kGood, "good", "every scenario passed, or the command did its work"},
     {kRefuted, "violated", "a safety invariant was broken, or the model does not reproduce a recording"},
-    {kNotMet, "not met", "an expectation or a liveness invariant was not met"},
+    {kNotMet, "not met", "an expectation or a liveness invariant was not met, or records were lost"},
     {kVacuous, "vacuous", "a fault had no effect, or a required check is undecided"},
     {kNondeterminism, "nondeterminism", "two runs of the same scenario and seed differ"},
     {kBudgetOver, "budget over", "a search found nothing, but did not try every schedule"},

@@ -30,7 +30,7 @@ class Case:
     unit: str  # the cost is compared per "event" or per "partition"
     baseline: Cluster
     large: Cluster
-    command: tuple[str, ...] = ("test",)
+    command: tuple[str, ...] = ("test", "--seed", "1")
 
 
 HEADING = """| mode | brokers / partitions | time | memory | baseline | ratio to the baseline |

@@ -52,7 +52,7 @@ def scenario(brokers: int, topics: int, partitions: int) -> dict[str, object]:
     }
 
 
-def measure(program: str, story: object, command: tuple[str, ...] = ("test",)) -> Run:
+def measure(program: str, story: object, command: tuple[str, ...] = ("test", "--seed", "1")) -> Run:
     """Times a command. `test` simulates once, whereas `run` may simulate again to prove a cause or a timeout."""
     with tempfile.TemporaryDirectory() as folder:
         Path(folder, "story.json").write_text(json.dumps(story))

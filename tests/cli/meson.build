@@ -2,7 +2,7 @@
 called = ['audit', 'ci_docs', 'ci_jobs', 'commands', 'completion', 'editors', 'inputs', 'json_docs', 'junit', 'lab', 'mistakes']
 called += ['released_kafka', 'released_names']
 called += ['new_cluster', 'real_size', 'released', 'released_outputs', 'run_output', 'saved_files', 'searching', 'seeing', 'step']
-called += ['late_ends', 'verdict_line']
+called += ['every_moment', 'failing_loss', 'saved_findings', 'story_end', 'verdict_line']
 called += ['audit_assumptions', 'audit_findings', 'cluster_kinds', 'collect', 'harms', 'playground', 'tap', 'wrapper']
 called += ['exhaustive', 'outcome', 'random_clusters', 'rehearse', 'rehearse_client', 'rehearse_script', 'scenario_format']
 called += ['audit_commands', 'audit_folders', 'compose_rules', 'rehearse_scaling', 'disks', 'commits', 'librdkafka']
@@ -23,7 +23,7 @@ split_calls += ['ci_docs', 'ci_jobs', 'cluster_kinds', 'commands', 'completion',
 split_calls += ['exhaustive', 'harms', 'history', 'impact', 'incidents', 'json_docs', 'lab', 'laws', 'layout_options']
 split_calls += ['moments', 'new_cluster', 'one_input', 'outcome', 'own_invariants']
 split_calls += ['protocol', 'random_clusters', 'rehearse_client', 'rehearse_script', 'rehearse']
-split_calls += ['saved_files', 'workloads', 'wrapper']
+split_calls += ['saved_files', 'saved_findings', 'workloads', 'wrapper']
 split_calls += ['expert_remedies', 'explanations', 'fair_lessons', 'kafka_search']
 foreach area : called + installing
   cases = area in slow_areas ? {'slow': 'all'} : {'unit': 'all'}

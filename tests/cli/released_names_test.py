@@ -32,6 +32,7 @@ REMOVED = [
     *(f"{SIDE}.{name}" for name in ("without_controller", "without_leader", "without_acknowledged_write_us")),
     *(f"{SIDE}.{name}" for name in ("below_min_isr", "records_lost", "records_given_up", "worst_seed")),
     "json one_run.outages",
+    "json episode.resumed_us",
 ]
 
 

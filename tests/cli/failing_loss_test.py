@@ -1,0 +1,80 @@
+#!/usr/bin/env python3
+"""Losing an acknowledged record fails. `failing_loss_test.py PROGRAM`; speaks TAP."""
+
+import json
+import re
+import sys
+
+import tap
+from asking import ask, ask_json
+from place import Place
+from tap import has, same
+
+PLACE = Place(sys.argv[1])
+LOSS = "--rate 5/s --acks 1 --fault 'cut b1 from brokers,controllers at 10s for 30s' --seed 1"
+
+
+def with_two_producers(*expect):
+    scenario = {
+        "cluster": {"mode": "kraft", "topics": {"t": {"partitions": [[1, 2, 3]]}}},
+        "clients": [{"producer": name, "acks": 1, "rate": "2/s"} for name in ("metrics", "orders")],
+        "faults": ["cut b1 from brokers,controllers at 10s for 30s"],
+        "seed": 1,
+        "expect": expect,
+    }
+    return PLACE.write("two.json", json.dumps(scenario))
+
+
+def test_loss_fails():
+    """`run` and `test` exit with 11, and the limit that they name allows exactly that loss"""
+    lost = ask_json(PLACE, f"run {LOSS}")["impact"]["harms"]["records_lost"]
+    for command in ("run", "test", "run -q", "test -q"):
+        text = ask(PLACE, f"{command} {LOSS}", 11)
+        has(text, "LOST ")
+        same(re.search(r"expect 'records_lost <= (\d+)'", text)[1], str(lost))
+        has(ask(PLACE, f"{command} {LOSS} --expect 'records_lost <= {lost}'"), "PASS WITH LOSS")
+        ask(PLACE, f"{command} {LOSS} --expect 'records_lost <= {lost - 1}'", 11)
+
+
+def test_other_limit():
+    """A limit on another harm allows no loss"""
+    has(ask(PLACE, f"test {LOSS} --expect 'writes_stopped <= 60s'", 11), "LOST ", "1 of 1 expectation")
+
+
+def test_any_number():
+    """A limit without an upper bound allows every loss, and holds without one"""
+    ask(PLACE, f"test {LOSS} --expect 'records_lost >= 0'")
+    ask(PLACE, "test --rate 5/s --fault 'crash brokers at 10s' --until 30s --seed 1 --expect 'records_lost >= 0'")
+
+
+def test_expected_fact():
+    """An expected record_lost allows only the records that it matches"""
+    metrics, orders = ({"fact": "record_lost", "producer": name} for name in ("metrics", "orders"))
+    ask(PLACE, f"test {with_two_producers(metrics)}", 11)
+    ask(PLACE, f"test {with_two_producers(metrics, orders)}")
+    ask(PLACE, f"test {with_two_producers({'never': 'record_lost', 'producer': 'orders'}, 'records_lost >= 0')}", 11)
+
+
+def test_formats():
+    """Each format of `run` and `test` reports the failure"""
+    run = ask_json(PLACE, f"run {LOSS}")
+    same((run["verdict"], run["exit"]), ("not met", 11))
+    has(run["failing_loss"], "records_lost <=")
+    same(ask_json(PLACE, f"test {LOSS}")["scenarios"][0]["exit"], 11)
+    has(ask(PLACE, f"test {LOSS} --format junit", 11), "<failure", "were lost")
+    has(ask(PLACE, f"test {LOSS} --format github", 11), "::error", "records lost")
+
+
+def test_commands_that_explain():
+    """The commands that only show a loss exit with 0"""
+    for command in ("why --no-remedies", "report -o -", "export --format csv", "compare --set-b linger.ms=1"):
+        ask(PLACE, f"{command} {LOSS}")
+
+
+def test_search_for_invariants():
+    """A loss that Kafka permits is no hit of a search for broken invariants"""
+    has(ask(PLACE, f"find {with_two_producers()} --runs 20", 14), "NOT FOUND")
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
