@@ -35,7 +35,6 @@ scenarios_sources = with_rules + files(
   'lab/subjects.cpp',
   'lab/translation.cpp',
   'loader.cpp',
-  'plan/boot.cpp',
   'plan/client_partitions.cpp',
   'plan/client_spelling.cpp',
   'plan/data.cpp',

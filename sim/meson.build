@@ -30,6 +30,7 @@ run_sources = files(
 impact_sources = number_words_source + files(
   'run/application_checks.cpp',
   'run/blind_spots.cpp',
+  'run/boot_check.cpp',
   'run/checks.cpp',
   'run/event_limit.cpp',
   'run/experiment/aimed_races.cpp',

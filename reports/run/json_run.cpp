@@ -18,6 +18,7 @@
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"
 #include "sim/run/alike.h"
+#include "sim/run/boot_check.h"
 #include "sim/run/losses.h"
 
 namespace reports {
@@ -147,6 +148,9 @@ void write_run(JsonWriter& json, const JsonRun& run) {
   json.member("assumptions", assumptions_sentence(plan));
   std::vector<std::string> notes = setting_notes(plan);
   std::ranges::move(permitted_harm_notes(plan, outcome.impact.harms), std::back_inserter(notes));
+  for (const sim::Check& check : outcome.checks) {
+    if (check.subject == sim::Check::Subject::run && check.name == sim::kBootCheck) notes.push_back(check_text(check));
+  }
   json.list("notes", notes);
   json.list("not_understood", plan.origins.not_understood);
   write_invariants(json, plan, outcome);

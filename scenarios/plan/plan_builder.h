@@ -107,9 +107,4 @@ void build_cluster(const ClusterParts& parts, sim::Plan& plan, Problems& problem
 std::string read_client_name(const Value& at, std::string_view what, const model::ClusterConfig& config,
                              Problems& problems);
 
-// The boot of a scenario: ZooKeeper at plan.begins, or the controllers so that c1 has the first election for itself;
-// the brokers one after the other so that b1 registers first and becomes controller (or all at once), the topics that
-// no fault creates at -3 s.
-void add_boot(sim::Plan& plan, bool together);
-
 }  // namespace scenarios

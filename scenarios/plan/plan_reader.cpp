@@ -21,6 +21,7 @@
 #include "scenarios/plan/session.h"
 #include "scenarios/plan/settings.h"
 #include "scenarios/plan/start_state.h"
+#include "sim/kernel/boot.h"
 #include "sim/kernel/fault_moment.h"
 
 namespace scenarios {
@@ -363,7 +364,7 @@ void read_scenario(const Value& root, const LoadOptions& options, sim::Plan& pla
     problems.drop("unknown-partition");
     problems.drop("unknown-topic");
   }
-  add_boot(plan, together);
+  sim::add_boot(plan, together ? sim::BootOrder::together : sim::BootOrder::in_turn);
   const Value* first = root.find("cluster") == nullptr ? nullptr : root.find("cluster")->find("boots_first");
   if (first != nullptr) read_boots_first(*first, names, plan, problems);
   if (!pinned.empty() && plan.config.has_application()) pinned.emplace_back().node = plan.config.application;

@@ -141,7 +141,7 @@ model::RealGroup real_group(const model::ClusterConfig& config, const std::strin
 void set_lead_in(sim::Plan& plan, model::Duration lead_in) {
   sim::Session& session = plan.session.own();
   const model::Duration earlier = lead_in - std::exchange(session.lead_in, lead_in);
-  plan.links.stall_shift = lead_in;
+  plan.links.stall_shift = plan.links.stall_shift + earlier;
   plan.begins = plan.begins - earlier;
   for (sim::Start& start : plan.starts) {
     if (start.at < sim::Time{0} || start.node == plan.config.application) start.at = start.at - earlier;

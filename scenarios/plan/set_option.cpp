@@ -12,6 +12,7 @@
 #include "scenarios/plan/ignored_settings.h"
 #include "scenarios/plan/key_tables.h"
 #include "scenarios/plan/release.h"
+#include "sim/kernel/boot.h"
 
 namespace scenarios {
 namespace {
@@ -207,7 +208,9 @@ std::vector<Problem> apply_setting(sim::Plan& plan, std::string_view assignment)
     if (!assign_client_partitions(config))
       complaint = {true, true, "no-effect", "group.id has no effect without the topic __consumer_offsets",
                    "add that topic to the cluster"};
+    const bool changes_servers = config.brokers != plan.config.brokers || config.quorum != plan.config.quorum;
     if (complaint.message.empty() || complaint.is_applied) plan.config = std::move(config);
+    if (changes_servers) sim::fit_boot(plan);
     if (complaint.message.empty() || (complaint.is_warning && complaint.code != "no-effect"))
       set_ignored_setting(scoped.key, text, plan);
     sim::note_data(plan);

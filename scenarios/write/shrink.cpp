@@ -8,6 +8,7 @@
 #include "scenarios/json/quantities.h"
 #include "scenarios/write/cuts.h"
 #include "scenarios/write/writer.h"
+#include "sim/kernel/boot.h"
 #include "sim/run/event_limit.h"
 
 namespace scenarios {
@@ -113,6 +114,7 @@ class Shrinker {
     std::optional<sim::Reached> reached = reach(*plan);
     for (std::uint64_t seed = 1; !reached && change == Change::of_cluster && seed <= 3; ++seed) {
       plan->seed = seed;
+      sim::fit_boot(*plan);
       member_in(scenario, "seed") = integer_value(static_cast<std::int64_t>(seed));
       if (seed != best_.plan.seed) reached = reach(*plan);
     }

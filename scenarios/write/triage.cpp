@@ -7,6 +7,7 @@
 #include "scenarios/plan/release.h"
 #include "scenarios/write/random_cluster.h"
 #include "scenarios/write/writer.h"
+#include "sim/kernel/boot.h"
 #include "sim/search/record.h"
 
 namespace scenarios {
@@ -76,6 +77,7 @@ std::optional<Shrunk> strict_hit_on_newest(const Shrunk& hit) {
   std::optional<sim::Plan> plan = plan_of_tree(scenario);
   for (std::uint64_t i = 0; plan && i < kNewestSeeds; ++i) {
     plan->seed = hit.plan.seed + i;
+    sim::fit_boot(*plan);
     // The release's timeouts may be longer than the scenario allows for.
     const sim::Outcome outcome = sim::run(*plan, {.decides_liveness = true});
     const std::optional<sim::Reached> reached = sim::reached_by({}, *plan, outcome);
@@ -128,6 +130,7 @@ bool occurs_without_defects(const Shrunk& hit) {
   std::vector<std::string> unseen = hit.reached.broken;
   for (std::uint64_t i = 0; plan && i < kBaselineSeeds && !unseen.empty(); ++i) {
     plan->seed = hit.plan.seed + i;
+    sim::fit_boot(*plan);
     const auto reached = sim::reached_by({}, *plan, sim::run(*plan, {.decides_liveness = true}));
     if (!reached) continue;
     for (const std::string& name : reached->broken) std::erase(unseen, name);

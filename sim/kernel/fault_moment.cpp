@@ -4,6 +4,7 @@
 #include <array>
 #include <utility>
 
+#include "sim/kernel/boot.h"
 #include "sim/kernel/dice.h"
 #include "sim/kernel/writeback.h"
 
@@ -136,6 +137,7 @@ void set_time(Plan& plan, Window window, Time at) {
 
 void set_seed(Plan& plan, std::uint64_t seed) {
   plan.seed = seed;
+  fit_boot(plan);
   if (plan.schedule) set_time(plan, *plan.schedule, plan.schedule->first);
   std::vector<Window> seen;
   for (Fault& fault : plan.faults) {

@@ -1,5 +1,6 @@
 sim_kernel_sources = files(
   'application.cpp',
+  'boot.cpp',
   'calendar.cpp',
   'committed_metadata.cpp',
   'condition.cpp',

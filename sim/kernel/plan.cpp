@@ -5,6 +5,7 @@
 
 #include "model/rules/defect.h"
 #include "model/text.h"
+#include "sim/kernel/boot.h"
 
 namespace sim {
 
@@ -100,6 +101,7 @@ const std::string& version_of(const Plan& plan, model::NodeId node) {
 void plant(const model::Defect& defect, Plan& plan) {
   defect.plant(plan.rules);
   for (ClientVersion& client : plan.clients) defect.plant(client.rules);
+  fit_boot(plan);
 }
 
 bool has_throttled_replicas(const Plan& plan) {
@@ -126,6 +128,7 @@ void boot_first(Plan& plan, model::NodeId broker) {
   for (Start& start : plan.starts) {
     if (start.node == first || start.node == broker) start.node = start.node == first ? broker : first;
   }
+  fit_boot(plan);
 }
 
 void note_data(Plan& plan) {

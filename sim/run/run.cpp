@@ -5,6 +5,7 @@
 
 #include "model/rules/defect.h"
 #include "sim/run/blind_spots.h"
+#include "sim/run/boot_check.h"
 #include "sim/run/checks.h"
 #include "sim/run/exit_codes.h"
 #include "sim/run/losses.h"
@@ -111,6 +112,7 @@ int exit_code(Verdict verdict) {
 }
 
 void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& outcome) {
+  const std::optional<Check> unready = run_and_check_boot(plan, world, recorder, outcome);
   while (const std::optional<Time> at = recorder.next_sample()) {
     recorder.expectations().run_until(world, *at);
     recorder.take_sample();
@@ -133,6 +135,7 @@ void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& out
   const std::int64_t unexpected = unexpected_losses(plan, outcome);
   outcome.losses_are_expected = !outcome.impact.losses.empty() && unexpected == 0;
   outcome.checks = checks_of(plan, outcome);
+  if (unready) add_boot_check(*unready, plan, outcome.checks);
   if (plan.config.has_application()) {
     add_session_checks(plan, outcome);
   } else {

@@ -5,6 +5,7 @@
 
 #include "model/invariants/history/write_history.h"
 #include "model/text.h"
+#include "sim/kernel/boot.h"
 #include "sim/search/draw.h"
 
 namespace sim {
@@ -265,6 +266,7 @@ Plan with_schedule(const Plan& plan, const Schedule& schedule, Time until) {
   constexpr std::int64_t kRecordsMost = 1'000'000;  // keeps each run of a search short
   Plan made = plan;
   made.seed = schedule.seed;
+  fit_boot(made);
   made.until = until;
   for (const Fault& fault : schedule.faults) {
     made.faults.push_back(fault);

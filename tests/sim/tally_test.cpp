@@ -4,6 +4,7 @@
 
 #include "reports/run/compare.h"
 #include "scenarios/plan/plan_builder.h"
+#include "sim/kernel/boot.h"
 #include "tests/support/json.h"
 #include "tests/support/sim/cluster_fixture.h"
 #include "tests/support/sim/seeds.h"
@@ -246,7 +247,7 @@ TEST_CASE("the runs of several seeds do not depend on the number of threads") {
   Scene cluster;
   cluster.plan.until = at_s(30);
   crash(cluster.plan, kB1, at_s(5), seconds(10));
-  scenarios::add_boot(cluster.plan, false);
+  sim::add_boot(cluster.plan, sim::BootOrder::in_turn);
   cluster.plan.seed = 3;
   const auto tallies_on = [&](int jobs) {
     sim::Summary summary;

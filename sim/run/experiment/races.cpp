@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "sim/kernel/boot.h"
 #include "sim/kernel/fault_moment.h"
 
 namespace sim {
@@ -46,6 +47,7 @@ Moment moment_of(const Plan& plan) {
 
 Plan plan_at(Plan plan, const Moment& moment) {
   plan.seed = moment.seed;
+  fit_boot(plan);
   auto at = moment.times.begin();
   for (const auto& drawn : windows_of(plan)) {
     if (drawn.first != plan.schedule) set_time(plan, drawn.first, *at++);

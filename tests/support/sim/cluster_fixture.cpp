@@ -4,6 +4,7 @@
 
 #include "model/rules/rules.h"
 #include "scenarios/plan/plan_builder.h"
+#include "sim/kernel/boot.h"
 
 namespace sim::test {
 namespace {
@@ -126,7 +127,7 @@ Fault& reassign(Plan& plan, model::PartitionId partition, const model::Replicas&
 namespace {
 
 Plan booted(Plan plan, bool together) {
-  scenarios::add_boot(plan, together);
+  sim::add_boot(plan, together ? sim::BootOrder::together : sim::BootOrder::in_turn);
   return plan;
 }
 

@@ -4,6 +4,7 @@
 
 #include "scenarios/write/finding_limits.h"
 #include "scenarios/write/writer.h"
+#include "sim/kernel/boot.h"
 #include "sim/run/run.h"
 #include "tools/audit/findings/audit.h"
 #include "tools/audit/findings/evidence.h"
@@ -16,6 +17,7 @@ using sim::Harm;
 bool passes_with_usual_seeds(sim::Plan plan) {
   constexpr std::uint64_t kSeeds = 20;  // as the jobs of CI take
   for (plan.seed = 1; plan.seed <= kSeeds; ++plan.seed) {
+    sim::fit_boot(plan);
     if (sim::run(plan, {}).verdict != sim::Verdict::passed) return false;
   }
   return true;

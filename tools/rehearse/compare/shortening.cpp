@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "sim/kernel/boot.h"
 #include "sim/replay/outcome_judge.h"
 #include "tools/rehearse/compare/robustness.h"
 
@@ -17,6 +18,7 @@ constexpr std::array kShortGaps{model::seconds(40), model::seconds(70), model::s
 
 Outcome run_nth_seed(Plan plan, std::size_t nth) {
   plan.seed += nth;
+  sim::fit_boot(plan);
   return run(plan, {.keep_figures = true});
 }
 
