@@ -56,6 +56,16 @@ Line line_of_wait(const model::ClusterConfig& config, const sim::Episode& wait, 
           .waiting = wait.clients};
 }
 
+// A consumer's wait also ends when its records are lost. It then reads again only when a later record comes.
+std::optional<sim::Time> first_read_from(const sim::Outcome& outcome, const sim::Episode& reads) {
+  const auto read = std::ranges::find_if(outcome.facts, [&](const sim::RecordedFact& told) {
+    const auto* consumed = std::get_if<model::RecordsConsumed>(&told.fact);
+    return consumed != nullptr && told.at >= reads.until && model::is_among(reads.clients, told.node) &&
+           model::is_among(reads.partitions, consumed->partition);
+  });
+  return read == outcome.facts.end() ? std::nullopt : std::optional(read->at);
+}
+
 }  // namespace
 
 std::vector<sim::Episode> joint_episodes(std::vector<sim::Episode> episodes) {
@@ -112,7 +122,14 @@ std::vector<Line> lines_of_waits(const model::ClusterConfig& config, const sim::
     lines.push_back(line_of_wait(config, wait, has_length));
   };
   for (sim::Episode& wait : joint_episodes(outcome.impact.episodes)) {
-    if (const auto end = later_end_of_reads(outcome.impact, wait)) {
+    std::optional<sim::Time> end = later_end_of_reads(outcome.impact, wait);
+    const auto dropped = std::ranges::find_if(outcome.impact.episodes, [&](const sim::Episode& reads) {
+      return coincide(wait, reads) && model::is_among(wait.clients, reads.clients.front()) &&
+             !has_resumed(outcome, reads);
+    });
+    // Without a later read, the end stays one at which nothing has resumed.
+    if (dropped != outcome.impact.episodes.end()) end = first_read_from(outcome, *dropped).value_or(dropped->until);
+    if (end) {
       sim::Episode reads = wait;
       reads.until = *end;
       std::erase_if(reads.clients, [&](model::NodeId client) { return config.is_producer(client); });
