@@ -63,8 +63,7 @@ sim::ExpectationResult shown_on_kafka(sim::Expectation row, const sim::Plan& pla
   if (shown.result != sim::Shown::met || !shown.detail.empty()) return undecided_on_kafka(shown.detail, kUseModel);
   const bool is_guard = harm && row.form == sim::Expectation::Form::never;
   const sim::Doubt doubt = is_guard ? harms[*harm].doubt : sim::Doubt::none;
-  if (doubt == sim::Doubt::none || doubt == sim::Doubt::no_producer || doubt == sim::Doubt::sampled)
-    return decided_on_kafka(true, "");
+  if (doubt == sim::Doubt::none || doubt == sim::Doubt::sampled) return decided_on_kafka(true, "");
   return undecided_on_kafka(words_of(doubt).reason, words_of(doubt).cure);
 }
 

@@ -39,7 +39,7 @@ HOT_GROUPS = ("model-broker", "model-client", "model-data", "sim-kernel", "sim-r
 # These groups run once for each request, so only their size matters. The page must stay below 3 MB.
 COLD_GROUPS = (
     "scenarios", "tools", "reports-run", "reports-why", "reports-export", "reports-state", "sim-why",
-    "reports-story", "reports-describe", "reports-fidelity", "reports-lesson", "sim-run-impact",
+    "reports-story", "reports-describe", "reports-fidelity", "reports-lesson", "sim-run-impact", "sim-run-fidelity",
 )  # fmt: skip
 STACK_BYTES = 8 << 20  # as much as the native program has
 MEMORY_BYTES = 512 << 20

@@ -4,9 +4,9 @@
 
 #include "model/config.h"
 #include "model/data/sizes.h"
-#include "reports/fidelity/conditions.h"
 #include "reports/fidelity/deviation_rows.h"
 #include "reports/text/words.h"
+#include "sim/run/fidelity/conditions.h"
 
 namespace reports::fidelity {
 namespace {
@@ -18,7 +18,7 @@ void add_data(std::vector<Deviation>& rows) {
        "no limit. A message that is in flight when a cut or a power loss comes still arrives.",
        "A busy network delays no heartbeat. TCP's windows, and with them the cost of long distances, cannot "
        "be studied.",
-       LimitCondition{saturates_network,
+       LimitCondition{sim::fidelity::saturates_network,
                       "a record waits for a broker's whole session timeout while a network card is saturated",
                       "A saturated network delays no heartbeat here. A real broker may lose its session."}});
   rows.push_back(
@@ -26,7 +26,8 @@ void add_data(std::vector<Deviation>& rows) {
        "Every appended record is written at once. A follower that fetches committed records has them read "
        "from its leader's disk; all other reads come from the page cache.",
        "The page cache absorbs no burst of writes, and a consumer that lags costs no disk.",
-       LimitCondition{reads_cold_backlog, "a consumer is at least 1 GB behind in a cluster with \"disk\"",
+       LimitCondition{sim::fidelity::reads_cold_backlog,
+                      "a consumer is at least 1 GB behind in a cluster with \"disk\"",
                       "A consumer's backlog costs no disk reads here, so real reads and writes may be slower."}});
   rows.push_back(
       {"bursts",
@@ -35,24 +36,26 @@ void add_data(std::vector<Deviation>& rows) {
        "It has the latencies of large batches. It has one connection to each broker, so write one producer "
        "for each application.",
        LimitCondition{
-           tunes_bursts, "such a producer has its own batch.size, or a linger.ms above 5",
+           sim::fidelity::tunes_bursts, "such a producer has its own batch.size, or a linger.ms above 5",
            "A rate in bytes is sent in ready-made batches, which hides the effect of batch.size and linger.ms."}});
   rows.push_back(
       {"record-size", "The size limits apply to one uncompressed record and the header of its batch.",
        "A real broker also refuses a batch of several records above its limit, and librdkafka does not "
        "split that batch.",
-       LimitCondition{overfills_batch, "librdkafka can collect a batch above a broker's limit from records that fit",
+       LimitCondition{sim::fidelity::overfills_batch,
+                      "librdkafka can collect a batch above a broker's limit from records that fit",
                       "A real broker may refuse librdkafka's batches as too large, although each record fits."}});
   rows.push_back(
       {"follower-size-limit", "A follower appends whatever its leader has accepted, in every version.",
        "Before 2.6, a real follower refuses a batch above its own message.max.bytes (KAFKA-9617; read in Kafka's "
        "source).",
        LimitCondition{
-           exceeds_follower_limit, "a record fits the limit of only some replicas in a release before 2.6",
+           sim::fidelity::exceeds_follower_limit,
+           "a record fits the limit of only some replicas in a release before 2.6",
            "A real follower of this release refuses records above its own message.max.bytes, and leaves the ISR."}});
   rows.push_back({"held-records", "No producer has written the records that a partition \"holds\".",
                   "If they are lost, log_lost reports the loss and record_lost does not.",
-                  LimitCondition{endangers_held_records,
+                  LimitCondition{sim::fidelity::endangers_held_records,
                                  "such a partition has no leader at some time, and all its replicas lose their disks",
                                  "The count of lost records leaves out those that a partition \"holds\"."}});
   rows.push_back({"throttles",
@@ -74,7 +77,7 @@ void add_disks_and_clients(std::vector<Deviation>& rows) {
   rows.push_back({"flush-settings",
                   "A forced flush takes no time, and alter_config cannot change flush.messages or flush.ms.",
                   "The model shows what flushing saves, but not what it costs.",
-                  LimitCondition{forces_flushes, "a setting forces flushes while a producer writes",
+                  LimitCondition{sim::fidelity::forces_flushes, "a setting forces flushes while a producer writes",
                                  "A flush takes no time here, so its cost is missing."}});
   rows.push_back({"failed-disk",
                   "Every write that arrives later fails, and the process halts at once. Rehearsed with I/O "
@@ -86,13 +89,13 @@ void add_disks_and_clients(std::vector<Deviation>& rows) {
        "Not rehearsed. Writes block, reads come from the page cache, and a broker has 8 request threads. A blocked "
        "write holds no lock.",
        "Real requests for the same partition may block earlier, and a leader may be unable to change its ISR.",
-       LimitCondition{hangs_broker_disk, "a broker's disk hangs",
+       LimitCondition{sim::fidelity::hangs_broker_disk, "a broker's disk hangs",
                       "A blocked write holds no lock here, so a real broker may block more requests."}});
   rows.push_back(
       {"log-recovery", "Not rehearsed. Each unclean stop costs the stated time, whatever the logs hold.",
        "A KRaft broker accepts connections meanwhile, although its port is closed since Kafka 3.5.",
        LimitCondition{
-           skips_log_recovery,
+           sim::fidelity::skips_log_recovery,
            "a broker that holds at least 1 GB restarts after an unclean stop, and the cluster has no \"log_recovery\"",
            "Log recovery takes no time here. Give the cluster a \"log_recovery\"."}});
   rows.push_back(
@@ -101,7 +104,7 @@ void add_disks_and_clients(std::vector<Deviation>& rows) {
        "below min.insync.replicas were not rehearsed.",
        "A real coordinator with a large log needs longer to take over.",
        LimitCondition{
-           loads_large_offsets_log,
+           sim::fidelity::loads_large_offsets_log,
            "a group's partition of __consumer_offsets holds at least 100 MB, and a fault hits that partition or its "
            "first leader",
            "A new coordinator loads its log at once here. A real group waits until the whole log is read."}});
@@ -122,7 +125,7 @@ void add_cluster(std::vector<Deviation>& rows) {
                    short_seconds(config.zookeeper_tick)),
        "ZooKeeper mode: a crash stands for an ensemble's lost quorum or election (not rehearsed). Lagging "
        "followers and the loss of one site cannot be studied.",
-       LimitCondition{loses_zookeeper_site, "a rack's fault stops ZooKeeper or cuts it off",
+       LimitCondition{sim::fidelity::loses_zookeeper_site, "a rack's fault stops ZooKeeper or cuts it off",
                       "ZooKeeper is one server here. An ensemble with a majority in other racks would keep working."}});
   rows.push_back(
       {"records",
@@ -149,7 +152,7 @@ void add_groups_and_racks(std::vector<Deviation>& rows) {
        "and is gone after an exception.",
        "Lag from slow processing cannot be studied. Without \"subscribe\", a consumer waits for no session "
        "and no rebalance.",
-       LimitCondition{disturbs_group,
+       LimitCondition{sim::fidelity::disturbs_group,
                       "a consumer with a group.id but without \"subscribe\" restarts, or returns from a pause or cut "
                       "of at least 10 s, or its partition of __consumer_offsets has an outage of at least 1 s",
                       "A consumer uses assign(). With \"subscribe\": true it may wait much longer."}});
@@ -162,7 +165,7 @@ void add_groups_and_racks(std::vector<Deviation>& rows) {
        "each poll timeout. With client.rack, a broker's restart can cause two rebalances (KAFKA-20778), which the "
        "model shows only if the group's leader refreshes its metadata meanwhile.",
        LimitCondition{
-           assigns_by_rack,
+           sim::fidelity::assigns_by_rack,
            "a member of Kafka 3.5 or later, or of librdkafka, has a client.rack, and a replica of its topic is absent, "
            "or a partition has no replica in that rack",
            "With client.rack, a real group assigns by rack, and may rebalance when a broker leaves or returns."}});
@@ -172,7 +175,7 @@ void add_groups_and_racks(std::vector<Deviation>& rows) {
        "instead of buffering. A pause beyond max.poll.interval.ms always makes the member join again.",
        "No stall was recorded on a real cluster. After a real pause, the application's thread may poll before the "
        "heartbeat thread notices the delay.",
-       LimitCondition{stalls_librdkafka_member, "a member of librdkafka stalls",
+       LimitCondition{sim::fidelity::stalls_librdkafka_member, "a member of librdkafka stalls",
                       "A stalled member holds up rebalances here. With librdkafka, that is true only if it has a "
                       "rebalance callback."}});
   rows.push_back({"racks",
@@ -182,7 +185,7 @@ void add_groups_and_racks(std::vector<Deviation>& rows) {
                   NoCondition("A scenario states its latencies, and cannot state a rack's bandwidth.")});
   rows.push_back({"tcp-window", "No socket buffer or congestion window limits a connection.",
                   "A real link with a long round trip is much slower, unless the keys that end in buffer.bytes are -1.",
-                  LimitCondition{fills_tcp_window,
+                  LimitCondition{sim::fidelity::fills_tcp_window,
                                  "a link with a round trip of at least 10 ms carries an estimated 32 KiB per round "
                                  "trip, or copies stored records to a new or wiped replica",
                                  "No TCP window slows a long link here, so a real one may carry less."}});
@@ -223,14 +226,14 @@ void add_missing_features(std::vector<Deviation>& rows) {
        "In ZooKeeper mode a broker that was away when its replica was to be deleted keeps the log, as with Kafka.",
        "The assignment, leader and ISR at each stage are the same as in Kafka since 2.4.",
        LimitCondition{
-           reassigns_in_old_release, "a partition is reassigned in a release before 2.4",
+           sim::fidelity::reassigns_in_old_release, "a partition is reassigned in a release before 2.4",
            "This release reassigns as 2.4 does here. Its real steps differ, and it cannot replace a running move."}});
   rows.push_back(
       {"follower-ahead", "A follower whose log is longer than its leader's always truncates.",
        "Before 2.0.1, a real follower that is out of range exits instead, unless unclean elections are enabled "
        "(ReplicaFetcherThread, KAFKA-7414).",
        LimitCondition{
-           truncates_old_follower,
+           sim::fidelity::truncates_old_follower,
            "a leader's machine loses records that another replica has kept, with clean elections in a release before "
            "2.0.1",
            "A real follower of this release may exit at every start and keep these records, instead of truncating."}});

@@ -7,13 +7,16 @@
 #include <string_view>
 #include <variant>
 
+namespace sim::fidelity {
+struct FinishedRun;
+}
+
 namespace reports::fidelity {
 
-struct FinishedRun;
-
 // Says when a deviation can decide a result. An ordinary run must not meet the condition, or users stop reading.
+// If Kafka may fare worse than the model, the condition also needs a row in sim/run/fidelity/model_limits.cpp.
 struct LimitCondition {
-  bool (&holds)(const FinishedRun&);
+  bool (&holds)(const sim::fidelity::FinishedRun&);
   std::string_view when;     // completes "A result names this limit if"
   std::string_view warning;  // the sentences in that result
 };

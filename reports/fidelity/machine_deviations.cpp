@@ -3,12 +3,12 @@
 
 #include "model/config.h"
 #include "model/data/backoff.h"
-#include "reports/fidelity/conditions.h"
 #include "reports/fidelity/deviation_rows.h"
 #include "reports/text/words.h"
 #include "sim/kernel/delays.h"
 #include "sim/kernel/plan.h"
 #include "sim/kernel/writeback.h"
+#include "sim/run/fidelity/conditions.h"
 
 namespace reports::fidelity {
 namespace {
@@ -25,7 +25,7 @@ void add_network(std::vector<Deviation>& rows) {
                    "Router queues and packets are not modelled.",
                    time_range(links.latency_min, links.latency_max)),
        "Races between nodes are real. Throughput has no limit unless the cluster has \"network\" or \"disk\".",
-       LimitCondition{needs_bandwidth,
+       LimitCondition{sim::fidelity::needs_bandwidth,
                       "a broker without \"network\" carries an estimated 125 MB/s, or 1 GB of stored records is copied "
                       "without a bandwidth or a throttle",
                       "Bandwidth has no limit here. Give the cluster a \"network\" and a \"disk\"."}});
@@ -53,7 +53,8 @@ void add_network(std::vector<Deviation>& rows) {
        "A peer that vanishes behind a cut is noticed only by Kafka's and ZooKeeper's time-outs; TCP's "
        "keep-alives and limits are ignored.",
        "Kafka's own time-outs are shorter than TCP's, so they come first in practice.",
-       LimitCondition{outlasts_tcp, "a client's request timeout and a cut of that client both exceed 15 minutes",
+       LimitCondition{sim::fidelity::outlasts_tcp,
+                      "a client's request timeout and a cut of that client both exceed 15 minutes",
                       "Linux gives up a silent connection after about 15 minutes, but the model keeps waiting."}});
   rows.push_back({"connection-backoff",
                   "After a lost connection brokers try again at intervals of 50 to 100 ms, without the jitter and "
@@ -64,7 +65,7 @@ void add_network(std::vector<Deviation>& rows) {
        "A client returns to its bootstrap servers only if all its brokers are backing off. It ignores "
        "metadata.recovery.rebootstrap.trigger.ms (KIP-1102).",
        "A client that knows only silent machines can wait for longer than a real one.",
-       LimitCondition{outlasts_rebootstrap_trigger,
+       LimitCondition{sim::fidelity::outlasts_rebootstrap_trigger,
                       "a client with the strategy rebootstrap knows only dead brokers for more than 4 minutes",
                       "Since Kafka 4.0, a real client returns to its bootstrap servers after 5 minutes without "
                       "metadata."}});
@@ -82,7 +83,7 @@ void add_network(std::vector<Deviation>& rows) {
                    short_seconds(model::kTcpConnectTimeout)),
        "An old broker repeats an attempt earlier than a real one, which waits for its socket timeout.",
        LimitCondition{
-           reconnects_old_broker,
+           sim::fidelity::reconnects_old_broker,
            "a cut between brokers before 2.7 heals after a fetch and the next connection attempt have timed out",
            "A real broker of this release may reconnect at another time after the cut."}});
 }
@@ -92,14 +93,15 @@ void add_disturbances(std::vector<Deviation>& rows) {
                   "A message is one packet, lost as a whole; its sender repeats it after its retransmission time-out. "
                   "Linux often notices earlier, from the packets that arrive after it.",
                   "Loss costs more time here than on a busy connection.",
-                  LimitCondition{waits_during_packet_loss, "clients wait while a link loses packets",
+                  LimitCondition{sim::fidelity::waits_during_packet_loss, "clients wait while a link loses packets",
                                  "Linux often repairs a lost packet sooner, so real waits may be shorter."}});
-  rows.push_back({"slow-disk",
-                  "A slow disk delays each write independently; writes of different connections overlap. A quorum "
-                  "member that changes its state by itself, as a candidate does, waits for that write.",
-                  "A single flusher's queue cannot build up.",
-                  LimitCondition{crowds_slow_disk, "more than 8 producers write to a broker with a slow disk",
-                                 "Writes to a slow disk do not queue here, so real waits may be longer."}});
+  rows.push_back(
+      {"slow-disk",
+       "A slow disk delays each write independently; writes of different connections overlap. A quorum "
+       "member that changes its state by itself, as a candidate does, waits for that write.",
+       "A single flusher's queue cannot build up.",
+       LimitCondition{sim::fidelity::crowds_slow_disk, "more than 8 producers write to a broker with a slow disk",
+                      "Writes to a slow disk do not queue here, so real waits may be longer."}});
   rows.push_back(
       {"page-cache",
        fmt::format(
@@ -120,7 +122,8 @@ void add_disturbances(std::vector<Deviation>& rows) {
        "for request.timeout.ms, and uses the other setting only while it connects.",
        "The model differs only if the two settings differ; both are 30 s by default.",
        LimitCondition{
-           times_out_control_request, "the two settings differ, and a broker is paused or cut off for the shorter time",
+           sim::fidelity::times_out_control_request,
+           "the two settings differ, and a broker is paused or cut off for the shorter time",
            "A real controller repeats a request after request.timeout.ms, not controller.socket.timeout.ms."}});
 }
 
@@ -133,7 +136,8 @@ void add_machines(std::vector<Deviation>& rows) {
                    time_range(links.request_min, links.request_max), time_range(links.control_min, links.control_max),
                    time_range(links.zk_write_min, links.zk_write_max)),
        "Measured on an idle cluster of three brokers; load does not slow them down.",
-       LimitCondition{loses_crowded_broker, "a broker with more than 4,000 replicas is down, paused or cut off",
+       LimitCondition{sim::fidelity::loses_crowded_broker,
+                      "a broker with more than 4,000 replicas is down, paused or cut off",
                       "Load slows no server here, so a real failover of this many partitions may take longer."}});
   rows.push_back(
       {"timing-tail",
@@ -146,12 +150,13 @@ void add_machines(std::vector<Deviation>& rows) {
        "disconnect after 16 to 35 ms. The stalls are an estimate, so the share of seeds with a loss predicts no real "
        "rate.",
        NoCondition("The tail decides which seeds show a harm, so use --seeds.")});
-  rows.push_back({"served-connections",
-                  "Under serve, a real client can connect to a broker behind a cut, and its first request then waits. "
-                  "Brokers give real consumers no fetch sessions.",
-                  "Such a client may run into its request timeout instead of its connection timeout.",
-                  LimitCondition{connects_through_cut, "the application connects to a broker behind a cut",
-                                 "The application connected through a cut. A real attempt would wait or time out."}});
+  rows.push_back(
+      {"served-connections",
+       "Under serve, a real client can connect to a broker behind a cut, and its first request then waits. "
+       "Brokers give real consumers no fetch sessions.",
+       "Such a client may run into its request timeout instead of its connection timeout.",
+       LimitCondition{sim::fidelity::connects_through_cut, "the application connects to a broker behind a cut",
+                      "The application connected through a cut. A real attempt would wait or time out."}});
   rows.push_back(
       {"other-partitions",
        fmt::format(
@@ -161,7 +166,7 @@ void add_machines(std::vector<Deviation>& rows) {
            short_seconds(model::OtherPartitions{}.read), short_seconds(links.control_per_partition)),
        "The controller's cost was measured for Kafka 1.1, and earlier versions took twice as long. The brokers' cost "
        "is an estimate. docs/evidence/failover.md has the sources.",
-       LimitCondition{ignores_other_partitions,
+       LimitCondition{sim::fidelity::ignores_other_partitions,
                       "a broker is down, paused or cut off in a cluster with at least 10,000 \"other_partitions\"",
                       "The \"other_partitions\" need no new leaders here, so a real failover may take longer."}});
 }

@@ -2,16 +2,16 @@
 
 #include <fmt/format.h>
 
-#include "reports/fidelity/conditions.h"
 #include "reports/fidelity/deviations.h"
 #include "reports/run/session_words.h"
 #include "reports/text/words.h"
 #include "sim/run/blind_spots.h"
+#include "sim/run/fidelity/conditions.h"
 
 namespace reports {
 
 std::vector<ModelLimit> limits_of(const sim::Plan& plan, const sim::Outcome& outcome) {
-  const fidelity::FinishedRun run{plan, plan.config, outcome, sim::spans_of(outcome.impairments)};
+  const sim::fidelity::FinishedRun run{plan, plan.config, outcome, sim::spans_of(outcome.impairments)};
   std::vector<ModelLimit> limits;
   for (const fidelity::Deviation& row : fidelity::deviations()) {
     const auto* condition = std::get_if<fidelity::LimitCondition>(&row.relevance);
@@ -32,6 +32,13 @@ std::vector<std::string> caveat_lines(const sim::Plan& plan, const sim::Outcome&
     lines.push_back("Warning: the counts of records do not add up, which is a bug in Fencepost: " +
                     joined(outcome.impact.imbalances, "; ") + ".");
   return lines;
+}
+
+void count_dropped(const std::vector<std::string>& dropped, std::vector<std::string>& findings) {
+  if (dropped.empty()) return;
+  const std::string count = counted(std::ssize(dropped), "expectation") + " dropped";
+  if (findings.empty()) return findings.push_back(count);
+  findings.back() += " (" + count + ")";
 }
 
 void write_limits(JsonWriter& json, const std::vector<ModelLimit>& limits) {

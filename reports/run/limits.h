@@ -20,6 +20,9 @@ std::vector<ModelLimit> limits_of(const sim::Plan& plan, const sim::Outcome& out
 // Returns a line for each of them and for each blind spot that no check names, and a warning if the totals of the run
 // do not add up.
 std::vector<std::string> caveat_lines(const sim::Plan& plan, const sim::Outcome& outcome);
+// Adds the number of the expectations that --mode has dropped to the last finding of a verdict's line. As a finding of
+// its own, it might not fit into that line.
+void count_dropped(const std::vector<std::string>& dropped, std::vector<std::string>& findings);
 void write_limits(JsonWriter& json, const std::vector<ModelLimit>& limits);  // the member "limits"
 
 }  // namespace reports

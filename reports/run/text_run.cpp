@@ -13,6 +13,7 @@
 #include "reports/run/closing.h"
 #include "reports/run/gaps.h"
 #include "reports/run/invariants.h"
+#include "reports/run/limits.h"
 #include "reports/run/session_words.h"
 #include "reports/run/settings.h"
 #include "reports/run/verdict.h"
@@ -171,6 +172,7 @@ std::vector<std::string> leading_findings(const sim::Plan& plan, const sim::Outc
 VerdictLine verdict_of_range(const sim::Plan& plan, const sim::Outcome& worst, const sim::Summary& range) {
   std::vector<std::string> parts = leading_findings(plan, worst);
   if (!worst.expectations.empty()) parts.back() = score_text(range);
+  count_dropped(plan.notes.dropped_expectations, parts);
   const auto losing = std::ranges::count_if(range.runs, [](const sim::RunResult& run) { return run.lost() > 0; });
   parts.push_back(word_of(range) == "LOST" ? fmt::format("{} of {} runs lost records", losing, range.runs.size())
                                            : passed_text(range));
@@ -179,6 +181,7 @@ VerdictLine verdict_of_range(const sim::Plan& plan, const sim::Outcome& worst, c
 
 VerdictLine verdict_of_run(const sim::Plan& plan, const sim::Outcome& outcome, bool is_verbose) {
   std::vector<std::string> parts = leading_findings(plan, outcome);
+  count_dropped(plan.notes.dropped_expectations, parts);
   const auto& invariants = outcome.invariants;
   const bool has_breach = std::ranges::any_of(invariants, [](const auto& one) { return one.broken && one.promised; });
   const bool has_exception =
@@ -189,8 +192,6 @@ VerdictLine verdict_of_run(const sim::Plan& plan, const sim::Outcome& outcome, b
   parts.push_back(command_stop_text(plan));
   if (plan.config.has_application() && !plan.session->refusals.empty())
     parts.push_back(counted(std::ssize(plan.session->refusals), "refusal"));
-  if (const auto& dropped = plan.notes.dropped_expectations; !dropped.empty())
-    parts.push_back(counted(std::ssize(dropped), "expectation") + " dropped");
   const std::int64_t named_loss =
       outcome.verdict == sim::Verdict::passed ? lost_with_reason(outcome) : outcome.failing_loss;
   const std::string harms = joined(harms_in_brief(plan, outcome, named_loss), ", ");

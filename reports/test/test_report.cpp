@@ -10,6 +10,7 @@
 #include "reports/run/assumptions.h"
 #include "reports/run/check_words.h"
 #include "reports/run/harm_table.h"
+#include "reports/run/limits.h"
 #include "reports/run/settings.h"
 #include "reports/run/verdict.h"
 #include "reports/test/kafka_text.h"
@@ -239,6 +240,7 @@ VerdictLine verdict_line_of(const TestedScenario& scenario) {
   if (word_of(scenario) == "FAIL") findings.emplace_back(verdict_of(scenario));
   if (!scenario.is_known_bug() && (is_good(scenario) || !summary.worst.expectations.empty()))
     findings.push_back(score_text(summary));
+  count_dropped(scenario.dropped_expectations, findings);
   if (!is_single(scenario)) findings.push_back(passed_text(summary));
   if (scenario.kafka) return kafka_verdict_line(scenario, *scenario.kafka, findings);
   const auto exercised = std::ranges::count_if(summary.checks, [](const sim::Check& check) {

@@ -139,9 +139,13 @@ void warn_of_lost_client(const PlacedClient& client, bool is_placed, const std::
   for (const Value* rack : {client.rack, client.client_rack}) {
     const bool is_lost = rack != nullptr && rack->is_string() && !rack->text.empty() &&
                          std::find(racks.begin(), racks.end(), rack->text) == racks.end();
-    if (!is_lost) continue;
-    problems.warning("unknown-rack", *rack, "no other node is in \"" + rack->text + "\"",
-                     did_you_mean_or_list(rack->text, racks, "racks"));
+    if (is_lost) {
+      problems.warning("unknown-rack", *rack, "no other node is in \"" + rack->text + "\"",
+                       did_you_mean_or_list(rack->text, racks, "racks"));
+    } else if (rack != nullptr && rack == client.client_rack) {
+      const std::string why = why_rack_is_unknown(client.told, plan.config);
+      if (!why.empty()) problems.warning("unknown-rack", *rack, why, R"(use "rack" for the consumer's own place)");
+    }
   }
   if (plan.links.by_way.empty() || is_placed || client.name == nullptr) return;
   std::string choice;

@@ -1,6 +1,7 @@
 // `--set key=value`: a setting for a whole plan.
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "model/rules/rules.h"
@@ -192,6 +193,14 @@ Complaint apply_to_cluster(const sim::Plan& plan, model::ClusterConfig& config, 
   return apply_to_brokers(plan, config, key, text);
 }
 
+Complaint warning_of_unknown_rack(std::string_view rack, const model::ClusterConfig& config) {
+  std::set<std::string_view> known(config.racks.begin(), config.racks.end());
+  known.erase("");
+  const std::vector<std::string_view> racks(known.begin(), known.end());
+  return {true, false, "unknown-rack", why_rack_is_unknown(rack, config),
+          racks.empty() ? "give the brokers racks, as --racks does" : did_you_mean_or_list(rack, racks, "racks")};
+}
+
 }  // namespace
 
 std::vector<Problem> apply_setting(sim::Plan& plan, std::string_view assignment) {
@@ -217,6 +226,8 @@ std::vector<Problem> apply_setting(sim::Plan& plan, std::string_view assignment)
     if (complaint.message.empty()) {
       complaint = {true, true, "no-effect", why_without_effect(scoped.key, plan), {}};
     }
+    if (complaint.message.empty() && scoped.key == "client.rack")
+      complaint = warning_of_unknown_rack(text, plan.config);
   }
   if (complaint.message.empty()) return {};
   return {option_problem(complaint)};

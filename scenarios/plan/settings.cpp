@@ -75,6 +75,11 @@ std::string why_without_effect(std::string_view key, const sim::Plan& plan) {
          ": only leaders serve consumers before 2.4 (KIP-392)";
 }
 
+std::string why_rack_is_unknown(std::string_view rack, const model::ClusterConfig& config) {
+  if (rack.empty() || std::ranges::count(config.racks, rack) > 0) return {};
+  return "no broker is in the rack \"" + std::string(rack) + "\", so its consumers read from the leaders";
+}
+
 void apply_config(const Value& object, NodeSettings settings, Problems& problems) {
   apply_object(object, settings, problems, settings.version);
 }

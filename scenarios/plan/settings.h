@@ -111,6 +111,9 @@ std::optional<model::Acks> acks_of(std::string_view word);
 // Why a real key has no effect with the plan's version. Empty: it may have one.
 std::string why_without_effect(std::string_view key, const sim::Plan& plan);
 
+// Returns a warning if no broker has the rack of a client.rack, and else an empty text.
+std::string why_rack_is_unknown(std::string_view rack, const model::ClusterConfig& config);
+
 // Applies the "key=value" of `--set` to every broker, topic, producer and consumer that has the key. A prefix selects
 // one kind of owner (key_tables.h). An owner that rejects a value which others accept keeps its own, with a warning.
 // Returns errors and warnings; with an error the plan is as it was. A feature level is only checked here: the plan must

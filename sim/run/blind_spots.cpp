@@ -11,33 +11,15 @@
 #include "model/base/lower_case.h"
 #include "model/data/sizes.h"
 #include "sim/kernel/number_words.h"
+#include "sim/run/harm_sets.h"
 #include "sim/run/record_guards.h"
 
 namespace sim {
 namespace {
 
-// --- ignored settings ----------------------------------------------------------------------------
+using namespace harm_sets;
 
-constexpr std::uint64_t harms_of(Sufferer sufferer) {
-  std::uint64_t harms = 0;
-  for (std::size_t i = 0; i < kHarmMeasures.size(); ++i) {
-    if (kHarmMeasures[i].sufferer == sufferer) harms |= 1ULL << i;
-  }
-  return harms;
-}
-constexpr std::uint64_t kSkips = 1ULL << harm_index("records_skipped");
-constexpr std::uint64_t kPositions = kSkips | 1ULL << harm_index("records_read_again");
-constexpr std::uint64_t kAllReads = harms_of(Sufferer::consumer) | 1ULL << harm_index("longest_wait_us") |
-                                    1ULL << harm_index("partitions_harmed") | 1ULL << harm_index("recovery_us");
-constexpr std::uint64_t kAllTraffic = kAllReads | harms_of(Sufferer::producer);
-constexpr std::uint64_t kRetries = 1ULL << harm_index("records_duplicated") | 1ULL << harm_index("records_reordered") |
-                                   1ULL << harm_index("records_failed");
-constexpr std::uint64_t kCatchUp = 1ULL << harm_index("under_replicated_us");
-constexpr std::uint64_t kAllHarms = kAllTraffic | harms_of(Sufferer::cluster);
-// What a slower or later answer can cause. The protocol still decides whether an acknowledged record survives.
-constexpr std::uint64_t kDelays =
-    kAllHarms & ~(1ULL << harm_index("records_lost") | 1ULL << harm_index("records_read_then_lost") |
-                  1ULL << harm_index("metadata_lost_us"));
+// --- ignored settings ----------------------------------------------------------------------------
 
 // A setting as it applies to a topic that has a client.
 struct SettingInUse {
@@ -218,6 +200,23 @@ void add_empty_brokers(const Plan& plan, const Outcome& outcome, std::vector<Bli
        "name a broker that has a replica, or raise --partitions", UINT64_MAX});
 }
 
+// --- guards without a client ---------------------------------------------------------------------
+
+// Returns the doubt about a `never` whose fact needs a kind of client that the plan lacks.
+Doubt doubt_of_missing_client(const Plan& plan, const Expectation& row) {
+  using namespace model;
+  constexpr FactSet kOfProducers =
+      facts_of<RecordLost, RecordsFailed, RecordDuplicated, RecordReordered, RecordsAcknowledged, ProducerFailed>();
+  constexpr FactSet kOfConsumers =
+      facts_of<FetchesFrom, ReadReplicaPreferred, RecordsConsumed, PositionReset, ConsumerFailed, OffsetCommitted,
+               CoordinatorLost, CommitStored, CommitLoaded, CommitChecked, GroupStateChanged, MemberAwaited,
+               MemberRemoved, MemberFailed, PartitionAssigned, PartitionsRevoked>();
+  if (row.form != Expectation::Form::never || plan.config.has_application() || !plan.external_clients.empty())
+    return Doubt::none;
+  if (plan.config.producers.empty() && contains(kOfProducers, row.pattern.fact)) return Doubt::no_producer;
+  return plan.config.consumers.empty() && contains(kOfConsumers, row.pattern.fact) ? Doubt::no_consumer : Doubt::none;
+}
+
 }  // namespace
 
 std::vector<BlindSpot> blind_spots(const Plan& plan, const Outcome& outcome) {
@@ -249,7 +248,11 @@ void doubt_blind_limits(const Plan& plan, Outcome& outcome) {
     if (result.decided && !result.met) continue;
     const std::optional<std::size_t> harm = limited_harm(plan.expectations[i]);
     const auto spot = std::ranges::find_if(spots, [&](const BlindSpot& one) { return harm && one.harms[*harm]; });
-    if (spot != spots.end()) {
+    const Doubt missing = outcome.has_figures ? doubt_of_missing_client(plan, plan.expectations[i]) : Doubt::none;
+    if (missing != Doubt::none) {
+      result.found = words_of(missing).reason;
+      result.cure = words_of(missing).cure;
+    } else if (spot != spots.end()) {
       result.found = spot->reason;
       result.cure = spot->cure;
     } else if (result.met && !plan.origins.not_understood.empty()) {

@@ -25,8 +25,8 @@ std::vector<std::string> features_that_hide_records(const Plan& plan);
 // Whether the table of the ignored settings that can matter has this key.
 bool can_hide_harm(std::string_view key);
 
-// Makes the limits and guards on those harms undecided, and every expectation if the cluster's files were not
-// understood. A broken expectation stays broken.
+// Makes undecided the limits and guards on those harms, the guards on clients that the plan lacks, and every
+// expectation if the cluster's files were not understood. A broken expectation stays broken.
 void doubt_blind_limits(const Plan& plan, Outcome& outcome);
 
 }  // namespace sim

@@ -80,7 +80,7 @@ Measure count_for_guard(const Plan& plan, const Expectation& guard, const Impact
   const std::optional<std::size_t> harm = limited_harm(guard);
   if (guard.form != Expectation::Form::never || !harm) return exactly(0);
   const Doubt of_all = impact.harms[*harm].doubt;
-  if (of_all == Doubt::no_figures || of_all == Doubt::no_producer) return exactly(0);
+  if (of_all == Doubt::no_figures) return exactly(0);
   const GuardedStreams guarded = streams_of_guard(plan.config, guard, impact);
   const bool loses_in_span = std::ranges::any_of(impact.episodes, [&](const Episode& episode) {
     return episode.kind == EpisodeKind::records_lost && episode.until >= guard.from;

@@ -18,8 +18,7 @@ FactPattern stream_filters_of(const FactPattern& pattern);
 // Returns the count that the guard forbids, for a run that has not emitted a matching fact. The count is above 0 only
 // for lost records with acks=0, which have no fact.
 //
-// The result is exactly 0 for any other kind of expectation. So it is in a search, which keeps no figures, and in a
-// scenario without producers, because one guard may cover a whole folder.
+// The result is exactly 0 for any other kind of expectation. So it is in a search, which keeps no figures.
 Measure count_for_guard(const Plan& plan, const Expectation& guard, const Impact& impact);
 
 }  // namespace sim

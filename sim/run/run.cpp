@@ -8,6 +8,7 @@
 #include "sim/run/boot_check.h"
 #include "sim/run/checks.h"
 #include "sim/run/exit_codes.h"
+#include "sim/run/fidelity/model_limits.h"
 #include "sim/run/losses.h"
 #include "sim/run/recorder.h"
 #include "sim/run/session_verdict.h"
@@ -131,6 +132,7 @@ void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& out
   outcome.expectations = recorder.expectations().conclude(outcome.impact);
   judge_catches(plan, outcome);
   doubt_blind_limits(plan, outcome);
+  doubt_beyond_model(plan, outcome);
   name_cure_of_open_harms(plan, outcome);
   const std::int64_t unexpected = unexpected_losses(plan, outcome);
   outcome.losses_are_expected = !outcome.impact.losses.empty() && unexpected == 0;

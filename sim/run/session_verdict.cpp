@@ -164,7 +164,8 @@ void add_simulator_limits(const Session& session, std::vector<Check>& checks) {
   if (!session.limit.empty()) {
     add("the session reached its limit of " + session.limit);
   } else if (blocking != session.refusals.end()) {
-    add("a refusal kept the application from writing or reading: " + blocking->sentence);
+    checks.push_back(open_check("simulator", "the simulator refused the application: " + blocking->sentence,
+                                "let the program do without that, or run a Java program with --on-kafka --client"));
   }
   if (!session.awaited_topics.empty())
     add("a fault or an expectation names " + first_few(session.awaited_topics, "topics") + ", which nobody created");

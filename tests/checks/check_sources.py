@@ -173,7 +173,8 @@ def code_of(root, path, text):
     if path.startswith(("model/", "sim/kernel/")):
         for match in FLOATS.finditer(bare):
             yield number_of(bare, match.start()), f"{match.group(0)}: decisions are made of integers"
-    if path.startswith(SIMULATING) and not path.startswith("model/rules"):
+    # The conditions of sim/run/fidelity name the releases that the model does not tell apart, and change no event.
+    if path.startswith(SIMULATING) and not path.startswith(("model/rules", "sim/run/fidelity")):
         quoted = strip(text, keep_strings=True)
         for pattern in [VERSION_LITERAL, VERSION_LOOKUP]:
             for match in pattern.finditer(quoted):

@@ -142,7 +142,7 @@ def framework(name, crashes, folder):
 
 
 def tools(restarts, folder):
-    """Kafka's tools create and delete topics, show a group and the quorum, and elect. Other calls are only named."""
+    """Kafka's tools create and delete topics, show a group and the quorum, and elect. Other calls are refused."""
     options = ["--fault", "stop b2 at 1s for 3s", "--set", "auto.leader.rebalance.enable=false"] if restarts else []
     count = "150" if restarts else "10"
     code, result = serve(folder, options, [*java_command(CACHE, "Tools"), count])
@@ -150,7 +150,7 @@ def tools(restarts, folder):
     has(output, "Created topic words", f"readers words 0 {count} {count} 0 consumer-readers", "LeaderEpoch: 1")
     has(output, "Observer", "retention.ms=5000", "Leader: 2 Replicas: 2,3,1", "topics left: [words]")
     has(output, "Successfully completed leader election" if restarts else "Valid replica already elected")
-    same((code, len(result["session"]["refusals"]), output.count("refused with UnsupportedVersion")), (0, 13, 13))
+    same((code, len(result["session"]["refusals"]), output.count("refused with UnsupportedVersion")), (12, 13, 13))
 
 
 def same_answers(folder):

@@ -61,7 +61,7 @@ DeleteTopicsResponse::Topic check_deletion(Edge& edge, const DeleteTopicsRequest
   const std::string name = edge.topic_names[index(*topic)], user = modelled_user(edge.config, *topic);
   if (user.empty()) return {name, uuid_of(*topic)};
   return {name, uuid_of(*topic), kPolicyViolation,
-          edge.name_refusal("the topic " + name + " was not deleted, because " + user + " uses it")};
+          edge.refuse("the topic " + name + " was not deleted, because " + user + " uses it")};
 }
 
 // Only a KRaft controller objects to a topic that the request names twice.

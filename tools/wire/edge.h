@@ -78,7 +78,7 @@ struct Edge {
   std::int64_t stored_bytes = 0, producer_ids = 0;
 
   // Lists the sentence once in the session's output. Returns it as an error message for the client.
-  // refuse() makes the session vacuous. name_refusal() is for requests that neither writing nor reading needs.
+  // refuse() makes the session vacuous. name_refusal() is for what Kafka refuses too, or what a client does without.
   std::string refuse(const std::string& sentence) { return list({sentence, true}); }
   std::string name_refusal(const std::string& sentence) { return list({sentence, false}); }
   std::string list(sim::Refusal refusal);

@@ -67,7 +67,8 @@ Exchange translate(Edge& edge, const Caller& caller, const DecodeFailure& failur
   } else if (is_administrative(caller.header.api_key)) {
     const bool is_unknown = failure.kind == DecodeFailure::Kind::unknown_api;
     const std::string message =
-        edge.name_refusal(is_unknown ? api_name(caller.header.api_key) + " is not simulated" : failure.reason);
+        edge.list({is_unknown ? api_name(caller.header.api_key) + " is not simulated" : failure.reason,
+                   !is_dispensable(caller.header.api_key, frame)});
     const Bytes answer = refusal_of(caller.header, frame, message);
     if (!answer.empty()) return after_round_trip({.frame = answer});
   } else {

@@ -225,7 +225,7 @@ TopicError obstacle_to_creating(Edge& edge, const model::DescribeResponse& view,
       edge.cluster.world().partition_state(edge.config.partition_of(topic, 0)) != nullptr)
     return {kTopicAlreadyExists, fmt::format("Topic '{}' already exists.", name)};
   if (edge.config.is_late(topic)) return {};
-  return {kPolicyViolation, edge.name_refusal("the scenario decides when the topic " + name + " is created")};
+  return {kPolicyViolation, edge.refuse("the scenario decides when the topic " + name + " is created")};
 }
 
 CreateTopicsResponse decide_creation(Edge& edge, Creation& creation, const model::DescribeResponse& view) {

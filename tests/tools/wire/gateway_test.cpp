@@ -168,14 +168,27 @@ TEST_CASE("a refusal that keeps the application from writing is named, and makes
   }
 }
 
-TEST_CASE("a refused administrative request gets an error, and is only named") {
+TEST_CASE("a refused administrative request gets an error, and makes the session vacuous") {
   ServedCluster served;
   served.write(1, batch_with({"a"}));
   served.gateway.receive(0, Bytes{0, 0, 0, 17, 0, 42, 0, 1, 0, 0, 0, 9, 0, 0, 0, 0, 0, 1, 0, 1, 'g'});
   served.pass(10);
   CHECK(served.frames[0].at(0) == Bytes{0, 0, 0, 17, 0, 0, 0, 9, 0, 0, 0, 0, 0, 0, 0, 1, 0, 1, 'g', 0, 35});
   served.finish();
-  CHECK((has_refused(served, "DeleteGroups") && served.outcome.verdict == sim::Verdict::passed));
+  CHECK((has_refused(served, "DeleteGroups") && served.outcome.verdict == sim::Verdict::vacuous));
+}
+
+TEST_CASE("a session passes although Kafka Streams could not purge a repartition topic") {
+  for (const std::string topic : {"a-repartition", "other-records"}) {
+    ServedCluster served;
+    served.write(1, batch_with({"a"}));
+    const Bytes start{0, 0, 0, 37, 0, 21, 0, 1, 0, 0, 0, 9, 0, 0, 0, 0, 0, 1, 0, 13};  // DeleteRecords
+    served.gateway.receive(0, start + topic + Bytes(8, '\0'));
+    served.pass(10);
+    served.finish();
+    CHECK(has_refused(served, "DeleteRecords"));
+    CHECK(served.outcome.verdict == (topic == "a-repartition" ? sim::Verdict::passed : sim::Verdict::vacuous));
+  }
 }
 
 TEST_CASE("retries and unread answers take no more memory") {

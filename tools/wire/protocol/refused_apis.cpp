@@ -164,6 +164,15 @@ bool is_administrative(ApiKey api) {
   return std::ranges::binary_search(kKeys, static_cast<int>(api));
 }
 
+bool is_dispensable(ApiKey api, std::string_view frame) {
+  // Kafka Streams purges its repartition topics with DeleteRecords, and only logs a failure.
+  if (api == ApiKey{21}) return frame.find("-repartition") != std::string_view::npos;
+  // kafka-topics describes a topic without ListPartitionReassignments. Admin falls back from ConsumerGroupDescribe and
+  // DescribeTopicPartitions to older requests. GetTelemetrySubscriptions and PushTelemetry only report metrics.
+  constexpr std::array kKeys{46, 69, 71, 72, 75};
+  return std::ranges::binary_search(kKeys, static_cast<int>(api));
+}
+
 Bytes refusal_of(const RequestHeader& header, std::string_view frame, const std::string& message) {
   for (const RefusedApi& api : kRefusedApis) {
     const VersionRange versions = api.offer.versions;

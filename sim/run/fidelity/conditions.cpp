@@ -1,4 +1,4 @@
-#include "reports/fidelity/conditions.h"
+#include "sim/run/fidelity/conditions.h"
 
 #include <algorithm>
 #include <set>
@@ -7,7 +7,7 @@
 #include "model/rules/rules.h"
 #include "sim/kernel/session.h"
 
-namespace reports::fidelity {
+namespace sim::fidelity {
 
 model::Duration FinishedRun::length_of(const sim::ImpairmentSpan& span) const {
   return std::min(span.until, plan.until) - span.from;
@@ -199,4 +199,4 @@ bool stalls_librdkafka_member(const FinishedRun& run) {
   return false;
 }
 
-}  // namespace reports::fidelity
+}  // namespace sim::fidelity

@@ -5,10 +5,10 @@
 
 #include "model/client/libraries.h"
 #include "model/data/sizes.h"
-#include "reports/fidelity/conditions.h"
+#include "sim/run/fidelity/conditions.h"
 #include "sim/run/impact/mechanisms.h"
 
-namespace reports::fidelity {
+namespace sim::fidelity {
 namespace {
 
 constexpr std::int64_t kUsPerSecond = 1'000'000;
@@ -313,4 +313,4 @@ bool ignores_other_partitions(const FinishedRun& run) {
   return false;
 }
 
-}  // namespace reports::fidelity
+}  // namespace sim::fidelity

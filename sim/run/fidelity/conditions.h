@@ -1,4 +1,4 @@
-// The conditions under which a deviation can decide a result. The table of deviations states each of them in words.
+// The conditions under which a deviation can decide a result. `describe fidelity` states each of them in words.
 // A condition must not read Outcome::facts, because `test` and `compare` keep none. Thresholds are estimates of where
 // a user would notice the difference.
 #pragma once
@@ -8,7 +8,7 @@
 
 #include "sim/run/run.h"
 
-namespace reports::fidelity {
+namespace sim::fidelity {
 
 using Impaired = sim::Impairment::Kind;
 
@@ -61,4 +61,4 @@ bool loads_large_offsets_log(const FinishedRun& run);
 bool loses_crowded_broker(const FinishedRun& run);
 bool ignores_other_partitions(const FinishedRun& run);
 
-}  // namespace reports::fidelity
+}  // namespace sim::fidelity
