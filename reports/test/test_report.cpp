@@ -88,7 +88,10 @@ std::string details(const TestedScenario& scenario, std::size_t columns) {
 // An answer has the harms.
 VerdictLine shown_line(const TestedScenario& scenario) {
   if (scenario.answer.empty()) return verdict_line_of(scenario);
-  return verdict_line({score_text(scenario.summary), is_single(scenario) ? "" : passed_text(scenario.summary)}, "", "");
+  std::vector<std::string> findings{score_text(scenario.summary)};
+  count_dropped(scenario.dropped_expectations, findings);
+  if (!is_single(scenario)) findings.push_back(passed_text(scenario.summary));
+  return verdict_line(std::move(findings), "", "");
 }
 
 // The totals of a suite name its release.

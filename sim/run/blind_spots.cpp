@@ -245,10 +245,12 @@ void doubt_blind_limits(const Plan& plan, Outcome& outcome) {
   const std::vector<BlindSpot> spots = blind_spots(plan, outcome);
   for (std::size_t i = 0; i < plan.expectations.size(); ++i) {
     ExpectationResult& result = outcome.expectations[i];
-    if (result.decided && !result.met) continue;
-    const std::optional<std::size_t> harm = limited_harm(plan.expectations[i]);
+    const Expectation& row = plan.expectations[i];
+    const bool only_allows = row.form == Expectation::Form::harm && row.least == 0 && row.most == INT64_MAX;
+    if (only_allows || (result.decided && !result.met)) continue;
+    const std::optional<std::size_t> harm = limited_harm(row);
     const auto spot = std::ranges::find_if(spots, [&](const BlindSpot& one) { return harm && one.harms[*harm]; });
-    const Doubt missing = outcome.has_figures ? doubt_of_missing_client(plan, plan.expectations[i]) : Doubt::none;
+    const Doubt missing = outcome.has_figures ? doubt_of_missing_client(plan, row) : Doubt::none;
     if (missing != Doubt::none) {
       result.found = words_of(missing).reason;
       result.cure = words_of(missing).cure;

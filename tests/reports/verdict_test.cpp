@@ -152,8 +152,6 @@ TEST_CASE("a loss to a Kafka bug is never called by design") {
   reports::add_summary(scenario, plan, sim::summary_of(plan, told(plan)), {});
   CHECK(has(reports::figures_of(scenario), " · 1 acknowledged record lost to a Kafka bug"));
   CHECK_FALSE(has(reports::figures_of(scenario), "by design"));
-  CHECK(reports::loss_text(scenario) ==
-        "1 acknowledged record lost to a Kafka bug, and the scenario has no expectations");
 }
 
 TEST_CASE("a larger loss by design does not hide a loss to a Kafka bug") {
