@@ -153,9 +153,12 @@ def _play_virtual(stage: Stage, seed: int, inspects: bool, log_levels: list[LogL
     with _launched(stage, jdk, seed, inspects, log_levels) as virtual:
         with _disks_kept(stage) if keeps_disks else contextlib.nullcontext():
             cluster = stage.start_cluster(script, virtual, f" on a virtual clock, with seed {seed}")
-            play = _inspect(cluster, stage, log_levels) if inspects else _boot(cluster, stage.progress).run()
+            if inspects:
+                play, script = _inspect(cluster, stage, log_levels)
+            else:
+                play = _boot(cluster, stage.progress).run()
         play.virtual = {"seed": seed, "jdk": jdk.version, **virtual.identity()}
-        _record(stage, play)
+        _record(dataclasses.replace(stage, script=script), play)
 
 
 @contextlib.contextmanager
@@ -174,22 +177,24 @@ def _disks_kept(stage: Stage) -> Iterator[None]:
     keep_disks(folders, stage.folder / "disks")
 
 
-def _inspect(cluster: Cluster, stage: Stage, log_levels: list[LogLevel]) -> Play:
+def _inspect(cluster: Cluster, stage: Stage, log_levels: list[LogLevel]) -> tuple[Play, Script]:
+    """Also returns the script with the end that the play has had."""
     judge = Judge(cluster.script)
     inspection = Inspection(cluster, stage.logs, judge)
     try:
-        return inspection.play(_boot(cluster, stage.progress))
+        return inspection.play(_boot(cluster, stage.progress)), inspection.played_script
     finally:
         if note := note_on_levels(log_levels, [stage.logs / f"{name}.log" for name in judged_logs(cluster.script)]):
             judge.findings.report("--log", note)
-        (stage.folder / "findings.json").write_text(text_of(inspection.findings()))
+        (stage.folder / "findings.json").write_text(text_of({"release": stage.kafka.release, **inspection.findings()}))
 
 
 def _boot(cluster: Cluster, progress: Progress) -> Player:
     cluster.boot()
     player, script = Player(cluster, progress), cluster.script
     zero = datetime.fromtimestamp(player.zero, timezone.utc).time().isoformat("milliseconds")
-    progress.say(f"playing {script.name} for {script.until_ms / 1000:g} s; 0 s is {zero} in the logs")
+    length = f"{'at least ' if script.aftermath_ms else ''}{script.until_ms / 1000:g} s"
+    progress.say(f"playing {script.name} for {length}; 0 s is {zero} in the logs")
     progress.event(0, f"  {cluster.state.controller} is the controller")
     return player
 

@@ -48,7 +48,9 @@ class Player:
         self._script, self._servers, self._state = cluster.script, cluster.servers, cluster.state
         self._clock = cluster.machine.clock
         self.zero = round(self._clock.time() + _LEAD, 3)
-        self._last_step = self._script.until + _LEAD  # a fault that began a little late still ends
+        self._last_step = math.inf
+        if not self._script.aftermath_ms:
+            self.end_steps_at(self._script.until)
         # An inspection goes on after "until" and counts the harms of that time, so each fault must end when it is due.
         self._is_inspected = cluster.observer.on_poll is not None
         self.agenda = Agenda(self._clock, self.zero, math.inf if self._is_inspected else self._last_step, progress)
@@ -59,6 +61,9 @@ class Player:
         self._strikes: dict[int, list[Strike]] = {}  # by id of the step
         self.after_look: Callable[[], float] = lambda: math.inf  # returns the latest time of the next look
         self._looks_paid = 0.0  # the time at which the looks so far would have been due
+
+    def end_steps_at(self, until: float) -> None:
+        self._last_step = until + _LEAD  # a fault that began a little late still ends
 
     def strikes(self) -> list[Strike | None]:
         """The first of each step. None: the step never had an effect."""
@@ -95,7 +100,7 @@ class Player:
         for step in self._script.steps:
             if step.at_ms is not None and step.at_ms / 1000 <= self._last_step:
                 self.plan(step, step.at_ms / 1000 if step.at_us is None else step.at_us / 1e6)
-        return self.play_on(self._script.end, ends_early)
+        return self.play_on(math.inf if self._script.aftermath_ms else self._script.end, ends_early)
 
     def play_on(self, until: float, ends_early: Callable[[], bool]) -> float:
         while (now := self.agenda.now()) < until:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 import math
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from pathlib import Path
 from typing import Any, ClassVar
@@ -80,6 +80,11 @@ class Producer:
     keys: int = 0  # bursts take these in turn; 0: each record has its own key
     tombstone_every: int = 0
     transactions: Transactions = Transactions()
+    open_count: int = 0  # replaces `count` for as long as a play with an open end has not chosen its "until"
+
+    @property
+    def highest_count(self) -> int:
+        return max(self.count, self.open_count)
 
     @property
     def is_transactional(self) -> bool:
@@ -97,7 +102,7 @@ class Producer:
     def count_before(self, until_ms: int) -> int:
         """How many records it sends in a scenario with that "until"."""
         bursts = max((until_ms - self.start_ms) * 1000 // self.interval_us + 1, 0)
-        return min(self.count, bursts * self.burst)
+        return min(self.highest_count, bursts * self.burst)
 
 
 @dataclass(frozen=True)
@@ -243,6 +248,9 @@ class Script:
     until_ms: int
     scenario: dict[str, Any]  # is copied into the recording
     settling_ms: int = 0  # the play goes on for this long after `until_ms`, without steps and without new records
+    # Above 0: the user has chosen no end. `until_ms` is then the earliest one, and the play ends at most so long after
+    # its last fault (inspection/story_end.py).
+    aftermath_ms: int = 0
     latencies: list[Latency] = field(default_factory=list)
     application: Application | None = None
     on_kafka: dict[str, Any] = field(default_factory=dict)  # the scenario's keys that the model does not have
@@ -257,8 +265,19 @@ class Script:
 
     @property
     def has_open_end(self) -> bool:
-        """Whether a search chooses "until" during the play, and plays to that end. Its saved scenario says so too."""
-        return self.needs_application and self.checks_each_recovery
+        """Whether "until" is chosen during the play. A search with a program does so, and its saved scenario agrees."""
+        return self.aftermath_ms > 0 or (self.needs_application and self.checks_each_recovery)
+
+    def ending_at(self, until_ms: int, counts: Mapping[str, int]) -> Script:
+        """The script of the same play with a chosen end. `counts` has the records of each producer."""
+        scenario: dict[str, Any] = self.scenario | {"until": f"{until_ms}ms"}
+        if "clients" in scenario:
+            scenario["clients"] = [
+                each | {"count": counts[each["producer"]]} if "producer" in each else each
+                for each in scenario["clients"]
+            ]
+        producers = [replace(each, count=counts[each.name], open_count=0) for each in self.producers]
+        return replace(self, until_ms=until_ms, aftermath_ms=0, producers=producers, scenario=scenario)
 
     @cached_property
     def upgrades(self) -> list[Step]:
@@ -413,6 +432,7 @@ def read_script(path: Path) -> Script:
         until_ms=text["until_ms"],
         scenario=text["scenario"],
         settling_ms=text.get("settling_ms", 0),
+        aftermath_ms=text.get("aftermath_ms", 0),
         latencies=[Latency(**row) for row in text.get("latencies", [])],
         application=Application(**text["application"]) if "application" in text else None,
         on_kafka=text.get("on_kafka", {}),

@@ -47,6 +47,7 @@ class Agenda:
         self.deviations: list[Deviation] = []
         self.story: list[Row] = []  # lines of the timeline that the recording cannot give
         self.performed = 0  # planned actions
+        self.last_due = 0.0  # of those actions
         self._clock, self._progress = clock, progress
         self._heap: list[tuple[float, int, str, Action]] = []
         self._order = itertools.count()
@@ -66,7 +67,7 @@ class Agenda:
 
     def perform_next(self) -> None:
         due, _, text, action = heapq.heappop(self._heap)
-        self.performed += 1
+        self.performed, self.last_due = self.performed + 1, max(due, self.last_due)
         self.perform(due, text, action)
 
     def perform(self, due: float, text: str, action: Action) -> None:

@@ -7,11 +7,14 @@ from datetime import datetime, timezone
 
 from fencepost_player.application.hosts import is_program_log
 from fencepost_player.cluster.error_names import error_name
-from fencepost_player.facts import Row
+from fencepost_player.facts import Row, name_in_kafka
 from fencepost_player.faults.agenda import Deviation
+from fencepost_player.inspection.story_end import StoryEnd
 from fencepost_player.invariants.findings import Breach
 from fencepost_player.invariants.history import UNKNOWN_ANSWERS
 from fencepost_player.invariants.judge import Judge
+from fencepost_player.invariants.looks import Acknowledged
+from fencepost_player.invariants.stored import Stored
 from fencepost_player.player import Player, Strike
 from fencepost_player.script import OFFSETS_TOPIC
 
@@ -72,7 +75,38 @@ def _doubts(judge: Judge, player: Player) -> list[Deviation]:
     return [each for each in doubts if not (script.checks_each_recovery and each.code in _OF_EXACT_TIMING)]
 
 
-def findings_of(judge: Judge, player: Player | None, zero: float, hosts: Mapping[str, str]) -> Row:
+def _impaired_nodes(stored: Stored) -> list[str]:
+    now, script = stored.conditions, stored.script
+    absent = {*script.processes, *(each.name for each in script.clients if each.can_restart)} - stored.awake
+    return sorted({*absent, *now.slow_disks, *now.failed_disks, *(node for link in now.links for node in link)})
+
+
+def ending_of(judge: Judge, cut_off: StoryEnd | None = None) -> Row:
+    """What became of the records, and what was still open. `cut_off` is a story that has not ended in time."""
+    producers = judge.history.producers
+    answers = (call.subject for writes in judge.history.writes.values() for call in writes.values())
+    written = {
+        each.partition
+        for each in answers
+        if isinstance(each, Acknowledged) and producers[each.node].config["acks"] != "0"
+    }
+    return {
+        "writes_wait": bool(judge.producers.waiting() or (cut_off and cut_off.writes_wait)),
+        "reads_wait": bool(judge.consumers.waiting() or (cut_off and cut_off.reads_wait)),
+        "is_losing": bool(cut_off and cut_off.is_losing),
+        "lacks_leader": not all(map(judge.recovery.is_led, written & judge.stored.partitions.keys())),
+        "impaired": _impaired_nodes(judge.stored),
+        "counts": judge.harms.counts(),
+        "losses": [
+            {"producer": producer, "partition": name_in_kafka(partition), "records": records}
+            for (producer, partition), records in judge.harms.losses().items()
+        ],
+    }
+
+
+def findings_of(
+    judge: Judge, player: Player | None, zero: float, hosts: Mapping[str, str], cut_off: StoryEnd | None
+) -> Row:
     """There is no player if the boot has failed. `zero` is in wall-clock seconds."""
     found = judge.findings
     hidden = {*judge.stored.script.instances}  # the program has no such nodes
@@ -91,7 +125,5 @@ def findings_of(judge: Judge, player: Player | None, zero: float, hosts: Mapping
         "undecided": [*map(vars, _doubts(judge, player))] if player else [],
         "strikes": [_strike_row(each, hidden) for each in player.strikes()] if player else [],
         "story": player.agenda.story if player else [],
-        "writes_wait": bool(judge.producers.waiting()),
-        "reads_wait": bool(judge.consumers.waiting()),
-        "counts": judge.harms.counts(),
+        **ending_of(judge, cut_off),
     }

@@ -24,6 +24,7 @@ from fencepost_player.inspection.disk_watch import DiskWatch
 from fencepost_player.inspection.findings_file import findings_of
 from fencepost_player.inspection.log_watch import LogWatch, client_failure
 from fencepost_player.inspection.recovery_watch import RecoveryWatch
+from fencepost_player.inspection.story_end import FaultState, StoryEnd
 from fencepost_player.inspection.topic_generations import TopicGenerations
 from fencepost_player.inspection.upgrade_wait import await_upgrade
 from fencepost_player.invariants import deadlines, looks
@@ -34,6 +35,7 @@ from fencepost_player.kafka_files.stored_records import Numbered, metadata_recor
 from fencepost_player.kafka_files.text_log import GrowingFile
 from fencepost_player.player import Play, Player
 from fencepost_player.recordings.recording import DELETED_RECORDS
+from fencepost_player.script import Producer
 from fencepost_player.workloads.client_log import events_of
 from fencepost_player.workloads.clients import output_of, workloads_of
 
@@ -70,6 +72,8 @@ class Inspection:
         self._next_check = self._next_survey = -math.inf
         self._has_waited = False
         self._until = cluster.script.until
+        self._story = StoryEnd(judge) if cluster.script.aftermath_ms else None
+        self.played_script = cluster.script  # with the end that the story has had
         cluster.observer.on_poll = self._look
 
     def play_steps(self, player: Player, ends_early: Callable[[], bool]) -> float:
@@ -83,10 +87,15 @@ class Inspection:
         return player.play_on(until, partial(self._ends, player, ends_early))
 
     def stop_producers(self, until_ms: int) -> None:
-        """They send what they would in a scenario with that "until". Their last records must not be due yet."""
-        counts = {each.name: each.count_before(until_ms) for each in self._script.producers}
+        """They send what they would in a scenario with that "until", which is yet to come."""
+        counts = {each.name: self._final_count(each, until_ms) for each in self._script.producers}
         self._cluster.clients.set_counts(counts)
         self._save_and_judge([looks.CountsLowered(counts)] if counts else [])
+
+    def _final_count(self, producer: Producer, until_ms: int) -> int:
+        """An open transaction has chosen its last record already."""
+        count = producer.count if until_ms == self._script.until_ms else producer.count_before(until_ms)
+        return max(count, self._judge.transactors.last_begun(producer) + 1)
 
     def _ends(self, player: Player, ends_early: Callable[[], bool]) -> bool:
         has_failed = self._advance(player)
@@ -103,9 +112,44 @@ class Inspection:
         return self.recovery.has_failed or upgrades.has_stalled
 
     def play(self, player: Player) -> Play:
-        end = self.play_steps(player, self._has_program_ended)
+        end = self._play_story(player, self._story) if self._story else self.play_steps(player, self._has_program_ended)
         end = self.complete(player, end, min(end, self._script.until) if self._has_program_ended() else self._until)
-        return player.finish(round(end + 0.0005, 3) if end > self._script.end or self._has_program_ended() else end)
+        is_exact = end <= self.played_script.end and not self._has_program_ended()
+        return player.finish(end if is_exact else round(end + 0.0005, 3))
+
+    def _play_story(self, player: Player, story: StoryEnd) -> float:
+        """Plays as with the "until" that the story chooses, and returns the time at which those steps have ended."""
+        until_ms: int | None = None
+
+        def has_chosen() -> bool:
+            nonlocal until_ms
+            until_ms = story.choose(player.agenda.now(), self._fault_state(player))
+            return until_ms is not None
+
+        end = self.play_steps(player, has_chosen)
+        has_failed = self.recovery.has_failed or player.faults.upgrades.has_stalled
+        until_ms = until_ms or max(self._script.until_ms, (math.floor(end) + 1) * 1000)
+        self.stop_producers(until_ms)
+        counts = {each.name: self._judge.stored.count_of(each) for each in self._script.producers}
+        self.played_script = self._script.ending_at(until_ms, counts)
+        self._until = self.played_script.until
+        player.end_steps_at(self._until)
+        if has_failed:
+            return end
+        end = self.play_on(player, self.played_script.end, lambda: False)
+        # A trigger may have fired after the choice.
+        while math.isfinite(due := player.agenda.next_due()) and not self._judge.findings.breaches:
+            end = player.play_on(max(due, end) + _CHECK_INTERVAL, lambda: False)
+        return end
+
+    def _fault_state(self, player: Player) -> FaultState:
+        servers, upgrades, agenda = self._cluster.servers, player.faults.upgrades, player.agenda
+        is_blocked = self._judge.stored.is_impaired() or bool(upgrades.is_under_way and upgrades.absent_servers())
+        return FaultState(
+            last=math.inf if agenda.planned() else agenda.last_due,
+            is_busy=player.is_busy() or (upgrades.is_under_way and not is_blocked),
+            has_paused_server=any(servers.is_running(n) and not servers.is_awake(n) for n in self._script.processes),
+        )
 
     def _has_program_ended(self) -> bool:
         return self._of_program is not None and self._of_program.is_over()
@@ -121,21 +165,27 @@ class Inspection:
         ending.await_work()
         if not self.recovery.has_failed and not player.faults.upgrades.has_stalled and not self._is_over():
             player.play_on(math.inf, self._is_over)
-        if self._has_waited:
+        if reason := self._reason_for_end():
             self._judge.findings.now = player.zero + player.agenda.now()
-            self._judge.findings.report(
-                "the end", 'the play ends; it went on past "until" while nodes or records waited'
-            )
+            self._judge.findings.report("the end", f"the play ends; {reason}")
         self._save_and_judge([looks.End(self._overdue)])
         ending.conclude(self._save_and_judge)
         self._cluster.observer.on_poll = None
         self._save_deleted()
         return player.agenda.now() if player.agenda.now() > before else end
 
+    def _reason_for_end(self) -> str:
+        if self._story is None:
+            return 'it went on past "until" while nodes or records waited' if self._has_waited else ""
+        minutes = self._script.aftermath_ms // 60_000
+        return f"the harm still lasted {minutes} minutes after the last fault" if self._story.is_cut_off else ""
+
     def findings(self) -> Row:
         """A failed boot has no time 0, so its times count back from its end."""
         zero = self._player.zero if self._player else self._cluster.machine.clock.time()
-        return findings_of(self._judge, self._player, zero, self._cluster.hosts) | {
+        cut_off = self._story if self._story and self._story.is_cut_off else None
+        return findings_of(self._judge, self._player, zero, self._cluster.hosts, cut_off) | {
+            **({"until_ms": self.played_script.until_ms} if self._story else {}),
             "appends": self._appends.by_partition,
             "requested_faults": self._of_program.faults if self._of_program else [],
         }
@@ -153,6 +203,8 @@ class Inspection:
             return False
         self._next_check = now + _CHECK_INTERVAL
         is_early = now < self._until + deadlines.LEAST
+        if self._story and (self._story.is_cut_off or now + _CHECK_INTERVAL > self._story.latest):
+            is_early = False  # only the deadline of an invariant can keep the play going
         if not judge.requires_recovery():  # after a breach, the verdict is certain, and the nodes may spin
             is_waiting = (
                 is_early and bool(judge.busy_topics() or judge.failovers.is_waiting) and not judge.findings.breaches

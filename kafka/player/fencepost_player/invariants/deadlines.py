@@ -73,6 +73,14 @@ def of_session(script: Script) -> float:
     return _servers(script, "broker.session.timeout.ms" if script.is_kraft else "zookeeper.session.timeout.ms")
 
 
+def of_replica_lag(script: Script) -> float:
+    return _servers(script, "replica.lag.time.max.ms")
+
+
+def of_fetch_wait(consumer: Consumer) -> float:
+    return _clients([consumer], "fetch.max.wait.ms")
+
+
 def of_heartbeat(script: Script) -> float:
     return _servers(script, "broker.heartbeat.interval.ms")
 

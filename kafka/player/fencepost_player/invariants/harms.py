@@ -41,6 +41,11 @@ class HarmCheck:
         found = Counter(harm.kind for harm in self._harms())
         return {f"records_{kind}": found[kind] for kind in _KINDS}
 
+    def losses(self) -> Counter[tuple[str, str]]:
+        """The lost records, by producer and partition."""
+        lost = ((harm.record.content, harm.partition) for harm in self._harms() if harm.kind == "lost")
+        return Counter((content.producer, partition) for content, partition in lost if isinstance(content, Numbered))
+
     def check(self, is_end: bool) -> None:
         """Follows the other checks of records, because a more specific breach stands for its partition's harms."""
         findings, permitted = self._findings, Counter[tuple[str, str]]()

@@ -91,7 +91,7 @@ class Judge:
         self._transactions = calls = client_transactions.TransactionCheck(
             stored, history, self._records, self.markers, excuses, findings
         )
-        self._transactors = transaction_duties.TransactionDuties(stored, history, calls, self.recovery, findings)
+        self.transactors = transaction_duties.TransactionDuties(stored, history, calls, self.recovery, findings)
         self._copies = copies.CopyCheck(stored, history, calls, excuses, findings)
         self.harms = harms.HarmCheck(stored, history, self._reads, excuses, findings)
         self.failovers = directories.FailoverCheck(stored, excuses.directories, findings)
@@ -144,7 +144,7 @@ class Judge:
         self.producers.check_order(committed)
         self._sequences.check(committed)
         self._copies.check_fates(self._transactions.check_markers(committed))
-        for duties in (self.recovery, self._views, self._transactors, self.consumers, self._commits):
+        for duties in (self.recovery, self._views, self.transactors, self.consumers, self._commits):
             duties.check(look.facts)
         for end in (fact for fact in look.facts if isinstance(fact, RecoveryEnded)):
             self.harms.check(is_end)
@@ -158,17 +158,17 @@ class Judge:
 
     def busy_topics(self) -> set[str]:
         """The topics of the running clients that have not finished."""
-        busy = {*self.producers.waiting(), *self._transactors.busy(), *self.consumers.busy()}
+        busy = {*self.producers.waiting(), *self.transactors.busy(), *self.consumers.busy()}
         return {each.topic for each in self.stored.script.clients if each.name in busy}
 
     def duties(self) -> Iterator[Duty]:
         """Each stage needs the earlier ones, so the duties end with the first stage that is not done."""
         control = list(self.recovery.of_controller())
         stages = [control, self.recovery.of_brokers(), self.recovery.of_partitions()]
-        of_writes = chain(self.producers.duties(self.recovery), self._transactors.duties(), self.consumers.of_groups())
+        of_writes = chain(self.producers.duties(self.recovery), self.transactors.duties(), self.consumers.of_groups())
         of_reads = self.consumers.of_reads()
         if self.requires_recovery():  # otherwise nobody asks the servers, and nobody waits for a group
-            of_commits = chain(self.consumers.of_commits(), self._copies.duties(self.consumers, self._transactors))
+            of_commits = chain(self.consumers.of_commits(), self._copies.duties(self.consumers, self.transactors))
             of_servers = chain(self._views.duties(), self._moves.duties())
             stages += [of_servers, of_writes, self.markers.duties(), of_reads, of_commits]
         else:

@@ -327,7 +327,7 @@ class RecoveryAwaited(Fact):
 
 @dataclass(frozen=True)
 class CountsLowered(Fact):
-    """A search has chosen its "until", so the producers stop earlier than the script says."""
+    """The player has chosen "until", so the producers stop earlier than the script allows."""
 
     kind = "counts_lowered"
     counts: dict[str, int]  # of all records, by producer

@@ -161,6 +161,10 @@ class ProducerCheck:
         """Each of these producers has given up a record, and has no acknowledgement at all."""
         return [name for name, writes in self._history.writes.items() if writes and name not in self._acknowledged]
 
+    def living(self) -> list[Producer]:
+        """Of the producers without transactions."""
+        return [each for each in self._plain if each.name not in self._failed]
+
     def waiting(self) -> list[str]:
         return [each.name for each in self._plain if len(self._history.writes[each.name]) < self._stored.count_of(each)]
 

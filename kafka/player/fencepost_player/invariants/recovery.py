@@ -106,7 +106,7 @@ class Recovery:
             if is_awake and name in self._starting and self._stored.awaited_since is not None:
                 yield Duty(invariant, False, name, f"{name} has not finished its start", deadline, code=NOT_STARTED)
 
-    def _is_led(self, partition: str) -> bool:
+    def is_led(self, partition: str) -> bool:
         leader = self._stored.leader_of(partition)
         return leader in self._stored.awake and (leader, partition) in self._leading
 
@@ -116,9 +116,9 @@ class Recovery:
             candidates = stored.names(state.isr or state.eligible or state.last_known)
             for name in sorted(stored.awake.intersection(candidates))[:1]:
                 complaint = f"{partition} has no leader, although {name} runs and may lead"
-                yield Duty("partition-led", self._is_led(partition), name, complaint, deadline, partition=partition)
+                yield Duty("partition-led", self.is_led(partition), name, complaint, deadline, partition=partition)
             # A replica that has diverged through a breach may be unable to follow.
-            can_follow = self._is_led(partition) and partition not in self._findings.broken_logs
+            can_follow = self.is_led(partition) and partition not in self._findings.broken_logs
             for name in sorted(stored.awake.intersection(stored.assignments.get(partition, []))) if can_follow else []:
                 complaint = f"{name} runs, but is not in the ISR of {partition}"
                 backlog = stored.logs[stored.leader_of(partition), partition].end - stored.logs[name, partition].end
@@ -127,7 +127,7 @@ class Recovery:
 
     def takes_writes(self, partition: str) -> bool:
         least = max(map(int, self._stored.values_of(partition, "min.insync.replicas", "1")))
-        return self._is_led(partition) and len(self._stored.partitions[partition].isr) >= least
+        return self.is_led(partition) and len(self._stored.partitions[partition].isr) >= least
 
     def is_available(self, topic: str) -> bool:
         partitions = self._stored.partitions_of(topic)

@@ -137,7 +137,7 @@ class Stored:
 
     def count_of(self, producer: Producer) -> int:
         """How many records the producer sends in this play."""
-        return self._lowered_counts.get(producer.name, producer.count)
+        return self._lowered_counts.get(producer.name, producer.highest_count)
 
     def leader_of(self, partition: str) -> str:
         return self.script.name_of(self.partitions[partition].leader)

@@ -24,12 +24,18 @@ _OF_LOSS = (*_OF_FENCING, "OutOfOrderSequence", "UnknownProducerId")
 _OF_SETTINGS = ("InvalidTxnTimeout", "UnsupportedVersion", "UnsupportedForMessageFormat")
 _TIMEOUT_MS, _CLEANUP_MS = 60_000, 10_000  # the defaults of the keys in of_abort()
 _NEXT_TRANSACTION = 10.0  # seconds; a recovery does not wait for the next transaction of a slower producer
+_LATE = 1.0  # seconds; kLate of sim/run/impact/episode.h
 _FAILURES = 3  # the first transactions after a fault may fail while the producer finds the leaders, or its fence
 _CHANGES = (looks.FaultStruck, looks.Conditions, looks.OperatorAnswered, PartitionState, BecameLeader)
 
 
 def _timeout(client: Producer | Copier) -> float:
     return int(client.config.get("transaction.timeout.ms", _TIMEOUT_MS)) / 1000
+
+
+def _period_of(producer: Producer) -> float:
+    """Of one transaction, when nothing is wrong."""
+    return producer.due(producer.transactions.records) - producer.due(0) + producer.transactions.open_ms / 1000
 
 
 def of_abort(script: Script) -> float:
@@ -120,6 +126,19 @@ class TransactionDuties:
     def busy(self) -> list[str]:
         return [each.name for each in self._producers if self._is_at_work(each) and not self._has_finished(each)]
 
+    def stalled(self, now: float) -> list[str]:
+        """The busy producers that have had no success for two transactions' time. `now` is in wall-clock seconds."""
+
+        def is_stalled(producer: Producer) -> bool:
+            since = max(self._progress[producer.name].last_success, self._history.zero + producer.due(0))
+            return now - since > 2 * _period_of(producer) + producer.interval_us / 1e6 + _LATE
+
+        return [each.name for each in self._producers if each.name in self.busy() and is_stalled(each)]
+
+    def last_begun(self, producer: Producer) -> int:
+        """The last value of its latest transaction, or -1."""
+        return self._progress[producer.name].last_value if producer.is_transactional else -1
+
     def can_commit(self, topic: str) -> bool:
         """Kafka creates the coordinators' topic only while it has a broker for each replica."""
         if TRANSACTIONS_TOPIC in self._stored.topics:
@@ -134,7 +153,7 @@ class TransactionDuties:
 
     def _duties_of(self, producer: Producer) -> Iterator[Duty]:
         name, progress, since = producer.name, self._progress[producer.name], self._stored.awaited_since
-        period = producer.due(producer.transactions.records) - producer.due(0) + producer.transactions.open_ms / 1000
+        period = _period_of(producer)
         # A failed transaction can take as long as a record, and so can its abort and the next producer's start.
         deadline = 3 * deadlines.for_writes(producer) + of_abort(self._script) + period
         duty, has_finished = partial(Duty, node=name, deadline=deadline), self._has_finished(producer)

@@ -13,6 +13,9 @@ final class Producing {
     boolean hasFailed = false;
     for (long value = 0; value < client.count(); value++) {
       Client.sleepUntil(client.due(start, value));
+      if (value >= client.count()) {  // the player has chosen the end meanwhile
+        break;
+      }
       Callback answer = client.answerTo(value);
       try {
         producer.send(client.recordOf(value), answer);
@@ -32,11 +35,14 @@ final class Producing {
     var transactions = new Transactions(client, start);
     long first = transactions.firstUnusedValue();
     while (first < client.count()) {
-      long last = Math.min(first + client.number("records"), client.count()) - 1;
       if (!transactions.awaitProducer()) {
         break;
       }
       Client.sleepUntil(client.due(start, first));
+      long last = Math.min(first + client.number("records"), client.count()) - 1;
+      if (last < first) {  // the player has chosen the end meanwhile
+        break;
+      }
       transactions.begin(first, last, "");
       for (long value = first; value <= last; value++) {
         Client.sleepUntil(client.due(start, value));

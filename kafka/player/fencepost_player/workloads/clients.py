@@ -88,7 +88,7 @@ class Clients:
                 **workloads[client.name].task(),
             }
             if isinstance(client, Producer) and script.has_open_end:
-                self.set_counts({client.name: client.count})
+                self.set_counts({client.name: client.highest_count})
                 task["count_file"] = str(_count_file(client.name))
             if client.library == "java":
                 Path(f"{name}.properties").write_text(properties_text(settings))
@@ -113,7 +113,7 @@ class Clients:
         process.give_input(f"{round(self._zero * 1000)}\n".encode())
 
     def set_counts(self, counts: Mapping[str, int]) -> None:
-        """Needs a script with an open end. A producer reads its count again after each record."""
+        """Needs a script with an open end. A producer reads its count again before and after each record."""
         for producer, count in counts.items():
             _count_file(producer).write_text(str(count))
 
