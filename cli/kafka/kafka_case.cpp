@@ -12,7 +12,6 @@
 #include "kafka/script/played_scenario.h"
 #include "kafka/script/refusals.h"
 #include "kafka/script/script.h"
-#include "kafka/script/timing.h"
 #include "kafka/verdict/kafka_settings.h"
 #include "kafka/verdict/kafka_suite.h"
 #include "reports/run/check_words.h"
@@ -28,10 +27,23 @@ namespace {
 
 constexpr std::uint64_t kPlayedMoments = 3;
 
+bool has_limit(const sim::Plan& plan) {
+  return model::has_any(plan.expectations, [](const sim::Expectation& row) { return limited_harm(row).has_value(); });
+}
+
+bool has_moved(const sim::Plan& plan, const sim::Moment& moment) {
+  return plan.schedule && moment.times.back() != plan.schedule->first;
+}
+
+// The seed alone gives the times of any other play.
+bool needs_moment_option(const sim::Plan& plan, const sim::Moment& moment) {
+  return moment.race != sim::Race::none || has_moved(plan, moment);
+}
+
 // `play` is the last planned one, and the summary does not have it yet.
 void pursue_races(KafkaCase& one, JudgedPlay& play, const scenarios::PlayEvidence& evidence) {
   sim::Summary so_far = one.summary;
-  add_play(so_far, play.moment, play.outcome, evidence);
+  add_play(so_far, one.plan, play.moment, play.outcome, evidence);
   const std::vector<sim::WantedRace> unmet = unmet_races(one.plan, so_far, one.watched);
   if (unmet.empty() || severity_of(so_far.worst.verdict) > severity_of(sim::Verdict::vacuous)) return;
   if (one.races.empty()) one.races = attempts_on_kafka(one.plan, unmet, one.watched);
@@ -66,8 +78,10 @@ void sort_settings(KafkaCase& one, const scenarios::Value& played) {
 }
 
 std::string kafka_command(const KafkaCase& one, const RehearseArguments& arguments, std::string_view name) {
-  const sim::Moment& worst = one.summary.worst_moment;
-  const RunArguments run = worst.race == sim::Race::none ? arguments.run : at_moment(arguments.run, worst);
+  sim::Moment worst = one.summary.worst_moment;
+  const bool needs_times = needs_moment_option(one.plan, worst);
+  if (one.plan.schedule && !has_moved(one.plan, worst)) worst.times.pop_back();
+  const RunArguments run = needs_times ? at_moment(arguments.run, worst) : arguments.run;
   std::string command =
       repeat_command(run, name, one.path, worst.seed) + on_kafka_words(arguments.kafka_home, arguments.classpath_text);
   for (const std::string& log : arguments.logs) command += " --log " + shell_word(log);
@@ -104,6 +118,12 @@ std::optional<KafkaCase> load_kafka_case(const std::string& path, const RunArgum
   return one;
 }
 
+void try_other_moments(KafkaCase& one, const RunArguments& run) {
+  if (one.plays == 0 || !has_limit(one.plan) || !may_move(run, one.plan)) return;
+  make_movable(one.plan, longest_period(one.plan));
+  one.plays = seeds_of(run, one.plan).value_or(kPlayedMoments);
+}
+
 void refuse_case(KafkaCase& one, const std::vector<std::string>& reasons) {
   for (const std::string& reason : reasons) {
     one.plays = 0;
@@ -130,26 +150,18 @@ sim::Moment moment_of_play(const KafkaCase& one, std::uint64_t nth) {
 
 std::string kafka_script(const KafkaCase& one, std::uint64_t nth_play) {
   const sim::Moment moment = moment_of_play(one, nth_play);
-  const sim::Plan drawn = plan_at(one.plan, moment);
-  sim::Plan plan = sim::stopped_at_end(drawn);
-  for (std::size_t i = 0; i < plan.faults.size(); ++i) {
-    plan.faults[i].window.reset();
-    plan.faults[i].lasts = drawn.faults[i].lasts;  // the play goes on after "until", so a later end still counts
-  }
-  const bool is_exact = moment.race != sim::Race::none || !has_windows(drawn);
-  const scenarios::Value played = scenarios::played_scenario(plan, one.origin, one.settings);
-  return scenarios::script_of(play_name(one.path), plan, played, is_exact).text;
+  const bool has_drawn_times = moment.times.size() > (one.plan.schedule ? 1U : 0U);
+  const bool is_exact = needs_moment_option(one.plan, moment) || !has_drawn_times;
+  const sim::Plan plan = plan_at(one.plan, moment);
+  return scenarios::inspected_script_of(play_name(one.path), plan, one.origin, one.settings, is_exact).text;
 }
 
-bool may_add_race(const KafkaCase& one) {
-  const auto is_limit = [](const sim::Expectation& row) { return limited_harm(row).has_value(); };
-  return one.plays > 1 && has_windows(one.plan) && model::has_any(one.plan.expectations, is_limit);
-}
+bool may_add_race(const KafkaCase& one) { return one.plays > 1 && has_windows(one.plan) && has_limit(one.plan); }
 
 JudgedPlay judge_kafka_play(KafkaCase& one, const scenarios::PlayEvidence& evidence) {
   const sim::Moment moment = moment_of_play(one, one.summary.runs.size());
   const sim::Plan plan = plan_at(one.plan, moment);
-  JudgedPlay play{moment, outcome_of_play(sim::stopped_at_end(plan), evidence)};
+  JudgedPlay play{moment, outcome_of_play(plan, evidence)};
   if (!may_add_race(one)) return play;
   if (moment.race == sim::Race::none) one.watched.push_back(watch_play(plan, evidence));
   if (one.summary.runs.size() + 1 == one.plays) pursue_races(one, play, evidence);
@@ -159,7 +171,8 @@ JudgedPlay judge_kafka_play(KafkaCase& one, const scenarios::PlayEvidence& evide
 bool add_kafka_play(KafkaCase& one, JudgedPlay play, const scenarios::PlayEvidence& evidence,
                     const std::string& folder) {
   const sim::Verdict verdict = play.outcome.verdict;
-  add_play(one.summary, play.moment, std::move(play.outcome), evidence);
+  add_play(one.summary, one.plan, play.moment, std::move(play.outcome), evidence);
+  if (evidence.findings && !evidence.findings->release.empty()) one.kafka.version = evidence.findings->release;
   if (evidence.recording) one.kafka.version = evidence.recording->kafka_version;
   if (one.summary.worst_moment == play.moment)
     one.kafka.requested_faults = evidence.findings ? evidence.findings->requested_faults : std::vector<std::string>();
@@ -171,11 +184,13 @@ bool add_kafka_play(KafkaCase& one, JudgedPlay play, const scenarios::PlayEviden
 
 void conclude_case(KafkaCase& one, const RehearseArguments& arguments, std::string_view command) {
   if (one.plays == 0) return;
-  if (one.summary.worst.verdict == sim::Verdict::passed && !one.kafka.is_in_suite) {
+  one.plan.version = one.kafka.version;  // the report names the release that ran
+  const bool has_passed = one.summary.worst.verdict == sim::Verdict::passed;
+  if (has_passed && !one.kafka.is_in_suite) {
     for (const std::string& race : scenarios::unseen_races(one.plan, one.summary))
       one.summary.caveats.insert("note: " + race);
   }
-  if (has_windows(one.plan) && one.summary.runs.size() == one.plays)
+  if (has_windows(one.plan) && one.summary.runs.size() == one.plays && (!has_passed || command == "run"))
     one.summary.caveats.insert("worst play: " + reports::moment_text(one.summary.worst_moment));
   one.tested.kafka = one.kafka;
   one.tested.repeat = kafka_command(one, arguments, command);

@@ -28,6 +28,9 @@ struct KafkaCase {
 
 // nullopt: an option is wrong, which standard error has said.
 std::optional<KafkaCase> load_kafka_case(const std::string& path, const RunArguments& run, bool is_only_file);
+// Lets the plays of `test` move the faults with exact times, if the scenario has a limit. One play is dear, so other
+// scenarios keep their times.
+void try_other_moments(KafkaCase& one, const RunArguments& run);
 // Makes the scenario bad, if there is any reason.
 void refuse_case(KafkaCase& one, const std::vector<std::string>& reasons);
 

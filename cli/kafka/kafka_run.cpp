@@ -51,7 +51,6 @@ class PlayedRuns {
     alone.summary.caveats = notes_;
     alone.kafka.folders.clear();
     add_kafka_play(alone, play, evidence, folder);
-    alone.plan.version = alone.kafka.version;  // the report names the release that ran
     conclude_case(alone, arguments_, "run");
     reports::PlayedRun& run = runs_.emplace_back(reports::PlayedRun{std::move(alone.tested), folder});
     const std::vector<model::NodeId> reached = evidence.findings

@@ -66,12 +66,13 @@ KafkaTestResult test_on_kafka(const RehearseArguments& arguments, const std::vec
   KafkaCases cases = load_kafka_cases(arguments, paths);
   if (cases.exit != kGood) return {.exit = cases.exit};
   for (std::size_t i = 0; i < suite.files.size(); ++i) cases.all[i].kafka.is_in_suite = true;
+  for (KafkaCase& one : cases.all) try_other_moments(one, arguments.run);
+  const bool is_quiet = arguments.run.quiet, colour = is_coloured(arguments.run.colour);
   const auto report = [&](KafkaCase& one) {
     conclude_case(one, arguments, "test");
-    const bool is_plain_pass =
-        word_of(one.tested) == "PASS" && (one.kafka.is_in_suite || one.tested.summary.caveats.empty());
-    if (!options.prints_text || (arguments.run.quiet && is_plain_pass)) return true;
-    return print(reports::text_of_scenario(one.tested, is_coloured(arguments.run.colour), columns()));
+    if (!options.prints_text) return true;
+    return print(is_quiet ? reports::quiet_text_of_scenario(one.tested, colour, columns(), paths.size() == 1)
+                          : reports::text_of_scenario(one.tested, colour, columns()));
   };
   // Whoever adds a logger wants to read the logs, even after a pass.
   const auto judge = [&](KafkaCase& one, const scenarios::PlayEvidence& evidence, const std::string& folder) {
@@ -81,7 +82,10 @@ KafkaTestResult test_on_kafka(const RehearseArguments& arguments, const std::vec
   };
   KafkaTestResult result{.exit = play_kafka_cases(cases, arguments, {judge, report})};
   for (KafkaCase& one : cases.all) result.scenarios.push_back(std::move(one.tested));
-  result.text = suite.left_out + reports::text_of_kafka_totals(result.scenarios, columns());
+  // The suite is meant to observe every invariant, whereas one scenario never does.
+  if (arguments.run.verbose || (options.has_suite && !is_quiet))
+    result.text = suite.left_out + reports::text_of_unobserved(result.scenarios, columns());
+  result.text += reports::text_of_kafka_totals(result.scenarios);
   return result;
 }
 

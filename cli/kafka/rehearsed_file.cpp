@@ -22,6 +22,7 @@
 #include "scenarios/recording/recordings.h"
 #include "sim/kernel/fault_moment.h"
 #include "sim/replay/replay.h"
+#include "sim/run/story_end.h"
 #include "tools/rehearse/compare/rehearsal.h"
 #include "tools/rehearse/compare/robustness.h"
 #include "tools/rehearse/compare/scaling.h"
@@ -67,6 +68,17 @@ std::string failure_of_player(int exit, const std::string& folder) {
   return "the player ended with exit code " + std::to_string(exit) + "; standard error has its message";
 }
 
+// Kafka is compared with the model, so both end where the model's story does.
+sim::Plan with_end_of_model(sim::Plan plan) {
+  sim::Plan whole = plan;
+  const sim::Outcome outcome =
+      run_to_end(whole, [](const sim::Plan& one) { return sim::run(one, {.keep_figures = true}); });
+  const sim::Time latest = outcome.last_fault + (sim::kLongestPlayedAftermath - model::milliseconds(sim::kSettling));
+  const model::Duration more = std::max(std::min(whole.until, latest), plan.until) - plan.until;
+  plan.origins.has_open_end = false;
+  return with_later_end(std::move(plan), more);
+}
+
 std::optional<RehearsedFile> read_rehearsed_file(const std::string& path, const RehearseArguments& arguments,
                                                  bool prints_warnings) {
   RehearsedFile file;
@@ -86,6 +98,7 @@ std::optional<RehearsedFile> read_rehearsed_file(const std::string& path, const 
   only_settings.defects.clear();
   only_defects.settings.clear();
   if (!change_plan(only_settings, file.plan)) return std::nullopt;
+  if (file.plan.origins.has_open_end && arguments.client.empty()) file.plan = with_end_of_model(std::move(file.plan));
   file.origin = scenarios::edited_scenario(text, load_options(arguments.run));
   scenarios::Value played =
       scenarios::played_scenario(file.plan, file.origin, arguments.run.settings, scenarios::PlayJudge::model);

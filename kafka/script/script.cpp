@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string_view>
 
+#include "kafka/script/played_scenario.h"
 #include "kafka/script/played_settings.h"
 #include "kafka/script/scripted_clients.h"
 #include "kafka/script/timing.h"
@@ -19,10 +21,12 @@
 #include "scenarios/plan/kafka_clients.h"
 #include "scenarios/plan/kafka_only.h"
 #include "scenarios/plan/names.h"
+#include "scenarios/plan/plan_reader.h"
 #include "scenarios/plan/settings.h"
 #include "scenarios/plan/state_words.h"
 #include "scenarios/write/cuts.h"
 #include "scenarios/write/writer.h"
+#include "sim/kernel/fault_moment.h"
 #include "sim/kernel/world.h"
 #include "sim/replay/recording.h"
 
@@ -79,7 +83,8 @@ class ScriptWriter {
     world_.run_until(sim::Time{0});
   }
 
-  Script write(const std::string& name) {
+  // `longest` is the plan with its latest end, if the player is to choose the end.
+  Script write(const std::string& name, const std::optional<sim::Plan>& longest = std::nullopt) {
     Value script = tree_of_json("{}");
     member_in(script, "format") = integer_value(kScriptFormat);
     member_in(script, "name") = string_value(name);
@@ -100,6 +105,7 @@ class ScriptWriter {
     }
     member_in(script, "until_ms") = millis_value(plan_.until);
     member_in(script, "settling_ms") = integer_value(sim::kSettling);
+    if (longest) write_open_end(*longest, script);
     write_latencies(new_list(script, "latencies"));
     write_kafka_keys(script);
     for (const std::string_view key : {"cluster", "clients", "faults", "until", "seed"}) {
@@ -128,6 +134,13 @@ class ScriptWriter {
         left_out_.insert(member.key);
       }
     }
+  }
+
+  static void write_open_end(const sim::Plan& longest, Value& script) {
+    member_in(script, "aftermath_ms") = millis_value(sim::kLongestPlayedAftermath);
+    std::vector<Value>& rows = member_in(script, "producers").items;
+    for (std::size_t i = 0; i < rows.size(); ++i)
+      member_in(rows[i], "open_count") = integer_value(longest.config.producers[i].count);
   }
 
   void write_kafka_keys(Value& script) const {
@@ -390,6 +403,16 @@ Value scripted_condition(const sim::Condition& condition, const model::ClusterCo
 
 Script script_of(const std::string& name, const sim::Plan& plan, const Value& scenario, bool keeps_microseconds) {
   return ScriptWriter(plan, scenario, keeps_microseconds).write(name);
+}
+
+Script inspected_script_of(const std::string& name, const sim::Plan& plan, const Value& origin,
+                           const std::vector<std::string>& settings, bool keeps_microseconds) {
+  sim::Plan played = sim::with_last_writes(plan);
+  fix_times(played);
+  std::optional<sim::Plan> longest;
+  if (plan.origins.has_open_end && !needs_application(plan)) longest = with_later_end(plan, kUntilMax);
+  const Value scenario = played_scenario(played, origin, settings);
+  return ScriptWriter(played, scenario, keeps_microseconds).write(name, longest);
 }
 
 }  // namespace scenarios

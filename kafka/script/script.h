@@ -20,6 +20,11 @@ struct Script {
 Script script_of(const std::string& name, const sim::Plan& plan, const Value& scenario,
                  bool keeps_microseconds = false);
 
+// The same for `run` and `test`. Their play goes on after "until", so a fault may end later, and the player chooses an
+// open end. The plan has the times of the play. `origin` and `settings` are as for played_scenario().
+Script inspected_script_of(const std::string& name, const sim::Plan& plan, const Value& origin,
+                           const std::vector<std::string>& settings, bool keeps_microseconds);
+
 // The form in which a script has a state of the cluster, and the value that is asked for.
 Value scripted_condition(const sim::Condition& condition, const model::ClusterConfig& config);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <utility>
 
 namespace sim {
 namespace {
@@ -71,10 +72,7 @@ Plan retimed(const Plan& plan, const Timing& timing) {
   return moved;
 }
 
-Plan stopped_at_end(Plan plan) {
-  for (Fault& fault : plan.faults) {
-    if (!has_trigger(fault) && fault.lasts && fault.at + *fault.lasts > plan.until) fault.lasts.reset();
-  }
+Plan with_last_writes(Plan plan) {
   for (const Start& start : plan.starts) {
     if (!plan.config.is_producer(start.node)) continue;
     model::ProducerConfig& producer =
@@ -83,6 +81,13 @@ Plan stopped_at_end(Plan plan) {
         std::min<std::int64_t>(producer.count, records_within(producer, plan.until - start.at)));
   }
   return plan;
+}
+
+Plan stopped_at_end(Plan plan) {
+  for (Fault& fault : plan.faults) {
+    if (!has_trigger(fault) && fault.lasts && fault.at + *fault.lasts > plan.until) fault.lasts.reset();
+  }
+  return with_last_writes(std::move(plan));
 }
 
 }  // namespace sim

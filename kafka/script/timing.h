@@ -31,7 +31,12 @@ Timing timing_of(const Plan& plan);
 // to send until the end still has. The texts of faults and expectations stay as written.
 Plan retimed(const Plan& plan, const Timing& timing);
 
-// No record becomes due after the end of the returned plan, and no timed fault ends after it.
+// A play with an open end lasts at most this long after its last fault, because it costs far more than a run.
+inline constexpr model::Duration kLongestPlayedAftermath = model::seconds(360);
+
+// No record becomes due after the end of the returned plan.
+Plan with_last_writes(Plan plan);
+// Nor does a timed fault end after it.
 Plan stopped_at_end(Plan plan);
 
 }  // namespace sim

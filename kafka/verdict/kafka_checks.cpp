@@ -6,13 +6,16 @@
 #include <utility>
 
 #include "kafka/recording/shown.h"
+#include "kafka/script/timing.h"
 #include "kafka/verdict/recorded_harms.h"
 #include "scenarios/on_kafka/clients.h"
 #include "scenarios/plan/kafka_clients.h"
 #include "scenarios/plan/state_words.h"
 #include "scenarios/plan/upgrade.h"
+#include "sim/kernel/fault_moment.h"
 #include "sim/run/blind_spots.h"
 #include "sim/run/checks.h"
+#include "sim/run/losses.h"
 #include "sim/run/record_guards.h"
 
 namespace scenarios {
@@ -64,7 +67,9 @@ sim::ExpectationResult shown_on_kafka(sim::Expectation row, const sim::Plan& pla
   const bool is_guard = harm && row.form == sim::Expectation::Form::never;
   const sim::Doubt doubt = is_guard ? harms[*harm].doubt : sim::Doubt::none;
   if (doubt == sim::Doubt::none || doubt == sim::Doubt::sampled) return decided_on_kafka(true, "");
-  return undecided_on_kafka(words_of(doubt).reason, words_of(doubt).cure);
+  sim::ExpectationResult result = undecided_on_kafka(words_of(doubt).reason, words_of(doubt).cure);
+  result.needs_later_end = sim::needs_later_end(doubt);
+  return result;
 }
 
 sim::ExpectationResult judged_on_kafka(const sim::Expectation& row, const sim::Plan& plan,
@@ -79,14 +84,40 @@ sim::ExpectationResult judged_on_kafka(const sim::Expectation& row, const sim::P
   return shown_on_kafka(row, plan, recording, impact.harms);
 }
 
+// The counterpart of sim::name_cure_of_open_harms().
+std::string cure_of_open_harm(const sim::Plan& plan, const KafkaFindings& findings) {
+  const auto is_impaired = [&](model::NodeId node) { return model::is_among(findings.impaired, node); };
+  const auto is_lasting = [&](const sim::RecordedFault& strike) {
+    return model::has_any(strike.applied.who, is_impaired) || model::has_any(strike.applied.from, is_impaired);
+  };
+  const bool cuts_fault_short = model::has_any(findings.faults, [&](const sim::RecordedFault& strike) {
+    const std::optional<model::Duration> lasts = plan.faults[strike.applied.row].lasts;
+    return lasts && strike.applied.at + *lasts > plan.until;
+  });
+  for (const sim::RecordedFault& strike : findings.faults) {
+    const sim::Fault& fault = plan.faults[strike.applied.row];
+    if (!cuts_fault_short && !fault.lasts && traits_of(fault).can_last() && is_lasting(strike))
+      return fmt::format(R"(give "{}" an end, such as "for 30s")", fault.text);
+  }
+  const auto has_run_out = [&](const sim::Start& start) {
+    if (!plan.config.is_producer(start.node)) return false;
+    const model::ProducerConfig& producer = plan.config.producer(start.node);
+    return start.at + producer.due_after(producer.count - 1) + producer.interval < plan.until;
+  };
+  if (findings.impaired.empty() && !findings.lacks_leader && model::has_any(plan.starts, has_run_out))
+    return R"(keep the producers at work with a higher "count")";
+  const bool may_be_open = !plan.origins.has_open_end && !needs_application(plan);
+  return may_be_open ? "leave out the end, or choose a later --until" : "choose a later --until";
+}
+
 void add_played_expectations(const sim::Plan& plan, const sim::Recording& recording, const KafkaFindings& findings,
                              sim::Outcome& outcome) {
-  using Form = sim::Expectation::Form;
-  for (const sim::Expectation& row : plan.expectations) {
+  for (const sim::Expectation& row : plan.expectations)
     outcome.expectations.push_back(judged_on_kafka(row, plan, recording, findings, outcome.impact));
-    outcome.losses_are_expected |= row.form == Form::fact && row.pattern.fact == model::kFactIndex<model::RecordLost>;
-  }
   doubt_blind_limits(plan, outcome);
+  for (sim::ExpectationResult& result : outcome.expectations) {
+    if (result.needs_later_end) result.cure = cure_of_open_harm(plan, findings);
+  }
   for (std::size_t i = 0; i < plan.expectations.size(); ++i)
     outcome.checks.push_back(check_expectation(plan, outcome, i));
 }
@@ -143,6 +174,50 @@ void add_played_invariants(const sim::Plan& plan, const KafkaFindings& findings,
   }
 }
 
+model::Acks acks_of(const sim::Plan& plan, const PlayedLoss& loss) {
+  const auto producer = std::ranges::find(plan.config.producers, loss.producer, &model::ProducerConfig::name);
+  return producer == plan.config.producers.end() ? model::Acks::all : producer->acks;
+}
+
+// Kafka has promised nothing about a record with acks=0.
+std::int64_t promised_losses(const sim::Plan& plan, const sim::Outcome& outcome, const PlayEvidence& evidence) {
+  std::int64_t lost = outcome.impact.harms[sim::harm_index("records_lost")].value;
+  if (!evidence.findings) return lost;
+  for (const PlayedLoss& loss : evidence.findings->losses) {
+    if (acks_of(plan, loss) == model::Acks::none) lost -= loss.records;
+  }
+  return std::max<std::int64_t>(lost, 0);
+}
+
+// A play shows only whose records a partition has lost. Any other filter, such as a time or a reason, leaves the
+// expectation itself undecided, so the test does not pass.
+bool expects_played_loss(const sim::Plan& plan, const sim::Expectation& row, const PlayedLoss& loss) {
+  if (row.form == sim::Expectation::Form::violates)
+    return invariant_named("acked-record-not-lost") == row.invariant && acks_of(plan, loss) == model::Acks::all;
+  if (row.form != sim::Expectation::Form::fact || row.pattern.fact != model::kFactIndex<model::RecordLost>)
+    return false;
+  const sim::FactFields shown{{"producer", loss.producer},
+                              {"partition", loss.partition},
+                              {"acks", std::to_string(static_cast<int>(acks_of(plan, loss)))}};
+  return std::ranges::all_of(row.pattern.fields, [&](const auto& filter) {
+    const std::string* value = sim::field_of(shown, filter.first);
+    return value == nullptr || sim::is_comparison(filter.second) || *value == filter.second;
+  });
+}
+
+void add_played_losses(const sim::Plan& plan, const PlayEvidence& evidence, sim::Outcome& outcome) {
+  if (!evidence.findings) return;
+  const std::int64_t lost = promised_losses(plan, outcome, evidence);
+  std::int64_t unexpected = lost;
+  for (const PlayedLoss& loss : evidence.findings->losses) {
+    const auto expects_it = [&](const sim::Expectation& row) { return expects_played_loss(plan, row, loss); };
+    if (acks_of(plan, loss) != model::Acks::none && model::has_any(plan.expectations, expects_it))
+      unexpected -= loss.records;
+  }
+  outcome.losses_are_expected = lost > 0 && unexpected <= 0;
+  add_loss_check(plan, std::max<std::int64_t>(unexpected, 0), outcome);
+}
+
 // A play counts only the records of the scenario's own clients.
 bool concerns_only_application(const sim::Plan& plan, const sim::Expectation& row) {
   const std::optional<std::size_t> harm = limited_harm(row);
@@ -184,9 +259,12 @@ std::optional<Unobservable> why_unobservable(const sim::Plan& plan, const sim::E
   return Unobservable{std::move(lack), kUseModel};
 }
 
-sim::Outcome outcome_of_play(const sim::Plan& plan, const PlayEvidence& evidence) {
+sim::Outcome outcome_of_play(const sim::Plan& drawn, const PlayEvidence& evidence) {
+  const sim::Time until = evidence.findings ? evidence.findings->until.value_or(drawn.until) : drawn.until;
+  const sim::Plan plan = sim::with_last_writes(with_later_end(drawn, std::max(until, drawn.until) - drawn.until));
   sim::Outcome outcome;
   outcome.seed = plan.seed;
+  outcome.until = plan.until;
   if (evidence.recording && evidence.findings) {
     outcome.faults = evidence.findings->faults;
     outcome.impact.harms = recorded_harms(plan, *evidence.recording, *evidence.findings);
@@ -200,18 +278,21 @@ sim::Outcome outcome_of_play(const sim::Plan& plan, const PlayEvidence& evidence
     add_doubts(*evidence.findings, outcome);
     add_played_invariants(plan, *evidence.findings, outcome);
   }
+  keep_checks_of_moment(plan, outcome.checks);
+  add_played_losses(plan, evidence, outcome);
   outcome.verdict = verdict_of(outcome.checks);
   return outcome;
 }
 
-void add_play(sim::Summary& summary, const sim::Moment& moment, sim::Outcome outcome, const PlayEvidence& evidence) {
+void add_play(sim::Summary& summary, const sim::Plan& plan, const sim::Moment& moment, sim::Outcome outcome,
+              const PlayEvidence& evidence) {
   if (evidence.findings) {
     for (const std::string& report : evidence.findings->reports)
       summary.caveats.insert(fmt::format("reported (seed {}): {}", moment.seed, report));
   }
   const sim::Verdict verdict = outcome.verdict;
   sim::RunResult result{moment, verdict, outcome.impact.harms};
-  const std::int64_t lost = result.harms[sim::harm_index("records_lost")].value;
+  const std::int64_t lost = promised_losses(plan, outcome, evidence);
   (verdict == sim::Verdict::safety_violated ? result.lost_to_bugs : result.lost_by_design) = lost;
   result.losses_are_expected = outcome.losses_are_expected;
   add_run(summary, std::move(result), std::move(outcome));
@@ -226,8 +307,8 @@ std::vector<std::string> unseen_races(const sim::Plan& plan, const sim::Summary&
         plan.config.producers, [&](const model::ProducerConfig& one) { return sim::is_exposed(one, harm); });
     if (producer == plan.config.producers.end() || worst[static_cast<std::size_t>(harm)].value > 0) return;
     sentences.push_back(
-        fmt::format("{} {} in a short race, which no play has met; a limit on these records and a fault with a "
-                    "window aim at that race",
+        fmt::format("{} {} in a short race, which no play has met; a limit on these records makes test "
+                    "aim at that race",
                     producer->name, risk));
   };
   add(sim::EpisodeKind::records_lost, "does not use acks=all, so a failover can lose a record");

@@ -26,10 +26,12 @@ struct Unobservable {
 // Says why no play of the plan can decide the expectation, whatever Kafka does. Each play leaves it undecided.
 std::optional<Unobservable> why_unobservable(const sim::Plan& plan, const sim::Expectation& row);
 
-// Plan::origins lists only the ignored settings that Kafka has not got either.
-sim::Outcome outcome_of_play(const sim::Plan& plan, const PlayEvidence& evidence);
+// `drawn` has the times of the play's faults, and an open end is still the earliest one. Plan::origins lists only the
+// ignored settings that Kafka has not got either.
+sim::Outcome outcome_of_play(const sim::Plan& drawn, const PlayEvidence& evidence);
 // Adds the play as one run.
-void add_play(sim::Summary& summary, const sim::Moment& moment, sim::Outcome outcome, const PlayEvidence& evidence);
+void add_play(sim::Summary& summary, const sim::Plan& plan, const sim::Moment& moment, sim::Outcome outcome,
+              const PlayEvidence& evidence);
 
 // Returns a sentence for each harm that the producers' settings permit in a short race, and that no play has shown.
 std::vector<std::string> unseen_races(const sim::Plan& plan, const sim::Summary& summary);

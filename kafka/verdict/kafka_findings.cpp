@@ -76,6 +76,23 @@ std::vector<PlayedAppend> found_appends(const Value& by_partition, const model::
   return appends;
 }
 
+void read_ending(const Value& root, const model::ClusterConfig& config, KafkaFindings& findings) {
+  for (std::size_t harm = 0; harm < sim::kHarmMeasures.size(); ++harm) {
+    if (const Value* count = part_or_null(root, "counts").find(sim::kHarmMeasures[harm].key))
+      findings.counts.push_back({harm, count->integer});
+  }
+  for (const Value& row : part_or_null(root, "losses").items) {
+    findings.losses.push_back({part_or_null(row, "producer").text, part_or_null(row, "partition").text,
+                               part_or_null(row, "records").integer});
+  }
+  findings.writes_wait = part_or_null(root, "writes_wait").boolean;
+  findings.reads_wait = part_or_null(root, "reads_wait").boolean;
+  findings.lacks_leader = part_or_null(root, "lacks_leader").boolean;
+  findings.is_losing = part_or_null(root, "is_losing").boolean;
+  for (const Value& name : part_or_null(root, "impaired").items) findings.impaired.push_back(found_node(name, config));
+  if (const Value* until = root.find("until_ms")) findings.until = sim::time_of(until->integer);
+}
+
 // Whether remove_parts_of_kafka() takes the fault out of a recording. The player tells the story of an upgrade.
 bool is_unrecorded(const sim::Fault& fault, const sim::Plan& plan) {
   if (fault.external) return !is_upgrade(fault) && traits_of(fault).kind != sim::FaultKind::create_topic;
@@ -130,13 +147,9 @@ std::optional<KafkaFindings> read_kafka_findings(const std::string& text, const 
     if (is_unrecorded(fault, plan))
       findings.story.push_back({strike.applied.at, traits_of(fault).is_act ? "ACT" : "FAULT", fault.text});
   }
-  for (std::size_t harm = 0; harm < sim::kHarmMeasures.size(); ++harm) {
-    if (const Value* count = part_or_null(*root, "counts").find(sim::kHarmMeasures[harm].key))
-      findings.counts.push_back({harm, count->integer});
-  }
   findings.appends = found_appends(part_or_null(*root, "appends"), plan.config);
-  findings.writes_wait = part_or_null(*root, "writes_wait").boolean;
-  findings.reads_wait = part_or_null(*root, "reads_wait").boolean;
+  findings.release = part_or_null(*root, "release").text;
+  read_ending(*root, plan.config, findings);
   return findings;
 }
 

@@ -37,6 +37,12 @@ struct CountedHarm {
   std::int64_t records = 0;
 };
 
+// Acknowledged records that the deciding log of their partition lacks at the end.
+struct PlayedLoss {
+  std::string producer, partition;
+  std::int64_t records = 0;
+};
+
 struct KafkaFindings {
   // One for each invariant that a play of this mode can show. A broken one names the log file and its clock time.
   std::vector<sim::Check> invariants;
@@ -49,6 +55,12 @@ struct KafkaFindings {
   std::vector<std::string> requested_faults{};  // that the user's program has asked for, each with its time
   std::vector<CountedHarm> counts{};
   std::vector<PlayedAppend> appends{};  // by partition and time; only if a producer is not idempotent
+  std::vector<PlayedLoss> losses{};
+  bool lacks_leader = false;              // at the end, a partition with acknowledged records had no leader
+  bool is_losing = false;                 // the play was cut off while a deposed leader still acknowledged records
+  std::vector<model::NodeId> impaired{};  // at the end, they were down or paused, or had a faulty link or disk
+  std::optional<sim::Time> until{};       // that the player has chosen for an open end
+  std::string release{};                  // with which the servers have started, such as "3.9.1"
 };
 
 // Knows the invariants of the model, and those that only a play checks.

@@ -107,11 +107,17 @@ class RecordedHarms {
     return {waits.longest, doubt};
   }
 
+  Doubt doubt_of_losses(const sim::RecordTotals& totals) const {
+    if (findings_.is_losing) return Doubt::ongoing;
+    if (findings_.lacks_leader) return Doubt::leaderless;
+    return totals.unreplicated > 0 ? Doubt::uncommitted : Doubt::none;
+  }
+
   sim::Measure measure_writes() {
     const sim::RecordTotals totals = totals_of(outcome_);
     const Doubt missing = plan_.config.producers.empty() ? Doubt::no_producer : Doubt::none;
     const Doubt open = first_doubt(missing, findings_.writes_wait ? Doubt::records_waiting : Doubt::none);
-    harms_[harm_index("records_lost")] = {totals.lost, totals.unreplicated > 0 ? Doubt::uncommitted : missing};
+    harms_[harm_index("records_lost")] = {totals.lost, first_doubt(doubt_of_losses(totals), missing)};
     harms_[harm_index("records_failed")] = {totals.failed, open};
     harms_[harm_index("records_duplicated")] = {totals.duplicated, open};
     harms_[harm_index("records_reordered")] = {totals.reordered, open};
@@ -149,7 +155,8 @@ class RecordedHarms {
     const Doubt open = first_doubt(missing, findings_.reads_wait ? Doubt::records_waiting : Doubt::none);
     harms_[harm_index("records_skipped")] = {all.skipped, open};
     harms_[harm_index("records_read_again")] = {all.repeated, open};
-    harms_[harm_index("records_read_then_lost")] = {all.vanished, missing};
+    harms_[harm_index("records_read_then_lost")] = {
+        all.vanished, first_doubt(missing, findings_.lacks_leader ? Doubt::leaderless : Doubt::none)};
     const Doubt of_end = doubt_of_end(waits, findings_.reads_wait || findings_.writes_wait);
     return measure_waits(waits, first_doubt(missing, of_end), harm_index("reads_stopped_us"),
                          harm_index("reads_slow_us"));

@@ -74,10 +74,10 @@ std::string text_of_unobserved(const std::vector<TestedScenario>& scenarios, std
   return with_broken_lines(reason + joined(names, ", ") + "\n", columns);
 }
 
-std::string text_of_kafka_totals(const std::vector<TestedScenario>& scenarios, std::size_t columns) {
+std::string text_of_kafka_totals(const std::vector<TestedScenario>& scenarios) {
   const std::optional<KafkaTest>& first = scenarios.front().kafka;
   const std::string text = first && first->is_in_suite ? "The suite ran on Kafka " + first->version + ".\n" : "";
-  return text + text_of_unobserved(scenarios, columns) + text_of_totals(scenarios) + "\n";
+  return text + text_of_totals(scenarios) + "\n";
 }
 
 }  // namespace reports
