@@ -79,6 +79,7 @@ def test_round_trip():
     faults = [*(f"{words} at 5s" for words in STEPS), "create_topic u at 9s", "crash x1 at 3s for 1s"]
     first = script_of(scenario([COPIER, producer], faults, config={"transaction.version": 1}))
     again = PLACE.write("words.json", json.dumps({**first["scenario"], "on_kafka": first["on_kafka"]}))
+    del first["aftermath_ms"], first["producers"][0]["open_count"]  # the carried scenario has the earliest end
     same(script_of(again), first)
 
 

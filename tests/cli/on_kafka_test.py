@@ -75,10 +75,10 @@ def changed(**members):
 
 
 def test_pass():
-    """A pass names what was not observed, and leaves no folder"""
-    result = played(NAME)
+    """A pass leaves no folder, and -v names what was not observed"""
+    result = played(NAME, "-v")
     same((result.returncode, PLACE.exists("rehearsals")), (0, False))
-    has(result.text, "8 of 8 expectations · ", "invariants held on Kafka 4.4.0")
+    has(result.text, "8 of 8 expectations · ", "invariants held on Kafka's code", "Kafka 4.4.0, one moment")
     unobserved = sorted(row["name"] for row in saved("findings")["invariants"] if row["state"] == "unobserved")
     has(result.text, f"the situation: {', '.join(unobserved)} 1 passed")
 
@@ -388,7 +388,7 @@ def test_verdict_has_the_longest_stop():
         reader["late"] = [{"partition": "t-0", "from": 3, "to": 20, "longest_wait": 17, "longest_stall": 17}]
     verdict = " ".join(played(NAME, **play).out.split("also:")[0].split())
     has(verdict, "3 records lost, reads stopped for 17.000 s")
-    same(verdict.count(" · "), 2)
+    same(verdict.count(" · "), 3)
 
 
 def test_run_group():

@@ -56,7 +56,7 @@ def test_play():
 def test_words():
     """The words of faults that only Kafka's code has give the player the same steps"""
     for name, options in [("upgrade", []), ("application", ["--client", "java Main"])]:
-        played("test", f"9ab619e5/{name}.json", *options)
+        played("test", f"9ab619e5/{name}.json", "--seed", "1", *options)
         old = stored(f"play/{name}-steps.json")
         same(like(old, steps_in(json.loads(tester.PLACE.read("script.json")))), old)
 

@@ -21,7 +21,7 @@ NO_LOSS = ["--expect", "records_lost == 0"]
 
 def scenario(faults: list[str], replicas: list[int], **members: Any) -> str:
     """One producer writes to one partition. The file has no end."""
-    topics = {"t": {"partitions": [replicas], "config": members.pop("config", {})}}
+    topics = {"t": {"partitions": [replicas], "config": {"min.insync.replicas": min(len(replicas), 2)}}}
     cluster = {"mode": "kraft", "version": "3.9", "controllers": 1, "brokers": len(replicas), "topics": topics}
     clients = [{"producer": "p1", "acks": "all", "rate": "2/s", **members.pop("producer", {})}]
     return str(
@@ -46,14 +46,12 @@ def test_same_play() -> None:
 
 
 def test_late_loss() -> None:
-    """A loss that a late trigger causes fails, and the producer writes until the play ends"""
-    returns = {"when": {"leader(t-0)": "none"}, "after": "70s", "start": "b2"}
-    faults: list[Any] = ["stop b2 at 2s", "crash b1 at 12s", returns]
-    file = scenario(faults, [1, 2], config={"unclean.leader.election.enable": True})
-    code, output, recording = run_of(file, "--set", "unclean.leader.election.interval.ms=1000")
+    """A loss that comes five minutes after the faults fails, and the producer writes until the play ends"""
+    faults = ["cut b1 from b2,b3 at 10s for 80s", "wipe b1 at 70s for 20s"]
+    code, output, recording = run_of(scenario(faults, [1, 2, 3]))
     same(code, 11)
-    has(output, "LOST", "to allow that, expect 'records_lost <=", "Kafka 3.9.1")
-    assert 120 < recording["end"] < 200, recording["end"]
+    has(output, "LOST", "to allow that, expect 'records_lost <= 20'", "Kafka 3.9.1")
+    assert 370 < recording["end"] < 400, recording["end"]
     assert recording["clients"]["p1"]["partitions"]["0"]["last_ack"] > recording["end"] - 10
 
 

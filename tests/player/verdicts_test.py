@@ -1,0 +1,133 @@
+#!/usr/bin/env python3
+"""The verdict that follows from the player's findings, with a fake player: `verdicts_test.py PROGRAM`. Speaks TAP."""
+
+from __future__ import annotations
+
+import json
+import shlex
+import sys
+from pathlib import Path
+from typing import Any
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "cli"))
+
+import tap
+from on_kafka_test import NAME, PLACE, SUITE, played, ran, with_loss
+from tap import has, same
+
+STORY = json.loads((SUITE / f"{NAME}.json").read_text())
+LOSS = with_loss(3, {"losses": [{"producer": "p1", "partition": "t-0", "records": 3}]})
+LIMIT = "records_failed == 0"
+
+
+def story(*expect: Any, without: tuple[str, ...] = (), **members: Any) -> str:
+    scenario = {key: value for key, value in STORY.items() if key not in without} | {"expect": expect} | members
+    return str(PLACE.write("mine.json", json.dumps(scenario)))
+
+
+def script() -> Any:
+    """Of the last play."""
+    return json.loads(PLACE.read("script.json"))
+
+
+def plays() -> int:
+    return len(PLACE.read("calls").splitlines())
+
+
+def test_loss_fails() -> None:
+    """A loss fails `run` and `test`, but not with acks=0, and not in a test of the protocol"""
+    for command in (played, ran):
+        result = command(story(), **LOSS)
+        same(result.returncode, 11)
+        has(result.text, "LOST", "3 acknowledged records were lost", "expect 'records_lost <= 3'")
+    result = played(story(), "--acks", "0", **LOSS)
+    same((result.returncode, "LOST" in result.text), (0, False))
+    report = json.loads(played(story(), "--protocol", "--kafka-version", "2.8", "--format=json", **LOSS).out)
+    assert "no acknowledged record is lost" not in json.dumps(report)
+
+
+def test_allowed_loss() -> None:
+    """A limit or a matching expectation allows a loss; a filter that a play cannot show leaves the test undecided"""
+    for code, expectation in [
+        (0, "records_lost <= 3"),
+        (11, "records_lost <= 2"),
+        (0, {"fact": "record_lost", "producer": "p1", "partition": "t-0"}),
+        (12, {"fact": "record_lost", "between": ["20s", "30s"]}),
+    ]:
+        same((expectation, played(story(expectation), **LOSS).returncode), (expectation, code))
+
+
+def test_other_loss() -> None:
+    """An expected loss of one producer does not allow the loss of another"""
+    losses = [{"producer": name, "partition": "t-0", "records": count} for name, count in (("p1", 1), ("p2", 2))]
+    clients = [*STORY["clients"], {"producer": "p2", "acks": 1, "rate": "1/s"}]
+    file = story({"fact": "record_lost", "producer": "p1"}, clients=clients)
+    result = played(file, **with_loss(3, {"losses": losses}))
+    same(result.returncode, 11)
+    has(result.text, "LOST", "2 acknowledged records were lost")
+
+
+def test_open_harms() -> None:
+    """A limit on losses is undecided while it can still break, and names the one step that decides it"""
+    lasting = [{"at": "3s", "crash": ["b1", "c1"]}, STORY["faults"][1]]
+    for limit in ("records_lost == 0", "never record_lost"):
+        same(played(story(limit)).returncode, 0)
+        result = played(story(limit, faults=lasting), findings={"lacks_leader": True, "impaired": ["b1"]})
+        same(result.returncode, 12)
+        has(result.text, "had no leader at the end", 'give "crash b1, c1" an end')
+        result = played(story(limit), findings={"is_losing": True})
+        same(result.returncode, 12)
+        has(result.text, "leave out the end")
+
+
+def test_open_end() -> None:
+    """Only a scenario without an end lets the player choose, and the expectations read the chosen play"""
+    played(story())
+    assert "aftermath_ms" not in script()
+    played(story(without=("until",)))
+    (producer,) = script()["producers"]
+    same((script()["until_ms"], script()["aftermath_ms"], producer["count"]), (60_000, 360_000, 241))
+    assert producer["open_count"] > 4 * 3600
+    played(story(without=("until",), clients=[{"producer": "p1", "rate": "4/s", "count": 9}]))
+    same(script()["producers"][0]["open_count"], 9)
+
+
+def test_moments() -> None:
+    """`test` moves only a scenario with a limit and without a seed, and `run` moves nothing"""
+    for command, expectation, options, count in [
+        (played, LIMIT, [], 3),
+        (played, "never record_lost", ["--seeds", "4:8"], 5),
+        (played, LIMIT, ["--seed", "2"], 1),
+        (played, "leader(t-0) == b2 at 18s", [], 1),
+        (ran, LIMIT, [], 1),
+    ]:
+        same((command(story(expectation, without=("seed",)), *options).returncode, plays()), (0, count))
+        same(script()["steps"][0]["at_ms"] != 3000, count > 1)
+        same(script()["steps"][1]["at_ms"] - script()["steps"][0]["at_ms"], 25_000)
+    same((played(story(LIMIT)).returncode, plays()), (0, 1))
+
+
+def test_written_times() -> None:
+    """Other expectations count only at the written times, and --moment repeats a moved play"""
+    file = story(LIMIT, {"between": ["3s", "6.5s"], "always": True, "leader(t-0)": "b1"}, without=("seed",))
+    result = played(file)
+    same((result.returncode, plays()), (0, 3))
+    has(result.text, "2 of 2 expectations")
+    moved = script()
+    played(file, "--seed", "3", "--moment", f"{moved['steps'][0].get('at_us', moved['steps'][0]['at_ms'] * 1000)}us")
+    same(script(), moved)
+    again = shlex.split(played(file, **LOSS).out.split("again: ")[1].splitlines()[0])
+    same(PLACE.run(*again[1:]).returncode, 11)
+
+
+def test_short_pass() -> None:
+    """A pass is short, and each verdict names the release that ran"""
+    reports = {"reports": [{"at_ms": 8100, "what": "an event"}]}
+    result = played(story(LIMIT, without=("seed",)), "-q", "--kafka-version", "4.4", findings=reports)
+    same((len((result.out + result.err).splitlines()), "Kafka 4.4.0" in result.out), (3, True))
+    same(["not observed" in played(NAME, *options).text for options in ([], ["-v"])], [False, True])
+    has(played(NAME, failure="it hangs", findings={"release": "4.4.7"}).text, "VACUOUS", "Kafka 4.4.7")
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
