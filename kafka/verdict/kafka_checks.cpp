@@ -84,8 +84,7 @@ sim::ExpectationResult judged_on_kafka(const sim::Expectation& row, const sim::P
   return shown_on_kafka(row, plan, recording, impact.harms);
 }
 
-// The counterpart of sim::name_cure_of_open_harms().
-std::string cure_of_open_harm(const sim::Plan& plan, const KafkaFindings& findings) {
+sim::OpenHarm open_harm_of(const sim::Plan& plan, const KafkaFindings& findings) {
   const auto is_impaired = [&](model::NodeId node) { return model::is_among(findings.impaired, node); };
   const auto is_lasting = [&](const sim::RecordedFault& strike) {
     return model::has_any(strike.applied.who, is_impaired) || model::has_any(strike.applied.from, is_impaired);
@@ -94,20 +93,14 @@ std::string cure_of_open_harm(const sim::Plan& plan, const KafkaFindings& findin
     const std::optional<model::Duration> lasts = plan.faults[strike.applied.row].lasts;
     return lasts && strike.applied.at + *lasts > plan.until;
   });
+  sim::OpenHarm harm{nullptr, findings.impaired.empty() && !findings.lacks_leader, needs_application(plan)};
   for (const sim::RecordedFault& strike : findings.faults) {
     const sim::Fault& fault = plan.faults[strike.applied.row];
-    if (!cuts_fault_short && !fault.lasts && traits_of(fault).can_last() && is_lasting(strike))
-      return fmt::format(R"(give "{}" an end, such as "for 30s")", fault.text);
+    if (cuts_fault_short || fault.lasts || !traits_of(fault).can_last() || !is_lasting(strike)) continue;
+    harm.lasting_fault = &fault;
+    break;
   }
-  const auto has_run_out = [&](const sim::Start& start) {
-    if (!plan.config.is_producer(start.node)) return false;
-    const model::ProducerConfig& producer = plan.config.producer(start.node);
-    return start.at + producer.due_after(producer.count - 1) + producer.interval < plan.until;
-  };
-  if (findings.impaired.empty() && !findings.lacks_leader && model::has_any(plan.starts, has_run_out))
-    return R"(keep the producers at work with a higher "count")";
-  const bool may_be_open = !plan.origins.has_open_end && !needs_application(plan);
-  return may_be_open ? "leave out the end, or choose a later --until" : "choose a later --until";
+  return harm;
 }
 
 void add_played_expectations(const sim::Plan& plan, const sim::Recording& recording, const KafkaFindings& findings,
@@ -116,7 +109,7 @@ void add_played_expectations(const sim::Plan& plan, const sim::Recording& record
     outcome.expectations.push_back(judged_on_kafka(row, plan, recording, findings, outcome.impact));
   doubt_blind_limits(plan, outcome);
   for (sim::ExpectationResult& result : outcome.expectations) {
-    if (result.needs_later_end) result.cure = cure_of_open_harm(plan, findings);
+    if (result.needs_later_end) result.cure = cure_of_open_harm(plan, open_harm_of(plan, findings));
   }
   for (std::size_t i = 0; i < plan.expectations.size(); ++i)
     outcome.checks.push_back(check_expectation(plan, outcome, i));

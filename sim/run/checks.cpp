@@ -100,23 +100,14 @@ Check check_invariant(const Plan& plan, const Outcome& outcome, std::size_t i) {
   return check;
 }
 
-std::string cure_of_open_harm(const Plan& plan, const Outcome& outcome) {
+// Returns a fault without an end that still impairs something, or nullptr.
+const Fault* lasting_fault(const Plan& plan, const Outcome& outcome) {
   for (const ImpairmentSpan& span : spans_of(outcome.impairments)) {
     if (span.until != kNoEnd || span.what.fault == 0 || span.what.fault > outcome.faults.size()) continue;
     const Fault& fault = plan.faults[outcome.faults[span.what.fault - 1].applied.row];
-    if (!fault.lasts && traits_of(fault).can_last() && outcome.last_fault <= plan.until)
-      return fmt::format(R"(give "{}" an end, such as "for 30s")", fault.text);
+    if (!fault.lasts && traits_of(fault).can_last()) return &fault;
   }
-  const auto has_run_out = [&](const Start& start) {
-    if (!plan.config.is_producer(start.node)) return false;
-    const model::ProducerConfig& producer = plan.config.producer(start.node);
-    return start.at + producer.due_after(producer.count - 1) + producer.interval < plan.until;
-  };
-  const Ending& ending = outcome.impact.ending;
-  if (ending.leaderless.empty() && ending.under_replicated.empty() && outcome.last_fault <= plan.until &&
-      model::has_any(plan.starts, has_run_out))
-    return R"(keep the producers at work with a higher "count")";
-  return plan.origins.has_open_end ? "choose a later --until" : "leave out the end, or choose a later --until";
+  return nullptr;
 }
 
 }  // namespace
@@ -166,10 +157,29 @@ std::optional<Time> end_for_liveness(const model::Invariant& row, const Plan& pl
   return Time{(end.us + 999'999) / 1'000'000 * 1'000'000};
 }
 
+std::string cure_of_open_harm(const Plan& plan, const OpenHarm& harm) {
+  if (harm.lasting_fault != nullptr)
+    return fmt::format(R"(give "{}" an end, such as "for 30s")", harm.lasting_fault->text);
+  const auto has_run_out = [&](const Start& start) {
+    if (!plan.config.is_producer(start.node)) return false;
+    const model::ProducerConfig& producer = plan.config.producer(start.node);
+    return start.at + producer.due_after(producer.count - 1) + producer.interval < plan.until;
+  };
+  if (harm.has_recovered && model::has_any(plan.starts, has_run_out))
+    return R"(keep the producers at work with a higher "count")";
+  return plan.origins.has_open_end || harm.needs_chosen_end ? "choose a later --until"
+                                                            : "leave out the end, or choose a later --until";
+}
+
 void name_cure_of_open_harms(const Plan& plan, Outcome& outcome) {
   if (plan.config.has_application()) return;  // a session ends with its command
+  const Ending& ending = outcome.impact.ending;
+  const bool has_recovered = ending.leaderless.empty() && ending.under_replicated.empty();
   for (ExpectationResult& result : outcome.expectations) {
-    if (result.needs_later_end) result.cure = cure_of_open_harm(plan, outcome);
+    if (!result.needs_later_end) continue;
+    const bool cuts_fault_short = outcome.last_fault > plan.until;
+    result.cure =
+        cure_of_open_harm(plan, cuts_fault_short ? OpenHarm{} : OpenHarm{lasting_fault(plan, outcome), has_recovered});
   }
 }
 

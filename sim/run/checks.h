@@ -12,7 +12,15 @@ ExpectationResult judge_limit(const Expectation& row, const Impact& impact, Doub
 // Returns the check of one of the outcome's expectations.
 Check check_expectation(const Plan& plan, const Outcome& outcome, std::size_t i);
 
-// Replaces the cure of each expectation whose harm was still open at the end by the one step that this run needs.
+// What either engine knows about a harm that was still open at the end.
+struct OpenHarm {
+  const Fault* lasting_fault = nullptr;  // it has no end, and still has an effect
+  bool has_recovered = false;            // the cluster has
+  bool needs_chosen_end = false;
+};
+// Returns the one step that lets such a harm end within the run.
+std::string cure_of_open_harm(const Plan& plan, const OpenHarm& harm);
+// Gives that cure to each expectation of a simulated run whose harm was still open.
 void name_cure_of_open_harms(const Plan& plan, Outcome& outcome);
 
 // If the faults have moved from their written times (Plan::schedule_shift), this function keeps only the checks that
