@@ -295,7 +295,9 @@ std::string saved_scenario(const std::string& text, const RunArguments& argument
   scenarios::Value scenario = scenarios::edited_scenario(text, load_options(arguments));
   erase_member(scenario, "lesson");  // its answers belong to another run
   scenarios::write_options(plan, load_options(arguments), scenario);
-  if (arguments.seed) member_in(scenario, "seed") = scenarios::tree_of_json(std::to_string(*arguments.seed));
+  // The seed also keeps `test` from moving the chosen moment.
+  if (arguments.seed || !arguments.edits.moment.empty())
+    member_in(scenario, "seed") = scenarios::tree_of_json(std::to_string(arguments.seed.value_or(plan.seed)));
   std::vector<std::string> typed;
   for (const sim::Expectation& row : plan.expectations) {
     if (row.is_invariant() && row.line == 0) typed.push_back(row.json);

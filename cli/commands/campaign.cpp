@@ -55,12 +55,12 @@ bool take_hit(const sim::Hit& hit, const Campaign& campaign, const std::string& 
         scenarios::shrink(scenarios::scenario_of(hit.plan, campaign.origin_of(hit)), goal, how_far,
                           scenarios::FaultsAre::drawn, campaign.fixed_faults, is_known);
     ENSURE(small.has_value());
+    if (goal.kind == sim::Goal::Kind::breaks) small->scenario = scenarios::with_critical_situation(*small, goal);
     small = with_limit_of_goal(*std::move(small), goal, campaign.fixed_faults);
     found.sentence = small->reached.sentence;
     found.is_unsafe = small->reached.is_unsafe;
     if (record.has_random_clusters) found.cluster = reports::cluster_words(small->plan);
     found.faults = scenarios::fault_lines(small->plan);
-    if (goal.kind == sim::Goal::Kind::breaks) small->scenario = scenarios::with_critical_situation(*small, goal);
     found.scenario = scenarios::file_text(*small);
     found.file = scenarios::file_name_for(found.cause, found.scenario);
     if (!put_scenario("find", folder + found.file, found.scenario)) return false;

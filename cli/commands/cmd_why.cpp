@@ -260,7 +260,10 @@ std::string episode_answer(const WhyArguments& arguments, const LoadedPlan& load
   std::string text;
   if (const auto complaints = reports::complaints_of(plan, outcome, loaded.path);
       event.empty() && !complaints.empty()) {
-    reports::append_wrapped(text, "The run does not pass: " + complaints.front(), 0, columns());
+    // The history tells of a lost record, and needs the lines that its fact would take.
+    const bool tells_loss = worst && worst->kind == sim::EpisodeKind::records_lost;
+    const std::size_t length = tells_loss ? complaints.front().find("; found: record_lost") : std::string::npos;
+    reports::append_wrapped(text, "The run does not pass: " + complaints.front().substr(0, length), 0, columns());
   }
   const bool has_limit = event.empty() && !remedies::broken_limits(plan, outcome).empty();
   if (!worst && has_limit) text += unexplained_limit_text(plan, outcome);

@@ -303,11 +303,15 @@ std::string quiet_text_of_scenario(const TestedScenario& scenario, bool colour, 
                                    std::size_t width) {
   if (!is_good(scenario)) return text_of_scenario(scenario, colour, columns, width);
   const bool is_in_suite = scenario.kafka && scenario.kafka->is_in_suite;
-  const std::int64_t notes = is_in_suite ? 0 : std::ssize(scenario.summary.caveats) + std::ssize(scenario.problems);
-  if (!is_alone && notes == 0 && word_of(scenario) == "PASS") return "";
+  std::vector<std::string> notes(scenario.summary.caveats.begin(), scenario.summary.caveats.end());
+  for (const FileProblem& problem : scenario.problems) notes.push_back("warning: " + sentence_of(problem));
+  if (is_in_suite) notes.clear();
+  if (!is_alone && notes.empty() && word_of(scenario) == "PASS") return "";
   constexpr std::size_t kUnbroken = 10'000;
-  return headline(scenario, shown_line(scenario), colour, kUnbroken, width) +
-         (notes == 0 ? "" : "  " + counted(notes, "note") + "; leave out -q to read more\n");
+  const std::string text = headline(scenario, shown_line(scenario), colour, kUnbroken, width);
+  if (notes.empty()) return text;
+  const std::string more = notes.size() > 1 ? fmt::format(" (and {} more without -q)", notes.size() - 1) : "";
+  return text + "  " + one_line(notes.front()) + more + "\n";
 }
 
 std::string text_of_test(const std::vector<TestedScenario>& scenarios, bool colour, std::size_t columns,

@@ -82,7 +82,7 @@ std::string text_of_totals(const std::vector<TestedScenario>& scenarios);
 
 // One line, whose first word is padded to `width`. Below it comes what failed, with its place and how to repeat it.
 std::string text_of_scenario(const TestedScenario& scenario, bool colour, std::size_t columns, std::size_t width = 0);
-// The same for -q. A pass takes one line, and one more if it has notes. Among other scenarios, a pass with neither a
+// The same for -q. A pass takes one line, and one more for its first note. Among other scenarios, a pass with neither a
 // note nor a loss takes none.
 std::string quiet_text_of_scenario(const TestedScenario& scenario, bool colour, std::size_t columns, bool is_alone,
                                    std::size_t width = 0);

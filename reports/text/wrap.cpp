@@ -77,7 +77,10 @@ void append_parts(std::string& out, std::string_view text, std::string_view sepa
       length = at + separator.size() - 1;
     }
     if (length == 0) break;
-    append_wrapped(out, text.substr(0, length), indent, columns, used);
+    // A separator that is a word must not wrap to a line of its own.
+    const bool drops_separator = separator.starts_with(' ') && used + width_of(text.substr(0, length)) > columns;
+    append_wrapped(out, text.substr(0, drops_separator ? length + 1 - separator.size() : length), indent, columns,
+                   used);
     out.append(indent, ' ');
     used = indent;
     text.remove_prefix(length + 1);

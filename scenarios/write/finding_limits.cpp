@@ -3,10 +3,12 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <optional>
 #include <string>
 #include <utility>
 
 #include "scenarios/write/writer.h"
+#include "sim/run/losses.h"
 #include "sim/run/story_end.h"
 
 namespace scenarios {
@@ -66,6 +68,15 @@ void limit_silence(const sim::Goal& goal, Shrunk& finding) {
   add_limit(kStoppedWrites, "less_than", time_value(std::max(limit, std::min(stopped, goal.least))), finding.scenario);
 }
 
+// The search has not counted the losses that Kafka permits, so they must not fail the test after the cure.
+void allow_excused_losses(Value& scenario) {
+  Value sound = scenario;
+  erase_member(sound, "defects");
+  const std::optional<sim::Plan> plan = plan_of_tree(sound);
+  if (plan && lost_with_reason(sim::run(*plan, {})) > 0)
+    add_expectation(R"({"harm": "records_lost", "at_least": 0, "note": "Kafka permits some losses here."})", scenario);
+}
+
 }  // namespace
 
 Value with_loss_limit(Value scenario, model::Acks acks) {
@@ -97,6 +108,7 @@ Value with_time_limit(Value scenario, const std::vector<std::size_t>& harms) {
 Shrunk with_limit_of_goal(Shrunk finding, const sim::Goal& goal, std::size_t fixed_faults) {
   using Kind = sim::Goal::Kind;
   Value& scenario = finding.scenario;
+  if (goal.kind == Kind::breaks) allow_excused_losses(scenario);
   if (goal.kind == Kind::lost) {
     end_lasting_faults(finding.plan, fixed_faults, scenario);
     finding.plan = plan_of_tree(scenario).value();

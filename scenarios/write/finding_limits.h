@@ -19,8 +19,9 @@ Value with_loss_limit(Value scenario, model::Acks acks);
 // comparison, so their losses are allowed.
 Value with_time_limit(Value scenario, const std::vector<std::size_t>& harms);
 
-// Adds the limit of a search's goal. A broken invariant or expectation needs none. If the goal is a loss, the faults
-// after the first `fixed_faults` get ends, because no cure keeps records readable while their replicas stay down.
+// Adds the limit of a search's goal. A broken invariant needs none, but allows the losses that break no invariant. If
+// the goal is a loss, the faults after the first `fixed_faults` get ends, because no cure keeps records readable while
+// their replicas stay down.
 Shrunk with_limit_of_goal(Shrunk finding, const sim::Goal& goal, std::size_t fixed_faults);
 
 }  // namespace scenarios

@@ -128,6 +128,8 @@ void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& out
   outcome.simulated = plan.until - plan.begins;
   outcome.until = plan.until;
   outcome.last_fault = time_of_last_fault(plan, world, outcome.faults);
+  for (std::size_t row = 0; row < plan.faults.size(); ++row)
+    outcome.awaits_trigger |= (plan.faults[row].when || plan.faults[row].when_state) && world.times_triggered(row) == 0;
   recorder.decide_liveness(world);
   outcome.expectations = recorder.expectations().conclude(outcome.impact);
   judge_catches(plan, outcome);

@@ -53,6 +53,7 @@ struct Outcome {
   model::Duration simulated;
   Time until;       // of the plan that ran
   Time last_fault;  // when the last fault strikes or ends, as far as the run knows; that may be after `until`
+  bool awaits_trigger = false;      // the "when" of a fault has not happened yet
   std::vector<RecordedFact> facts;  // if asked for
   std::vector<RecordedFault> faults;
   std::vector<ExpectationResult> expectations;  // by Plan::expectations

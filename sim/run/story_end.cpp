@@ -75,7 +75,7 @@ Time latest_end(const Plan& plan, const Outcome& outcome) {
 }  // namespace
 
 bool is_cut_off(const Plan& plan, const Outcome& outcome) {
-  return plan.until < end_of_faults(plan, outcome) || has_open_harm(plan, outcome);
+  return outcome.awaits_trigger || plan.until < end_of_faults(plan, outcome) || has_open_harm(plan, outcome);
 }
 
 Time end_of_story(const Plan& plan, const Outcome& outcome) {

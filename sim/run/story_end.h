@@ -1,6 +1,6 @@
 // The end of a run whose user has chosen none (Plan::Origins::has_open_end). Such a run lasts until its story has
-// ended: every fault that has an end has ended, every partition has a leader, and no living client waits. A short ISR
-// prolongs it only if a limit measures that harm.
+// ended: every fault has struck, and has ended if it has an end, every partition has a leader, and no living client
+// waits. A short ISR prolongs it only if a limit measures that harm.
 //
 // A plan always has an exact end, so the end is found by running the plan with later ends. Those runs are equal as far
 // as they go, and only the last one is shown.

@@ -86,7 +86,7 @@ ROOMS = {
                    "tools/wire/protocol"],
     "tools/precompiled": ["sim/run"],
 
-    "cli": ["model", "sim/kernel", "sim/run", "sim/why", "scenarios/json", "scenarios/plan", "scenarios/lab", "scenarios",
+    "cli": ["model", "sim/kernel", "sim/run", "scenarios/json", "scenarios/plan", "scenarios/lab", "scenarios",
             "tools/cluster_files", "scenarios/write", "reports/text", "reports/test",
             "reports/describe", "reports/lesson", "tools/audit/report", "reports/run", "playground", "playground/file",
             "tools/remedies"],

@@ -114,7 +114,7 @@ def test_why_in_json():
 
 def test_verdict():
     """The verdict of run and test gives the worst harm"""
-    stop = "--rate 10 --fault 'crash brokers at 10s'"
+    stop = "--rate 10 --fault 'crash brokers at 10s' --until 60s"
     has(said(f"run {stop}"), "the invariants held · writes and reads were still stopped when the run ended at 60 s")
     lacks(said(f"run {stop}"), "resume after")
     (harm,) = re.findall(r"· writes[a-z ]* stopped for [\d.]+ s", said("run @two-zones"))

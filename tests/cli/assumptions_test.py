@@ -30,7 +30,7 @@ def test_one_line():
     ]:
         for command in COMMANDS:
             text = PLACE.run(*shlex.split(f"{command} {question}")).out
-            same((command, text.count(line), text.count("Kafka 3.9")), (command, 1, 1))
+            same((command, text.count(line), text.count(" 3 brokers")), (command, 1, 1))
 
 
 def test_notes():
@@ -59,14 +59,14 @@ def test_permitted_harms():
     ]:
         line = f"test -q --rate 2/s --fault 'pause b1 at 10s for 2s' --expect 'records_{harm} == 0'"
         has(ask(PLACE, f"{line} --set {setting}"), note)
-        same(ask(PLACE, line), "1 passed, 0 failed")
+        assert "note" not in ask(PLACE, line)
 
 
 def test_guarded_producer():
     """A guard on one producer gets no note about another producer"""
     PLACE.write("two.json", FILE.replace('"0.5/s"}', '"0.5/s"}, {"producer": "p2", "acks": 1, "rate": "0.5/s"}'))
-    has(ask(PLACE, "test two.json --never 'record_lost producer=p2'"), "with acks=1")
-    assert "note:" not in ask(PLACE, "test two.json --never 'record_lost producer=p1'")
+    has(ask(PLACE, "test two.json --seed 1 --never 'record_lost producer=p2'"), "with acks=1")
+    assert "note:" not in ask(PLACE, "test two.json --seed 1 --never 'record_lost producer=p1'")
 
 
 if __name__ == "__main__":

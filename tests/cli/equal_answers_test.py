@@ -45,7 +45,8 @@ def test_filters():
     for guard, wanted in [
         ({"never": "records_failed", "partition": "t-0"}, HELD),
         ({"never": "records_failed", "partition": "t-1"}, UNDECIDED),
-        ({"never": "record_lost", "producer": "p1"}, HELD),
+        ({"never": "record_lost", "partition": "t-0"}, HELD),
+        ({"never": "record_lost", "partition": "t-1"}, UNDECIDED),
         ({"never": "record_lost", "producer": "p2"}, UNDECIDED),
     ]:
         same((guard, code("two.json", "--expect", json.dumps(guard))), (guard, wanted))

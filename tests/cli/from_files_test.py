@@ -71,7 +71,8 @@ def test_not_understood():
         (0, ["compare", *given, "--set-b", "acks=1"]),
         (0, ["new", "asked", *given, *guard]),
         (0, ["new", "plain", *given[:-2]]),
-        *((12, ["run", f"{name}.json"]) for name in ("asked", "plain", "plain-attack")),
+        *((12, ["run", f"{name}.json"]) for name in ("asked", "plain")),
+        (11, ["run", "plain-attack.json"]),
     ]:
         ended = PLACE.run(*command)
         same((command, ended.returncode), (command, code))

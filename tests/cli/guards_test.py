@@ -13,6 +13,7 @@ from tap import has, same
 
 PLACE = Place(sys.argv[1])
 CRASH = ["--rate", "10/s", "--fault", "crash b1 at 5s for 20s"]
+ANY_LOSS = "records_lost >= 0"
 LOSING = {
     "cluster": {"topics": {"t": {"partitions": [[1, 2, 3]]}}},
     "clients": [{"producer": "p1", "acks": 1, "rate": "5/s"}],
@@ -31,7 +32,7 @@ def losing(*expected):
 def test_every_harm():
     """Each bound of each harm is exact, in `run` and in `test`"""
     asked = ["--acks", "1", "--rate", "10/s", "--fault", "cut b1 from brokers controllers at 5s for 20s"]
-    asked += ["--until", "900s"]  # so that 99 % of the records are read
+    asked += ["--seed", "1", "--until", "900s"]  # so that 99 % of the records are read
     harms = result("run", *asked)["impact"]["harms"]
     assert harms["records_lost"] > 0
     wanted = []
@@ -53,8 +54,10 @@ def test_growing_harm():
 
 def test_spread():
     """Many seeds give each harm's median, its worst value and the first seed with that value"""
-    runs = result("run", *CRASH, "--seeds", "3:8")
-    same(result("test", *CRASH, "--seeds", "3:8", "-j", "2")["scenarios"][0]["harms"], runs["scenarios"][0]["harms"])
+    same(PLACE.run("new", "seeded", *CRASH, "--seed", "1").returncode, 0)  # so that `test` keeps the times too
+    asked = ["seeded.json", "--seeds", "3:8"]
+    runs = result("run", *asked)
+    same(result("test", *asked, "-j", "2")["scenarios"][0]["harms"], runs["scenarios"][0]["harms"])
     for key, spread in runs["scenarios"][0]["harms"].items():
         values = [run["impact"]["harms"][key] for run in runs["runs"]]
         worst = max(values)
@@ -78,7 +81,7 @@ def test_other_mode():
         {"name": "a", "never": "truncates"},
     ]:
         same((guard, PLACE.run("test", losing(guard), "--mode", "kraft").returncode), (guard, 11))
-    path = losing({"fact": "controller_elected"}, {"name": "stable", "never": "controller_moved"})
+    path = losing({"fact": "controller_elected"}, {"name": "stable", "never": "controller_moved"}, ANY_LOSS)
     run = result("run", path, "--mode", "kraft")
     same((run["exit"], run["dropped_expectations"]), (0, ["controller_elected", "stable: never controller_moved"]))
     has(PLACE.run("test", path, "--mode", "kraft").out, "2 expectations dropped in kraft mode: controller_elected")
@@ -94,7 +97,7 @@ def test_vacuous():
         ({"harm": "reads_stopped", "at_most": "1s"}, "needs a consumer"),
     ]:
         same(PLACE.run("validate", losing(guard)).returncode, 0)
-        done = PLACE.run("test", losing(guard))
+        done = PLACE.run("test", losing(guard, ANY_LOSS))
         same((guard, done.returncode), (guard, 12))
         has(" ".join(done.out.split()), hint)
     for fact in ["controller_elected", "broker_unregistered", "quorum_role role=Leader"]:

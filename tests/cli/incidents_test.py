@@ -207,7 +207,7 @@ def test_lags_and_elections():
     same(peaks("unclean-by-hand --mode kraft", "uncleanleaderelections_total"), [1, 1, 1])
     stops = "--fault 'stop b1 at 1s' --fault 'stop b2 at 8s for 15s' --fault 'crash b3 at 15s'"
     same(peaks(f"--rate 5 --kafka-version 4.4 {stops}", "uncleanleaderelections_total"), [0, 0, 0])
-    same([ms // 1000 for ms in peaks("--rate 5 --fault 'cut b1 at 30s'", "record_lag_ms")], [30, 0, 0])
+    same([ms // 1000 for ms in peaks("--rate 5 --fault 'cut b1 at 30s' --until 60s", "record_lag_ms")], [30, 0, 0])
     same([lag > 1000 for lag in peaks("@network-limit --fault 'start b3 at 60s'", "maxlag")], [False, False, True])
 
 

@@ -72,7 +72,7 @@ class Installed:
         self.write("topics.txt", TOPICS)
         self.good("new", "ours", "--from", "broker1.properties", "broker2.properties", "broker3.properties", "--topics",
                   "topics.txt")
-        has(self.good("run", "ours-attack.json"), "LOSS")
+        has(self.call("run", "ours-attack.json").out, "\nFAIL", "record_lost")
 
     def starts_the_player(self):
         """Needs Python but no Java: the player itself reports that the folder holds no Kafka."""

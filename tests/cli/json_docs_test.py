@@ -62,6 +62,7 @@ def prepare():
     PLACE.write("single.json", json.dumps(SINGLE))
     PLACE.write("one-rack.json", json.dumps({"cluster": {"mode": "kraft", "racks": {"a": [1, 2, 3]}, "topics": {"t": [[1, 2]]}}}))
     PLACE.write("one-broker.json", json.dumps({"cluster": {"mode": "kraft", "brokers": 1, "topics": {"t": [[1]]}}}))
+    PLACE.write("losing.json", json.dumps({**DARK, "faults": [{"at": "5s", "power_loss": "brokers", "for": "1s"}], "until": "60s"}))
     PLACE.write("large.json", json.dumps(LARGE))
     PLACE.run("lab", "start", "1", "-o", "sheets/new.json")
     os.makedirs(PLACE.path("sheets"))
@@ -134,7 +135,7 @@ def documents_of(section):
     limited, stranded = (os.path.join(ROOT, "tests", "cli", "incidents", name)
                          for name in ("crash-consumer.json", "brokers-replaced.json"))
     if section == "run":
-        return printed("run", *library, late, limited, stranded, "s/dark.json", "large.json", "--format", "jsonl")
+        return printed("run", *library, late, limited, stranded, "s/dark.json", "large.json", "losing.json", "--format", "jsonl")
     topics = [row["name"] for row in each(["describe"])[0]["topics"]] if section == "describe" else []
     return {
         "run_seeds": lambda: each(["run", "s/good.json", "--seeds", "1:2"], ["run", "s/good.json", "s/dark.json"],

@@ -28,7 +28,7 @@ ZOOKEEPER = [sample(f"zk-broker-{broker}.properties") for broker in (101, 102, 2
 
 @tap.long
 def test_passes():
-    """What is made of every sample loads without a warning and passes with twenty seeds"""
+    """What is made of every sample loads without a warning; the crash passes with twenty seeds, and the attack fails"""
     shapes = {
         "zookeeper": (ZOOKEEPER, sample("topics-2.3.describe")),
         "zookeeper-one-file": (ZOOKEEPER[:1], sample("topics-2.3.describe")),
@@ -51,13 +51,11 @@ def test_passes():
             checked = run("validate", file)
             same((checked.returncode, checked.out.splitlines()[-1]), (0, "1 file, 0 errors, 0 warnings"))
             once = run(*command.split())
-            # An attack that costs acknowledged records says so in its verdict.
-            # An attack whose loss depends on the seed expects nothing, and shows the loss with its own seed.
-            passed = "PASS WITH LOSS" if '"fact": "record_lost"' in read(file) else "PASS"
-            has(once.out, "\n" + (passed if '"expect"' in read(file) else "LOST") + "  ")
+            has(once.out, "\nFAIL  " if file.endswith("-attack.json") else "\nPASS  ")
             same(once.err, "")
-    tested = run("test", ".", "--seeds", f"1:{fewer(20)}")
-    same((tested.returncode, tested.out.splitlines()[-1]), (0, f"{2 * len(shapes)} passed, 0 failed"))
+    tested = json.loads(run("test", ".", "--seeds", f"1:{fewer(20)}", "--format", "json").out)["scenarios"]
+    wanted = {**dict.fromkeys(shapes, 0), **{f"{name}-attack": 11 for name in shapes}}
+    same({one["name"]: one["exit"] for one in tested}, wanted)
 
 
 def test_story():
@@ -111,7 +109,7 @@ def test_description_through_a_pipe():
 
 @tap.long
 def test_stories():
-    """--story makes another scenario of the cluster, one that passes; alone it lists what there is"""
+    """--story makes another scenario of the cluster, which passes unless it loses records; alone it lists what there is"""
     listed = run("new", "--story")
     names = re.findall(r"^  (\S+)  ", listed.out, re.M)
     same((listed.returncode, names),
@@ -120,7 +118,7 @@ def test_stories():
         made = new(name, ZOOKEEPER, sample("topics-2.3.describe"), "--story", name)
         same((made.returncode, re.findall(r"^run it: \S+ (.*)$", made.out, re.M)), (0, [f"run {name}.json"]))
         tested = run("test", f"{name}.json", "--seeds", f"1:{fewer(20)}")
-        same((tested.returncode, tested.out.splitlines()[-1]), (0, "1 passed, 0 failed"))
+        same((name, tested.returncode, tested.out.split()[0]), (name, *((11, "LOST") if "lost" in name else (0, "PASS"))))
     has(read("rolling-restart.json"), '"stop": "b205"')
     has(read("rack-outage.json"), '"power_loss": "rack(eu-west-1b)"')
     has(read("disk-lost.json"), '"wipe": "b101"')
@@ -147,7 +145,7 @@ def test_weakest_topic():
         same(new(name, ["b.properties"], "t.txt").returncode, 0)
         has(read(f"{name}.json"), '"weak": {')
         attacked = run("run", f"{name}-attack.json")
-        same(attacked.returncode, 0)
+        same(attacked.returncode, 11)
         has(attacked.out.splitlines()[2], "weak")
         has(attacked.out, "records of p1:")
     write("t.txt", safe)

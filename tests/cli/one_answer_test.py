@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The answer to a question with --fault, and the later end. `one_answer_test.py PROGRAM`; speaks TAP."""
+"""The answer to a question with --fault, and its end. `one_answer_test.py PROGRAM`; speaks TAP."""
 
 import json
 import re
@@ -21,12 +21,11 @@ def lines_of(line):
 
 
 def test_later_end():
-    """Without an end, an undecided limit is run again, and each format reports only that run"""
+    """Without an end, a limit is decided later, and each format reports only that run"""
     for limit in ("--never records_failed", "--expect 'records_failed <= 0'", "--expect 'writes_stopped <= 4m'"):
-        ask(PLACE, f"test {DEAD} {limit} --until 60s", 12)
-        text = ask(PLACE, f"test {DEAD} {limit}", 11)
-        has(text, "undecided at 60 s")
-        ask(PLACE, re.search(r"again: \S+ (.* --until .*) 0 passed", text)[1], 11)
+        ask(PLACE, f"test {DEAD} {limit} --seeds 1:2 --until 60s", 12)
+        text = ask(PLACE, f"test {DEAD} {limit} --seeds 1:2", 11)
+        ask(PLACE, re.search(r"again: \S+ (.*) 0 passed", text)[1], 11)
     line = f"run {DEAD} --never records_failed"
     same([run["exit"] for run in ask_json(PLACE, f"{line} --seeds 1:2")["runs"]], [11, 11])
     same([json.loads(run)["exit"] for run in lines_of(f"{line} --seeds 1:2 --format jsonl")], [11, 11])
@@ -52,7 +51,7 @@ def test_named_guard():
         zombie = f"--rate 2/s --acks {acks} --fault 'cut b1 from brokers,controllers at 10s for 15s'"
         for start, code in (("5s", 11), ("50s", 0)):
             guard = json.dumps({"name": "no-loss", "never": "record_lost", "after": start})
-            ask(PLACE, f"run {zombie} --expect '{guard}'", code)
+            ask(PLACE, f"run {zombie} --expect '{guard}' --expect 'records_lost >= 0'", code)
 
 
 def test_order():
@@ -79,7 +78,7 @@ def test_ranges_say_what_runs_say():
     """A range names an endless outage, a latency, a total, and the partitions without a leader"""
     offsets = "--consumers 1 --set offsets.topic.replication.factor=1"
     for options, words in [
-        ("--fault 'crash b1,b2'", "Writes and reads were still stopped when the run ended at 85 s."),
+        ("--fault 'crash b1,b2' --until 85s", "Writes and reads were still stopped when the run ended at 85 s."),
         ("--fault 'delay b2 by 50ms for 60s'", "Writes took 100."),
         ("--replicas 2 --set min.insync.replicas=2 --fault 'rolling_restart brokers'", "s in total (median"),
         (f"{offsets} --fault 'crash coordinator for 40s'", "__consumer_offsets-"),

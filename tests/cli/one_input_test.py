@@ -189,7 +189,8 @@ def test_printed_commands():
     printed = set()
     for arguments in [*CASES.values(), losing, [*losing, "--expect", "records_lost <= 0"]]:
         first = PLACE.run("run", *arguments)
-        lines = first.out + PLACE.run("test", *arguments).out
+        seed = json.loads(PLACE.run("run", *arguments, "--format", "json").out)["seed"]
+        lines = first.out + PLACE.run("test", *arguments, "--seed", str(seed)).out
         for kind, line in set(re.findall(r"^ *(again|why): (.*)", lines, re.M)):
             done = PLACE.run(*shlex.split(line)[1:])
             printed.add(kind)

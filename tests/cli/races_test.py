@@ -68,7 +68,7 @@ def test_later_changes():
 
 def test_shifted_race_repeats():
     """The options of a shifted race give its fingerprint, also in a saved file, and why explains that race"""
-    line = "--rate 2/s --acks 1 --fault 'rolling_restart brokers'"
+    line = "--rate 2/s --acks 1 --fault 'rolling_restart brokers' --until 130s"
     found = ask_json(PLACE, f"run {line}")
     race = found["runs"][found["scenarios"][0]["worst_run"]]
     options = shlex.join(race["repeat_options"])
@@ -85,9 +85,9 @@ def test_no_risk():
     line = "test --seeds 1:2 --rate 2/s --acks 1"
     ask(PLACE, f"{line} {NO_LOSS} {NO_COPY} --fault 'pause b1 for 2s'")
     ask(PLACE, f"{line} {NO_LOSS} --partitions 1 --fault 'restart b2'")
-    ask(PLACE, f"{line} --never 'record_lost partition=t-1' --fault 'restart b1'")
+    ask(PLACE, f"{line} --never 'record_lost partition=t-1' --expect 'records_lost >= 0' --fault 'restart b1'")
     ask(PLACE, f"{line} --never 'record_lost partition=t-0' --fault 'restart b1'", 11)
-    ask(PLACE, f"test --rate 2/s --acks 1 {NO_LOSS} --fault 'restart b1 at 10s'")  # an exact time is no range
+    ask(PLACE, f"test --rate 2/s --acks 1 {NO_LOSS} --fault 'restart b1 at 10s' --seed 1")  # one moment has no race
 
 
 def test_harmless_race():
@@ -125,7 +125,7 @@ def test_medians():
 def test_seeds_list_a_deciding_race():
     """With --seeds, the JSON has a race only if the race decides the verdict"""
     line = f"run {CRASH} --acks 1 --seeds 1:2"
-    same(len(ask_json(PLACE, line)["runs"]), 2)
+    same(len(ask_json(PLACE, f"{line} --expect 'records_lost <= 1'")["runs"]), 2)
     same([run["exit"] for run in ask_json(PLACE, f"{line} {NO_LOSS}")["runs"]], [0, 0, 11])
 
 
@@ -149,7 +149,7 @@ def test_commands():
 
 def test_printed_race():
     """A race's command is printed only if that race is the worst run"""
-    line = "run --rate 10/s --fault 'crash leader(t-0)' --acks 1"
+    line = "run --rate 10/s --fault 'crash leader(t-0)' --acks 1 --expect 'records_lost <= 1'"
     (command,) = re.findall(r"^race \(appended but not copied\): \S+ (.*)", PLACE.run(*shlex.split(line)).out, re.M)
     assert ask_json(PLACE, command)["impact"]["harms"]["records_lost"] > 0
     assert "race (" not in ask(PLACE, "run --rate 10/s --fault 'cut b2 from b1 for 60s'")

@@ -62,7 +62,7 @@ def test_removed_leader():
 def test_loss():
     """A run that expects nothing and loses records says LOST, and names a command that tells why"""
     result = run("run", "losing.json")
-    same(result.returncode, 0)
+    same(result.returncode, 11)
     has(result.out, "\nLOST  200 acknowledged records, as these settings allow · ")
     why = why_of(result.out)
     same(why.returncode, 0)
@@ -72,25 +72,24 @@ def test_loss():
 def test_loss_of_seeds():
     """Of many seeds it is said how many lost records, and the worst is the one to ask about"""
     result = run("run", "losing.json", "--seeds", "1:3")
-    same(result.returncode, 0)
-    has(result.out, "3 seeds: 3 passed; 3 lost acknowledged records by design, at most ")
+    same(result.returncode, 11)
+    has(result.out, "3 seeds: 0 passed, 3 not met; 3 lost acknowledged records by design, at most ")
     has(result.out, "worst seed\n  records_lost ")
     same(why_of(result.out).returncode, 0)
 
 
 def test_loss_in_test():
-    """`test` shows the loss in every format, and passes"""
-    result = run("test", "losing.json")
-    same(result.returncode, 0)
-    has(result.out, "LOST  losing.json  no limit was set · ")
-    has(result.out, "\n  losing.json: 200 acknowledged records lost, as the settings allow, "
-                    "and the scenario has no\n      expectations\n")
-    same(result.out.splitlines()[-1], "1 passed, 0 failed")
+    """`test` shows the loss in every format, and fails"""
+    once = ("test", "losing.json", "--seed", "1")
+    result = run(*once)
+    same(result.returncode, 11)
+    has(result.out, "LOST  losing.json  200 acknowledged records", "to allow that, expect 'records_lost <= 200'")
+    same(result.out.splitlines()[-1], "0 passed, 1 failed")
     same(why_of(result.out).returncode, 0)
-    has(run("test", "losing.json", "--format", "github").out, "::warning file=losing.json,line=1,col=1,title=losing%3A ")
-    has(run("test", "losing.json", "--format", "junit").out, '<property name="lost by design" value="200"/>')
-    same(json.loads(run("test", "losing.json", "--format", "json").out)["scenarios"][0]["lost"],
-         {"records": 200, "seed": 1, "kind": "exact"})
+    has(run(*once, "--format", "github").out, "::error file=losing.json,", "title=losing%3A records lost")
+    has(run(*once, "--format", "junit").out, '<property name="lost by design" value="200"/>')
+    lost = json.loads(run(*once, "--format", "json").out)["scenarios"][0]["lost"]
+    same(lost, {"records": 200, "seed": 1, "kind": "exact"})
 
 
 def test_loss_on_page():

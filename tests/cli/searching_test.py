@@ -46,7 +46,7 @@ def test_one_failure_first():
     code, result = printed("find", cluster([2]), "--lost", "--failures", "4")
     (found,) = result["findings"]
     same((code, len(found["faults"])), (10, 1))
-    has(PLACE.run("run", found["scenario"]).out, "\nLOST")
+    has(PLACE.run("run", found["scenario"]).out, "\nFAIL", "expected records_lost <= 0; found: 1")
     has(PLACE.run("why", found["scenario"], "record_lost").out, "power loss of b2")
     for command in ("step", "report", "compare", "validate"):
         same((command, PLACE.run(command, found["scenario"]).returncode), (command, 0))
@@ -95,7 +95,7 @@ def test_other_goals():
     """Silence, an expectation that comes true and one that fails are goals"""
     file = cluster([1, 2, 3], expect=[{"at": "19s", "leader(t-0)": "b1"}])
     for goal, verdict in [
-        (["--silent", "3s"], 0),
+        (["--silent", "3s"], 11),
         (["--expect", '{"at": "19s", "isr(t-0)": ["b1"]}'], 0),
         (["--expect", "controller_elected"], 0),
         (["--unmet"], 11),
@@ -194,7 +194,7 @@ def test_replay_as_scenario():
     """conform --out writes a scenario that other commands open, and replaces no file"""
     recording = PLACE.write("real.json", source("tests/recordings/v26-leader-cut-from-zk.json"))
     same(PLACE.run("conform", recording, "--seeds", "10", "--out", "night.json").returncode, 0)
-    same(PLACE.run("run", "night.json").returncode, 0)
+    has(PLACE.run("run", "night.json").out, "\nLOST")
     same(PLACE.run("report", "night.json").returncode, 0)
     same(PLACE.run("conform", recording, "--seeds", "1", "--out", cluster([1])).returncode, 64)
     has(PLACE.run("conform", recording, recording, "--out", "two.json").err, "one recording")

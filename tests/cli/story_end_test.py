@@ -78,6 +78,16 @@ def test_long_fault_in_a_file():
         same((run["exit"], end_of(run)), (0, least))
 
 
+def test_late_trigger():
+    """A run waits for a fault's trigger, here the preferred election after five minutes"""
+    second = {"when": {"fact": "became_leader", "node": "b1"}, "since": "20s", "crash": "b2", "for": "5s"}
+    scenario = {"cluster": CLUSTER, "faults": [{"at": "10s", "crash": "b1", "for": "12s"}, second]}
+    PLACE.write("trigger.json", json.dumps(scenario))
+    run = ask_json(PLACE, "run trigger.json")
+    assert run["exit"] == 0 and 300 < end_of(run) < 400, end_of(run)
+    ask(PLACE, "run trigger.json --until 60s", 12)
+
+
 def test_short_isr():
     """A short ISR prolongs a run only for a limit on that harm"""
     question = "--rate 1/s --fault 'crash b1 at 10s'"

@@ -12,7 +12,7 @@ from tap import has, same
 
 PLACE = Place(sys.argv[1])
 LOSS = "--rate 2/s --acks 1 --set unclean.leader.election.enable=true --fault 'stop b2,b3 at 10s for 40s'"
-LOSS += " --fault 'crash b1 at 30s'"
+LOSS += " --fault 'crash b1 at 30s' --until 80s"
 CRASH = "--rate 2/s --fault 'crash b1 at 10s'"
 
 
@@ -25,13 +25,13 @@ def verdicts(line):
 
 
 def test_three_parts():
-    """No verdict has more than three parts"""
+    """No verdict has more than three parts before its release"""
     failing = "zombie-controller --defect takes-older-controller-epoch"
     limits = (f"{LOSS} --never record_lost", f"{CRASH} --expect 'writes_stopped <= 1s'")
     for question in (LOSS, *limits, "zombie-leader", failing):
         for command in ("run", "run -v", "run --seeds 1:2", "test", "test --seeds 1:2"):
             for line in verdicts(f"{command} {question}"):
-                assert line.count(" · ") <= 2, line
+                assert re.sub(r" · Kafka [\d.]+(, one moment)?$", "", line).count(" · ") <= 2, line
 
 
 def test_no_limit():
@@ -39,13 +39,13 @@ def test_no_limit():
     for line in (f"run {CRASH}", f"run -v {CRASH}", f"run {CRASH} --seeds 1:2", "run --rate 2/s --fault 'crash b1'"):
         for verdict in verdicts(line):
             assert verdict.startswith("PASS no limit was set · "), verdict
-    same(verdicts(f"test {CRASH}"), ["PASS command line no limit was set"])
+    same(verdicts(f"test {CRASH}"), ["PASS command line no limit was set · 22 of 22 runs passed · Kafka 3.9"])
     assert "no limit" not in verdicts(f"run {CRASH} --never record_lost")[0]
 
 
 def test_remarks():
     """Invariants that were not checked are named above the verdict, which then does not say that they held"""
-    has(ask(PLACE, f"run -q {LOSS}"), "not checked (no guarantee of Kafka here, see -v), the others held. LOST")
+    has(ask(PLACE, f"run -q {LOSS}", 11), "not checked (no guarantee of Kafka here, see -v), the others held. LOST")
     assert "invariant" not in verdicts(f"run {LOSS}")[0]
 
 

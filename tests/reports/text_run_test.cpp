@@ -131,12 +131,12 @@ TEST_CASE("a passed run has nothing to complain about") {
   // Wide enough for one line.
   reports::TextOptions wide = plain();
   wide.columns = 200;
-  CHECK(reports::text_of_run(plan, outcome, wide).find("\nPASS  1 of 1 expectation · the invariants held\n") !=
-        std::string::npos);
+  CHECK(reports::text_of_run(plan, outcome, wide)
+            .find("\nPASS  1 of 1 expectation · the invariants held · Kafka 3.9, one moment\n") != std::string::npos);
   wide.is_verbose = true;
   const std::string text = reports::text_of_run(plan, outcome, wide);
   CHECK(text.find("\n2 invariants exercised, all held (") != std::string::npos);
-  CHECK(text.find("the invariants held\n  the pause of b1 held back 31 messages and timers and lost 2 messages\n") !=
+  CHECK(text.find("one moment\n  the pause of b1 held back 31 messages and timers and lost 2 messages\n") !=
         std::string::npos);
 }
 
@@ -160,7 +160,7 @@ TEST_CASE("one line for one of many seeds, and how many came to what") {
         "seed 42  FAIL  not met · 1 of 3 expectations · 10,412 events, fingerprint 0000000053de64a7\n");
   sim::Summary tally = sim::summary_of(zombie_plan(), outcome);
   for (int i = 0; i < 1'500; ++i) add_run(tally, {.verdict = sim::Verdict::passed}, {});
-  CHECK(reports::text_of_tally(tally) == "1,501 seeds: 1,500 passed, 1 not met\n");
+  CHECK(reports::text_of_tally(tally) == "1,501 seeds: 1,500 passed, 1 not met; the faults did not move\n");
 }
 
 TEST_CASE("verdicts have the exit codes that scripts rely on") {

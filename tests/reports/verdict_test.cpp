@@ -67,7 +67,8 @@ const sim::InvariantResult& result_of(const sim::Outcome& outcome, std::string_v
 TEST_CASE("a run that expects nothing and loses acknowledged records says so instead of PASS") {
   const std::string text = text_of(cut_and_crash("1"));
   CHECK_FALSE(has(text, "PASS"));
-  CHECK(has(text, "\nLOST  200 acknowledged records, as these settings allow · no limit was set"));
+  CHECK(has(text, "\nLOST  200 acknowledged records, as these settings allow · "));
+  CHECK(has(text, "\nBROKEN     200 acknowledged records were lost; to allow that, expect 'records_lost <= 200'\n"));
   CHECK(has(text, "\nlost by design: 200 records of p1: acks=1"));
   CHECK(has(text, "\nwhy: fencepost why loss.json record_lost\n"));
   CHECK(has(text, "\np1: 1,500 records sent, all acknowledged after "));
@@ -102,11 +103,12 @@ TEST_CASE("how many seeds lost acknowledged records, and which of them most") {
   sim::Outcome losing = told(plan), other = losing;
   losing.seed = 7;
   other.impact.losses.clear();
+  other.verdict = sim::Verdict::passed;
   other.seed = 8;
   const sim::Summary tally = tests::summary_of_all(plan, {losing, other});
   CHECK(reports::text_of_tally(tally) ==
-        "2 seeds: 2 passed; 1 lost acknowledged records by design, at most 200 (seed 7); "
-        "no limit was set\n");
+        "2 seeds: 1 passed, 1 not met; 1 lost acknowledged records by design, at most 200 (seed 7); "
+        "the faults did not move; no limit was set\n");
 }
 
 TEST_CASE("the gap, not the reason, says whether a loss is by design") {
@@ -142,7 +144,7 @@ TEST_CASE("a loss to a Kafka bug is never called by design") {
   CHECK(has(text_of(plan), "\nPASS WITH LOSS  1 acknowledged record lost to a Kafka bug, as the scenario expects ·"));
   plan.expectations.clear();
   const std::string text = text_of(plan);
-  CHECK(has(text, "\nLOST  1 acknowledged record lost to a Kafka bug · no limit was set"));
+  CHECK(has(text, "\nLOST  1 acknowledged record lost to a Kafka bug · "));
   CHECK(has(text, "invariants not checked"));
   CHECK(has(text, " lacks 1 acknowledged record of p1: lost to a Kafka bug, the leader"));
   CHECK(has(text, "\nlost to a Kafka bug: 1 record of p1: the leader skipped an epoch and trusted stale follower"));
@@ -175,8 +177,9 @@ TEST_CASE("a larger loss by design does not hide a loss to a Kafka bug") {
   reports::TestedScenario scenario{"loss.json"};
   reports::add_summary(scenario, plan, tally, {});
   CHECK(reports::text_of_tally(tally) ==
-        "2 seeds: 2 passed; 1 lost acknowledged records to a Kafka bug, at most 2 (seed 8); 1 lost acknowledged "
-        "records by design, at most 200 (seed 7); no limit was set\n");
+        "2 seeds: 0 passed, 2 not met; 1 lost acknowledged records to a Kafka bug, at most 2 (seed 8); 1 lost "
+        "acknowledged "
+        "records by design, at most 200 (seed 7); the faults did not move; no limit was set\n");
   CHECK(reports::worst_loss_of(tally).moment.seed == 8);
   CHECK(has(reports::figures_of(scenario),
             " · 2 acknowledged records lost to a Kafka bug, 200 acknowledged records lost by design"));

@@ -78,6 +78,9 @@ class Player:
         self.planned_steps += 1
         self.agenda.plan(due, step.text, partial(self._apply, step))
 
+    def awaits_first_trigger(self) -> bool:
+        return any(trigger.fired == 0 for trigger in self._triggers)
+
     def has_armed_trigger(self) -> bool:
         return any(trigger.fired < trigger.step.times for trigger in self._triggers)
 

@@ -10,6 +10,7 @@
 #include "reports/run/check_words.h"
 #include "reports/run/text_run.h"
 #include "sim/run/run.h"
+#include "sim/run/story_end.h"
 #include "sim/why/causes.h"
 #include "tests/support/scenarios/plan_of_text.h"
 #include "tools/cluster_files/stories/cluster_story.h"
@@ -147,8 +148,9 @@ TEST_CASE("every story passes when the cluster starts degraded or has ephemeral 
     for (const ClusterSketch& sketch : degraded(healthy)) {
       for (const std::string_view name : {"crash", "disk", "rack", "move", "roll", "roll-at-once"}) {
         const std::string scenario = scenario_of(sketch, name);
-        const sim::Plan plan = sim::test::plan_of_text(scenario);
-        const sim::Outcome outcome = sim::run(plan, {});
+        sim::Plan plan = sim::test::plan_of_text(scenario);
+        sim::Outcome outcome = sim::run(plan, {});
+        if (outcome.awaits_trigger) outcome = sim::run(plan = with_story_end(plan), {});
         std::string wrong = sim::test::broken_in(outcome);
         for (const std::string& complaint : reports::complaints_of(plan, outcome, ""))
           wrong.append(complaint).append("\n");

@@ -147,7 +147,7 @@ class Inspection:
         is_blocked = self._judge.stored.is_impaired() or bool(upgrades.is_under_way and upgrades.absent_servers())
         return FaultState(
             last=math.inf if agenda.planned() else agenda.last_due,
-            is_busy=player.is_busy() or (upgrades.is_under_way and not is_blocked),
+            is_busy=player.is_busy() or player.awaits_first_trigger() or (upgrades.is_under_way and not is_blocked),
             has_paused_server=any(servers.is_running(n) and not servers.is_awake(n) for n in self._script.processes),
         )
 

@@ -26,7 +26,7 @@ _ROUNDING = 0.1  # a fault's length counts from the moment at which the fault ha
 @dataclass(frozen=True)
 class FaultState:
     last: float  # when a fault last struck or ended; infinite while a step or the end of a fault is planned
-    is_busy: bool = False  # a shutdown, an operator's request or an upgrade is under way
+    is_busy: bool = False  # a fault awaits its trigger, or a shutdown, an operator's request or an upgrade is under way
     has_paused_server: bool = False
 
 
