@@ -194,9 +194,9 @@ assume. The scenario lists the settings that the model ignores, and never contai
 
 For your own cluster the command writes NAME.json, in which the leader of the first partition
 crashes. The command also runs a short audit. If that audit finds a loss of acknowledged records,
-NAME-attack.json reproduces the loss, and so fails `fencepost test`. `fencepost audit` searches
-longer, and can find more. With --story or scenario options, the command writes only NAME.json, with
-that story or your faults.
+NAME-attack.json reproduces the loss, and fails `fencepost test` if acks=all does not prevent it.
+`fencepost audit` searches longer, and can find more. With --story or scenario options, the command
+writes only NAME.json, with that story or your faults.
 
 Examples:
   fencepost new mine && fencepost run mine.json

@@ -246,8 +246,7 @@ void doubt_blind_limits(const Plan& plan, Outcome& outcome) {
   for (std::size_t i = 0; i < plan.expectations.size(); ++i) {
     ExpectationResult& result = outcome.expectations[i];
     const Expectation& row = plan.expectations[i];
-    const bool only_allows = row.form == Expectation::Form::harm && row.least == 0 && row.most == INT64_MAX;
-    if (only_allows || (result.decided && !result.met)) continue;
+    if (allows_any_loss(row) || (result.decided && !result.met)) continue;
     const std::optional<std::size_t> harm = limited_harm(row);
     const auto spot = std::ranges::find_if(spots, [&](const BlindSpot& one) { return harm && one.harms[*harm]; });
     const Doubt missing = outcome.has_figures ? doubt_of_missing_client(plan, row) : Doubt::none;

@@ -58,6 +58,11 @@ Doubt doubt_of_streams(const GuardedStreams& guarded, bool is_about_losses, Doub
 
 }  // namespace
 
+bool allows_any_loss(const Expectation& row) {
+  return row.form == Expectation::Form::harm && row.harm == harm_index("records_lost") && row.least == 0 &&
+         row.most == INT64_MAX;
+}
+
 FactPattern stream_filters_of(const FactPattern& pattern) {
   const bool is_told_by_producer = pattern.fact == model::kFactIndex<model::RecordsFailed>;
   FactPattern filters{kLossFact, {}};

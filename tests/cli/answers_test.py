@@ -118,7 +118,7 @@ def test_verdict():
     has(said(f"run {stop}"), "the invariants held · writes and reads were still stopped when the run ended at 60 s")
     lacks(said(f"run {stop}"), "resume after")
     (harm,) = re.findall(r"· writes[a-z ]* stopped for [\d.]+ s", said("run @two-zones"))
-    has(said("test @two-zones"), harm)
+    has(said("test @two-zones --seed 1"), harm)
 
 
 def test_healthy():

@@ -106,7 +106,7 @@ def test_any_controller():
     file = PLACE.write("z.json", json.dumps({"cluster": {"topics": {"t": {"partitions": [[2, 3, 1]]}}}}))
     two = json.loads(PLACE.run("audit", file, *OPTIONS, "--format", "json").out)["kinds"][0]["two_failures"]
     has(two["failures"]["records_lost"], "b2 (the controller) is cut off from the other brokers")
-    has(PLACE.run("run", two["scenarios"]["records_lost"]).out, "\nFAIL", "record_lost by ")
+    has(PLACE.run("run", two["scenarios"]["records_lost"]).out, "\nFAIL", "expected never record_lost producer=p1")
 
 
 @tap.long

@@ -45,6 +45,9 @@ def test_any_number():
     """A limit without an upper bound allows every loss, and holds without one"""
     ask(PLACE, f"test {LOSS} --expect 'records_lost >= 0'")
     ask(PLACE, "test --rate 5/s --fault 'crash brokers at 10s' --until 30s --seed 1 --expect 'records_lost >= 0'")
+    PLACE.write("idle.json", json.dumps({"cluster": {"topics": {"t": [[1]]}}}))
+    ask(PLACE, "test idle.json --expect 'records_lost >= 0'")
+    ask(PLACE, "test idle.json --expect 'records_lost == 0'", 12)
 
 
 def test_expected_fact():

@@ -62,7 +62,8 @@ def prepare():
     PLACE.write("single.json", json.dumps(SINGLE))
     PLACE.write("one-rack.json", json.dumps({"cluster": {"mode": "kraft", "racks": {"a": [1, 2, 3]}, "topics": {"t": [[1, 2]]}}}))
     PLACE.write("one-broker.json", json.dumps({"cluster": {"mode": "kraft", "brokers": 1, "topics": {"t": [[1]]}}}))
-    PLACE.write("losing.json", json.dumps({**DARK, "faults": [{"at": "5s", "power_loss": "brokers", "for": "1s"}], "until": "60s"}))
+    blackout = {"at": "5s", "power_loss": "brokers", "for": "20s"}
+    PLACE.write("losing.json", json.dumps({**DARK, "faults": [blackout], "until": "60s"}))
     PLACE.write("large.json", json.dumps(LARGE))
     PLACE.run("lab", "start", "1", "-o", "sheets/new.json")
     os.makedirs(PLACE.path("sheets"))

@@ -28,7 +28,7 @@ ZOOKEEPER = [sample(f"zk-broker-{broker}.properties") for broker in (101, 102, 2
 
 @tap.long
 def test_passes():
-    """What is made of every sample loads without a warning; the crash passes with twenty seeds, and the attack fails"""
+    """What is made of every sample loads without a warning; with twenty seeds, only a loss with acks=all fails"""
     shapes = {
         "zookeeper": (ZOOKEEPER, sample("topics-2.3.describe")),
         "zookeeper-one-file": (ZOOKEEPER[:1], sample("topics-2.3.describe")),
@@ -40,6 +40,7 @@ def test_passes():
                      sample("topics-4.0-pasted.describe")),
         "controllers": ([sample("kraft-controller-3000.properties")], None),
     }
+    wanted = {}
     for name, (properties, topics) in shapes.items():
         made = new(name, properties, topics)
         same((made.returncode, made.out.splitlines()[0]), (0, f"wrote {name}.json: a leader crashes and comes back"))
@@ -51,10 +52,13 @@ def test_passes():
             checked = run("validate", file)
             same((checked.returncode, checked.out.splitlines()[-1]), (0, "1 file, 0 errors, 0 warnings"))
             once = run(*command.split())
-            has(once.out, "\nFAIL  " if file.endswith("-attack.json") else "\nPASS  ")
+            # The producer with acks=1 is there only for comparison, so its loss is allowed.
+            is_unsafe = "acknowledged with acks=all" in json.loads(read(file))["title"]
+            wanted[file.removesuffix(".json")] = 11 if is_unsafe else 0
+            has(once.out, "\nFAIL  " if is_unsafe else "\nPASS ")
             same(once.err, "")
     tested = json.loads(run("test", ".", "--seeds", f"1:{fewer(20)}", "--format", "json").out)["scenarios"]
-    wanted = {**dict.fromkeys(shapes, 0), **{f"{name}-attack": 11 for name in shapes}}
+    same(set(wanted.values()), {0, 11})
     same({one["name"]: one["exit"] for one in tested}, wanted)
 
 

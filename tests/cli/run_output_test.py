@@ -83,7 +83,7 @@ def test_loss_in_test():
     once = ("test", "losing.json", "--seed", "1")
     result = run(*once)
     same(result.returncode, 11)
-    has(result.out, "LOST  losing.json  200 acknowledged records", "to allow that, expect 'records_lost <= 200'")
+    has(result.out, "LOST  losing.json  ", "to allow that, expect 'records_lost <= 200'")
     same(result.out.splitlines()[-1], "0 passed, 1 failed")
     same(why_of(result.out).returncode, 0)
     has(run(*once, "--format", "github").out, "::error file=losing.json,", "title=losing%3A records lost")

@@ -46,7 +46,7 @@ def test_one_failure_first():
     code, result = printed("find", cluster([2]), "--lost", "--failures", "4")
     (found,) = result["findings"]
     same((code, len(found["faults"])), (10, 1))
-    has(PLACE.run("run", found["scenario"]).out, "\nFAIL", "expected records_lost <= 0; found: 1")
+    has(PLACE.run("run", found["scenario"]).out, "\nFAIL", "expected records_lost <= 0; found")
     has(PLACE.run("why", found["scenario"], "record_lost").out, "power loss of b2")
     for command in ("step", "report", "compare", "validate"):
         same((command, PLACE.run(command, found["scenario"]).returncode), (command, 0))

@@ -144,7 +144,7 @@ TEST_CASE("a loss to a Kafka bug is never called by design") {
   CHECK(has(text_of(plan), "\nPASS WITH LOSS  1 acknowledged record lost to a Kafka bug, as the scenario expects ·"));
   plan.expectations.clear();
   const std::string text = text_of(plan);
-  CHECK(has(text, "\nLOST  1 acknowledged record lost to a Kafka bug · "));
+  CHECK(has(text, "\nLOST  1 acknowledged record lost to a Kafka bug ·"));
   CHECK(has(text, "invariants not checked"));
   CHECK(has(text, " lacks 1 acknowledged record of p1: lost to a Kafka bug, the leader"));
   CHECK(has(text, "\nlost to a Kafka bug: 1 record of p1: the leader skipped an epoch and trusted stale follower"));

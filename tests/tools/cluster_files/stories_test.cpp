@@ -150,7 +150,8 @@ TEST_CASE("every story passes when the cluster starts degraded or has ephemeral 
         const std::string scenario = scenario_of(sketch, name);
         sim::Plan plan = sim::test::plan_of_text(scenario);
         sim::Outcome outcome = sim::run(plan, {});
-        if (outcome.awaits_trigger) outcome = sim::run(plan = with_story_end(plan), {});
+        if (outcome.awaits_trigger || outcome.last_fault > plan.until)
+          outcome = sim::run(plan = with_story_end(plan), {});
         std::string wrong = sim::test::broken_in(outcome);
         for (const std::string& complaint : reports::complaints_of(plan, outcome, ""))
           wrong.append(complaint).append("\n");
