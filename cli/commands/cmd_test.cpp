@@ -21,6 +21,7 @@
 #include "scenarios/plan/release.h"
 #include "sim/kernel/fault_moment.h"
 #include "sim/run/event_limit.h"
+#include "sim/run/losses.h"
 #include "sim/run/run.h"
 #include "sim/why/causes_of_episodes.h"
 
@@ -75,7 +76,11 @@ void add_answer(const RunArguments& run, Question& question, const reports::Entr
   }
   scenario.repeat = command_for("run", run, question, summary.worst_moment);
   const sim::RunResult& loss = reports::worst_loss_of(summary);
-  if (loss.lost() > 0) scenario.why_lost = command_for("why", run, question, loss.moment) + " record_lost";
+  // Among equal losses, the command is about the run that the text has described.
+  const bool is_of_worst = lost_with_reason(summary.worst) == loss.lost() && loss.lost_to_bugs == 0;
+  if (loss.lost() > 0)
+    scenario.why_lost =
+        command_for("why", run, question, is_of_worst ? summary.worst_moment : loss.moment) + " record_lost";
   reports::add_summary(scenario, plan, std::move(summary), places);
 }
 

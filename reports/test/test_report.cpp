@@ -308,7 +308,7 @@ std::string quiet_text_of_scenario(const TestedScenario& scenario, bool colour, 
   if (is_in_suite) notes.clear();
   if (!is_alone && notes.empty() && word_of(scenario) == "PASS") return "";
   constexpr std::size_t kUnbroken = 10'000;
-  const std::string text = headline(scenario, shown_line(scenario), colour, kUnbroken, width);
+  const std::string text = headline(scenario, verdict_line_of(scenario), colour, kUnbroken, width);
   if (notes.empty()) return text;
   const std::string more = notes.size() > 1 ? fmt::format(" (and {} more without -q)", notes.size() - 1) : "";
   return text + "  " + one_line(notes.front()) + more + "\n";

@@ -89,6 +89,7 @@ def test_short_pass():
         short, quiet = lines_of(f"test {question}"), lines_of(f"test -q {question}")
         assert len(short) <= 8 and len(quiet) <= 3, (short, quiet)
         has(quiet[0], "PASS", "Kafka 3.9")
+    has(lines_of(f"test -q {CRASH}")[0], "no limit was set", "stopped for")
     has(lines_of(f"test -q {CRASH} --seed 1 --kafka-version 4.1")[0], "Kafka 4.1")
 
 

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Scenarios from the files of a real cluster, from outside. `new_cluster_test.py PROGRAM`; speaks TAP."""
 
+import json
 import os
 import re
 import sys
