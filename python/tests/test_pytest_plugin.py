@@ -1,5 +1,6 @@
 """A repository with scenarios, as pytest sees it. Each test runs pytest in a folder of its own."""
 
+import json
 import re
 import xml.etree.ElementTree as ElementTree
 
@@ -93,13 +94,21 @@ def test_a_wrong_change_says_what_is_wrong(repository):
     result.stdout.fnmatch_lines(['*--mode takes zookeeper or kraft, not "zk"*'])
 
 
-def test_lost_records_that_nobody_expects_are_a_warning(repository):
+def test_lost_records_that_nobody_allows_fail(repository):
     result = repository({"lost.json": LOST})
+    result.assert_outcomes(failed=1)
+    result.stdout.fnmatch_lines(["*acknowledged records were lost; to allow that, expect 'records_lost <= *"])
+
+
+def test_a_note_is_a_warning(repository):
+    cluster = {"topics": {"t": [[1]]}}
+    scenario = {"cluster": cluster, "clients": [{"producer": "p1", "acks": 1}], "expect": ["records_lost == 0"]}
+    result = repository({"noted.json": json.dumps(scenario)})
     result.assert_outcomes(passed=1, warnings=1)
-    result.stdout.fnmatch_lines(["*ScenarioWarning*acknowledged records lost*no expectation names them"])
+    result.stdout.fnmatch_lines(["*ScenarioWarning*with acks=1*"])
     strict = repository({}, "-W", "error")
     strict.assert_outcomes(failed=1)
-    strict.stdout.fnmatch_lines(["lost.json: *acknowledged records lost*"])
+    strict.stdout.fnmatch_lines(["noted.json: *with acks=1*"])
 
 
 def test_an_ini_option_says_which_files_are_scenarios(repository):

@@ -176,6 +176,14 @@ def test_the_library_can_be_listed():
     assert {"leader-crash", "zombie-controller"} <= {row["name"] for row in fencepost.library()}
 
 
+def test_a_loss_fails_unless_it_is_allowed():
+    question = {"faults": "cut b1 from brokers,controllers at 10s for 20s", "acks": 1, "rate": "2/s"}
+    run = fencepost.run(**question)
+    assert not run.ok
+    assert f"expect 'records_lost <= {run.lost}'" in repr(run)
+    assert fencepost.run(**question, expect=f"records_lost <= {run.lost}").ok
+
+
 def test_a_race_and_a_later_end_are_repeated_exactly():
     race = fencepost.run(faults="crash b1", acks=1, rate="1/s", never="record_lost")
     late = fencepost.run(faults="crash brokers at 10s", rate="1/s", never="records_failed")
