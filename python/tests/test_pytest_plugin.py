@@ -100,15 +100,15 @@ def test_lost_records_that_nobody_allows_fail(repository):
     result.stdout.fnmatch_lines(["*acknowledged records were lost; to allow that, expect 'records_lost <= *"])
 
 
-def test_a_note_is_a_warning(repository):
+def test_a_limit_of_the_model_is_a_warning(repository):
     cluster = {"topics": {"t": [[1]]}}
-    scenario = {"cluster": cluster, "clients": [{"producer": "p1", "acks": 1}], "expect": ["records_lost == 0"]}
+    scenario = {"cluster": cluster, "clients": [{"producer": "p1"}], "faults": ["hang_disk b1 at 5s for 2s"], "seed": 1}
     result = repository({"noted.json": json.dumps(scenario)})
     result.assert_outcomes(passed=1, warnings=1)
-    result.stdout.fnmatch_lines(["*ScenarioWarning*with acks=1*"])
+    result.stdout.fnmatch_lines(["*ScenarioWarning*Model limit*"])
     strict = repository({}, "-W", "error")
     strict.assert_outcomes(failed=1)
-    strict.stdout.fnmatch_lines(["noted.json: *with acks=1*"])
+    strict.stdout.fnmatch_lines(["noted.json: *Model limit*"])
 
 
 def test_an_ini_option_says_which_files_are_scenarios(repository):
