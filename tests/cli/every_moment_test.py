@@ -68,7 +68,8 @@ def test_what_keeps_its_times():
 def test_other_expectations():
     """An expectation about a time is judged at the written times, and only there"""
     elected = {"fact": "became_leader", "node": "b2", "after": "17s", "before": "17.5s"}
-    has(ask(PLACE, f"test {scenario_file(expect=[elected, 'writes_stopped <= 10s'])}"), "2 of 2 expectations", "moments")
+    story = scenario_file(expect=[elected, "writes_stopped <= 10s"])
+    has(ask(PLACE, f"test {story}"), "2 of 2 expectations", "moments")
     ask(PLACE, f"test {scenario_file(expect=[{**elected, 'node': 'b3'}, 'writes_stopped <= 10s'])}", 11)
 
 
@@ -80,14 +81,16 @@ def test_schedule_moves_whole():
     written, moved = (ask_json(PLACE, f"run {story} {moment}") for moment in ("", "--moment 13s"))
     same([fault["t_us"] / 1e6 for fault in moved["faults"] if fault["kind"] != "create_topic"], [13, 33, 43])
     same(moved["simulated_us"], written["simulated_us"] + 3_000_000)
-    same([one["sent"] for one in moved["producers"]], [written["producers"][0]["sent"] + 15, written["producers"][1]["sent"]])
+    early, late = (one["sent"] for one in written["producers"])
+    same([one["sent"] for one in moved["producers"]], [early + 15, late])
 
 
 def test_short_pass():
     """A pass names the release, and takes at most three lines with -q"""
     for question in (f"{CRASH} --expect 'writes_stopped <= 10s'", f"{CRASH} --seed 1 --acks 1", scenario_file()):
         short, quiet = lines_of(f"test {question}"), lines_of(f"test -q {question}")
-        assert len(short) <= 8 and len(quiet) <= 3, (short, quiet)
+        assert len(short) <= 8, short
+        assert len(quiet) <= 3, quiet
         has(quiet[0], "PASS", "Kafka 3.9")
     has(lines_of(f"test -q {CRASH}")[0], "no limit was set", "stopped for")
     has(lines_of(f"test -q {CRASH} --seed 1 --kafka-version 4.1")[0], "Kafka 4.1")

@@ -84,7 +84,8 @@ def test_late_trigger():
     scenario = {"cluster": CLUSTER, "faults": [{"at": "10s", "crash": "b1", "for": "12s"}, second]}
     PLACE.write("trigger.json", json.dumps(scenario))
     run = ask_json(PLACE, "run trigger.json")
-    assert run["exit"] == 0 and 300 < end_of(run) < 400, end_of(run)
+    same(run["exit"], 0)
+    assert 300 < end_of(run) < 400, end_of(run)
     ask(PLACE, "run trigger.json --until 60s", 12)
 
 

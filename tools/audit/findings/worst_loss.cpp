@@ -42,8 +42,8 @@ Loss worst_loss_of(const TriedProbe& one, Harm harm, model::Duration repair) {
   for (const sim::Attempt& attempt : attempts) {
     if (attempt.failures.size() > attempts.front().failures.size()) break;
     Value scenario = scenario_of(sim::plan_of(one.probe.plan, attempt, repair, false), one.probe.scenario);
-    const Loss loss{probe_text({&one, &attempt}, does_of(harm), with_loss_limit(scenario, model::Acks::all)),
-                    attempt.failures.size()};
+    Loss loss{probe_text({&one, &attempt}, does_of(harm), with_loss_limit(scenario, model::Acks::all)),
+              attempt.failures.size()};
     if (by_luck.text.empty()) by_luck = loss;
     member_in(scenario, "expect") = tree_of_json(expectations);
     if (passes_with_usual_seeds(plan_of_tree(scenario).value())) return loss;
