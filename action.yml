@@ -17,11 +17,11 @@ inputs:
     description: The path of the JUnit report. '' disables the report.
     default: junit.xml
   audit:
-    description: Arguments for `fencepost audit`, such as --from kafka/server.properties. '' skips the audit.
+    description: Arguments for `fencepost audit`, such as --from kafka. It fails on avoidable harm. '' skips the audit.
     default: ''
   tolerate:
-    description: The audit fails if this many failures (1 or 2) can lose acknowledged records.
-    default: '1'
+    description: If set, the audit fails only if this many failures (0 to 2) can lose records or stop writes.
+    default: ''
   accept:
     description: Topics whose findings do not fail the audit, as globs separated by spaces.
     default: ''

@@ -287,6 +287,7 @@ std::optional<scenarios::AuditInput> load_audit_input(const AuditArguments& argu
                   [](const std::string& one) { return one.find("--broker-racks") != std::string::npos; });
   take_acks(arguments.search.run, *input);
   accept_topics(arguments.accept, *input);
+  input->rule = arguments.rule;
   return input;
 }
 

@@ -17,7 +17,8 @@ struct AuditArguments {
   std::string controller_racks;     // "a,b,c", in the order of the controllers' ids
   std::vector<std::string> accept;  // globs of topics
   model::Duration repair = model::seconds(600);
-  int pairs = 100, tolerate = 0;
+  int pairs = 100;
+  sim::AuditRule rule;
 };
 
 // `files` takes the place of RunArguments::from. nullopt: the problem is on standard error, and `exit` is set.

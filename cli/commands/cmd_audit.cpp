@@ -131,13 +131,13 @@ int audit_command(const AuditArguments& arguments) {
                                       folder->starts_with('-') ? "./" + *folder : *folder,
                                       connection_of(arguments.collect),
                                       shell_word,
-                                      arguments.tolerate,
+                                      arguments.rule,
                                       patch.command};
   if (!write_audit_files(audit, context)) return kUsage;
   if (!patch.text.empty() && !replace_file(*folder + reports::kPatchFile, patch.text)) return kUsage;
   if (!print(audit_output(audit, context, run))) return kUsage;
-  const sim::Tolerance tolerance = sim::tolerance_of(audit, arguments.tolerate);
-  if (arguments.tolerate == 0 || tolerance == sim::Tolerance::yes) return kGood;
+  const sim::Tolerance tolerance = sim::tolerance_of(audit, arguments.rule);
+  if (tolerance == sim::Tolerance::yes) return kGood;
   return tolerance == sim::Tolerance::no ? kRefuted : kVacuous;
 }
 
@@ -147,6 +147,10 @@ cluster. It reports where acknowledged records can be lost and where writes stop
 a cause, a scenario that reproduces it, and a fix that removed it when the audit tried that fix.
 Where the input leaves something open, the audit tries the plausible cases and reports the worst.
 
+The exit code is 10 if a harm is avoidable: it disappears with Kafka's default timeouts, three
+replicas, a minimum of 2, acks=all, clean elections and persistent disks, as far as the machines
+allow. It is 12 if input that matters was not understood.
+
 --from recognises each file by its content: server.properties, the output of Kafka's tools and of
 kcat, a server log, Docker Compose, Strimzi, and a producer's properties. --bootstrap-server asks a
 running cluster with Kafka's own read-only tools. If FILE is a scenario, the audit uses its cluster
@@ -154,7 +158,7 @@ and ignores its clients, faults and expectations. docs/guide/audit.md explains t
 
 Examples:
   fencepost audit leader-crash
-  fencepost audit --from kafka/*.properties --topics topics.txt --tolerate 1)";
+  fencepost audit --from kafka/*.properties --topics topics.txt)";
 
 void add_audit_options(Options& options, AuditArguments& audit) {
   Texts& texts = options.texts;
@@ -166,8 +170,7 @@ void add_audit_options(Options& options, AuditArguments& audit) {
   options.add({"--controller-racks", &audit.controller_racks, "A,B,C", "the rack of each dedicated controller"});
   options.add({"--repair", &texts.repair, "TIME", "a failed machine returns after TIME (default 10m)"});
   options.add({"--pairs", &texts.pairs, "N", "try N pairs of failures on each kind of partition (default 100)"});
-  options.add(
-      {"--tolerate", &texts.tolerate, "N", "exit with 10 if N failures (1 or 2) can lose records, 12 if unknown"});
+  options.add({"--tolerate", &texts.tolerate, "N", "fail only if N failures (0 to 2) can lose records or stop writes"});
   options.add({"--accept", &audit.accept, "TOPIC", "accept the risks of these topics (a glob); can be repeated"});
   add_jobs(options, kSearchJobsAbout);
   options.add({"--out,-o", &audit.search.out, "DIR", "write scenarios and fixes to this folder (default NAME-audit)",
@@ -192,7 +195,9 @@ Wrong read_audit(const Texts& texts, AuditArguments& audit) {
   if (auto wrong = read_length("--repair", texts.repair, repair)) return wrong;
   audit.repair = repair.value_or(audit.repair);
   if (auto wrong = read_count("--pairs", texts.pairs, 1, 100'000, audit.pairs)) return wrong;
-  if (auto wrong = read_count("--tolerate", texts.tolerate, 0, 2, audit.tolerate)) return wrong;
+  if (!texts.tolerate.empty()) {
+    if (auto wrong = read_count("--tolerate", texts.tolerate, 0, 2, audit.rule.emplace())) return wrong;
+  }
   return read_search_with(audit_formats(), texts, audit.search);
 }
 

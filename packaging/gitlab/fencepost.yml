@@ -10,6 +10,8 @@
 # FENCEPOST_SCENARIOS  Scenario files and folders, separated by spaces. The default is scenarios.
 # FENCEPOST_SEEDS      The range of seeds. Each seed tries another moment. The default is '1:20'.
 # FENCEPOST_ARGUMENTS  Extra arguments for `fencepost test`, such as --expect 'writes_stopped <= 15s'.
+# FENCEPOST_AUDIT      Arguments for `fencepost audit`, such as --from kafka. The job then fails on avoidable harm, and
+#                      runs scenarios only if you set FENCEPOST_SCENARIOS too.
 #
 # If your job defines its own `script`, the program is on its PATH. Write the JUnit report to junit.xml.
 .fencepost:
@@ -136,7 +138,12 @@
         with_words "${FENCEPOST_ARGUMENTS-}" fencepost test "$@" --seeds "${FENCEPOST_SEEDS:-1:20}" --jobs 0 \
           --junit junit.xml
       }
-      with_words "${FENCEPOST_SCENARIOS:-scenarios}" run_scenarios
+      code=0
+      if [ -n "${FENCEPOST_AUDIT-}" ]; then with_words "$FENCEPOST_AUDIT" fencepost audit || code=$?; fi
+      if [ -n "${FENCEPOST_SCENARIOS-}" ] || [ -z "${FENCEPOST_AUDIT-}" ]; then
+        with_words "${FENCEPOST_SCENARIOS:-scenarios}" run_scenarios || code=$?
+      fi
+      (exit $code)
   artifacts:
     when: always
     reports:

@@ -24,8 +24,17 @@ COLUMNS = {1: "one_failure", 2: "two_failures"}
 class Audit(dict[str, Any]):
     """What `fencepost audit --format json` prints, parsed. A notebook shows it as a table."""
 
+    @property
+    def ok(self) -> bool:
+        """Whether `fencepost audit` passes: no harm is avoidable, and all input that matters was understood."""
+        return bool(self["passes"] == "yes")
+
+    def __bool__(self) -> bool:
+        """The same as `ok`, so that `assert fencepost.audit(...)` can fail."""
+        return self.ok
+
     def tolerates(self, failures: int) -> bool:
-        """Whether `--tolerate` passes: so many failures, 1 or 2, lose no records, and every partition takes writes."""
+        """Whether `--tolerate` passes: so many failures, 1 or 2, lose no records and stop no writes."""
         if failures not in COLUMNS:
             raise ValueError("an audit tries one or two failures")
         return bool(self["tolerates"][failures - 1] == "yes")

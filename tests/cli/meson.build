@@ -3,6 +3,7 @@ called = ['audit', 'ci_docs', 'ci_jobs', 'commands', 'completion', 'editors', 'i
 called += ['released_kafka', 'released_names']
 called += ['new_cluster', 'real_size', 'released', 'released_outputs', 'run_output', 'saved_files', 'searching', 'seeing', 'step']
 called += ['every_moment', 'failing_loss', 'saved_findings', 'story_end', 'verdict_line']
+called += ['audit_rule']
 called += ['audit_assumptions', 'audit_findings', 'cluster_kinds', 'collect', 'harms', 'playground', 'tap', 'wrapper']
 called += ['exhaustive', 'outcome', 'random_clusters', 'rehearse', 'rehearse_client', 'rehearse_script', 'scenario_format']
 called += ['audit_commands', 'audit_folders', 'compose_rules', 'rehearse_scaling', 'disks', 'commits', 'librdkafka']
@@ -18,7 +19,7 @@ called += ['assumptions', 'expert_remedies', 'explanations', 'fair_lessons', 'ka
 called += ['file_settings', 'input_effects', 'kafka_words']
 installing = ['docs_commands', 'installed']
 # Of these areas, the cases with `@tap.long` form a test of the suite `long`.
-split_calls = ['answers', 'audit_commands', 'audit_findings', 'audit_folders', 'audit_patch', 'audit', 'blame']
+split_calls = ['answers', 'audit_commands', 'audit_findings', 'audit_folders', 'audit_patch', 'audit_rule', 'audit', 'blame']
 split_calls += ['ci_docs', 'ci_jobs', 'cluster_kinds', 'commands', 'completion', 'docs_commands', 'drill']
 split_calls += ['exhaustive', 'harms', 'history', 'impact', 'incidents', 'json_docs', 'lab', 'laws', 'layout_options']
 split_calls += ['moments', 'new_cluster', 'one_input', 'outcome', 'own_invariants']

@@ -15,6 +15,13 @@ test(
   suite: 'slow',
 )
 test(
+  'an audit passes sound clusters, and fails their weakenings',
+  python,
+  args: ['-B', files('weakenings.py'), fencepost, '1', '8', '--pairs', '4'],
+  timeout: 600,
+  suite: 'long',
+)
+test(
   'known gaps break no invariant, and hide no defect',
   fencepost,
   args: [

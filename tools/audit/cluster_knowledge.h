@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "tools/audit/search/finding.h"
@@ -55,6 +56,11 @@ struct ValueEdit {
 inline constexpr const char* kReplicasKey = "replicas";
 inline constexpr const char* kStorageKey = "storage";
 inline constexpr const char* kIsrKey = "Isr";
+
+// Whether a key of Kafka is a timeout or an interval. A flush setting is a matter of durability instead.
+inline bool is_timeout(std::string_view key) {
+  return (key.ends_with(".ms") || key.ends_with(".seconds")) && key.find("flush") == std::string_view::npos;
+}
 
 // Where the files set a value that can cause a finding, or where they could set it.
 struct SettingSource {

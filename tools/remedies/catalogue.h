@@ -12,6 +12,7 @@ namespace remedies {
 enum class Remedy : std::uint8_t {
   restore_replicas,  // the brokers that are down run again, and every replica is in its ISR
   persistent_storage,
+  default_timeouts,
   more_brokers,  // the audit never tries it, because nobody knows the new machines
   more_racks,    // brokers move, so that there are three racks
   more_replicas,

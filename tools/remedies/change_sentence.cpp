@@ -21,6 +21,7 @@ constexpr auto kRemedyActions = [] {
   return std::to_array<RemedyAction>({
       {restore_replicas, "bring every replica back into its ISR first"},
       {persistent_storage, "keep the logs on persistent storage"},
+      {default_timeouts, "return to Kafka's default timeouts"},
       {more_brokers, "add brokers"},
       {more_racks, "use a third rack"},
       {more_replicas, "give each partition more replicas"},

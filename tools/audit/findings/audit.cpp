@@ -18,8 +18,8 @@ namespace scenarios {
 namespace {
 
 std::vector<std::string> not_tried_in(const sim::Plan& cluster, const AuditInput& input) {
-  std::vector<std::string> all{"three failures or more", "most pairs of failures (--pairs)",
-                               "other moments and other repair times (--repair)"};
+  std::vector<std::string> all{"three failures or more, except to expose a weak setting",
+                               "most pairs of failures (--pairs)", "other moments and other repair times (--repair)"};
   if (input.releases.size() > 1) all.emplace_back("more than a few pairs in most of the plausible releases");
   all.emplace_back(input.has_producer ? "the settings of your consumers" : "the settings of your clients");
   if (!input.is_scenario) all.emplace_back("applications, whose code is not examined");
@@ -86,6 +86,7 @@ void describe_audited(const sim::Plan& cluster, const AuditInput& input, sim::Au
                 [&](const std::string& one) { return model::is_among(result.not_understood, one); });
   for (const model::NodeId node : cluster.ephemeral) result.ephemeral.push_back(cluster.config.name_of(node));
   result.known_bugs = known_bugs_of(input);
+  result.fixed_bugs = fixed_bugs_of(input);
   if (const std::string note = note_on_min_insync_replicas(input); !note.empty()) result.assumptions.push_back(note);
   if (lacks_controller_racks(cluster)) {
     result.assumptions.emplace_back(
@@ -119,6 +120,17 @@ std::vector<sim::LossSize> acks1_losses_in(const Survey& survey, Surveyor& surve
       sim::loss_sizes(witnesses, sim::Harm::acks1_records_lost, surveyor.options(), runs);
   surveyor.count(runs);
   return sizes;
+}
+
+std::vector<FoundRisk> wanted_findings(const AuditCases& cases, const AuditInput& input, Surveyor& surveyor,
+                                       sim::Audit& result) {
+  std::vector<FoundRisk> findings = findings_in(cases, input, surveyor, [](const sim::Risk&) { return true; });
+  const auto is_of_two_crashes = [](const FoundRisk& found) { return !sim::is_finding(found.finding.risk); };
+  result.two_crashes_stop_writes = model::has_any(findings, [&](const FoundRisk& found) {
+    return is_of_two_crashes(found) && !found.is_accepted && !found.finding.rests_on_placement;
+  });
+  if (input.rule != 2) std::erase_if(findings, is_of_two_crashes);
+  return findings;
 }
 
 }  // namespace
@@ -157,7 +169,7 @@ sim::Audit audit(const AuditInput& input, const sim::WorstOptions& options, cons
         text_of(options.repair), text_of(notice)));
     result.scope.emplace_back("The --repair is too short to show every harm.");
   }
-  std::vector<FoundRisk> findings = findings_in(cases, input, surveyor);
+  std::vector<FoundRisk> findings = wanted_findings(cases, input, surveyor, result);
   // With unclean elections, the model elects a leader that the real partition does not have.
   if (const std::string& assumption = input.knowledge.offline_assumption;
       std::erase(result.assumptions, assumption) > 0) {
@@ -165,7 +177,7 @@ sim::Audit audit(const AuditInput& input, const sim::WorstOptions& options, cons
       result.not_understood.push_back(assumption);
   }
   for (FoundRisk& found : findings) {
-    if (!found.is_accepted) found.finding.fix = fix_for(found, input, surveyor);
+    if (!found.is_accepted) find_fix(found, input, surveyor);
   }
   result.all_fixes = all_fixes_together(findings, worst, input, surveyor);
   AuditCases of_next_topic;

@@ -30,10 +30,11 @@ struct AuditInput {
   ClusterKnowledge knowledge{};
   // A scenario defines its cluster completely. Controllers that it puts in no rack are varied only for single failures.
   bool is_scenario = false;
-  bool ignores_racks = false;        // the brokers have no broker.rack, so Kafka places replicas without their racks
-  bool hides_topics = false;         // a running cluster showed none, so the made-up topics decide nothing
-  bool has_producer = false;         // the probes use the settings of the operator's producer
-  bool judges_acks1 = false;         // that producer does not wait for all replicas
+  bool ignores_racks = false;  // the brokers have no broker.rack, so Kafka places replicas without their racks
+  bool hides_topics = false;   // a running cluster showed none, so the made-up topics decide nothing
+  bool has_producer = false;   // the probes use the settings of the operator's producer
+  bool judges_acks1 = false;   // that producer does not wait for all replicas
+  sim::AuditRule rule{};
   std::vector<std::string> files{};  // as in sim::Audit
   std::string understood_command{};
   FileTexts editable{};  // the files that a patch may change

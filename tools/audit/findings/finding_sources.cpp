@@ -12,6 +12,11 @@ namespace {
 // The keys, each with a value that cannot have caused the finding.
 std::vector<std::pair<std::string, std::string>> suspects_of(const sim::AuditFinding& finding) {
   using enum sim::RiskCause;
+  if (finding.fix && !finding.fix->timeouts.empty()) {
+    std::vector<std::pair<std::string, std::string>> timeouts;
+    for (const std::string& key : finding.fix->timeouts) timeouts.emplace_back(key, "");
+    return timeouts;
+  }
   switch (finding.risk.cause) {
     case only_replica:
       return {{kReplicasKey, "2"}};
@@ -39,6 +44,7 @@ std::vector<std::pair<std::string, std::string>> suspects_of(const sim::AuditFin
     case kafka_bug:
     case last_replica_standing:
     case partial_cut:
+    case two_replicas_down:
     case unexplained:
       break;
   }

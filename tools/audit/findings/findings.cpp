@@ -50,7 +50,7 @@ Presences presences_in(const AuditCases& cases, std::size_t partitions) {
     for (const Surveyed& surveyed : one.survey) {
       for (const auto& [risk, witnesses] : surveyed.tried->risks) {
         if (sim::is_of_quorum(risk.cause)) of_quorum.insert(risk);
-        if (!sim::is_finding(risk)) continue;
+        if (risk.cause == sim::RiskCause::partial_cut) continue;
         for (const model::PartitionId p : surveyed.members.partitions) add_presence(one, risk, p, presences);
       }
     }
@@ -97,7 +97,6 @@ std::string assumption_of(const Presence& presence, std::uint64_t judges, const 
 // Partitions with the same key share a finding.
 struct GroupKey {
   sim::Risk risk;
-  bool is_of_offsets = false;
   int assumed = 0;  // 0: nothing, 1: the release, 2: a variation
   bool is_accepted = false;
   auto operator<=>(const GroupKey&) const = default;
@@ -107,23 +106,9 @@ struct Group {
   std::vector<bool> partitions;
 };
 
-// Every replicated topic has the last replica standing in some versions, which says nothing about this topic.
-std::optional<sim::Risk> worst_of_offsets(const Presences& presences, const model::ClusterConfig& config) {
-  for (const auto& [risk, partitions] : presences) {
-    if (sim::is_of_quorum(risk.cause) || risk.cause == sim::RiskCause::last_replica_standing ||
-        risk.cause == sim::RiskCause::acks)
-      continue;
-    for (const auto& [p, presence] : partitions) {
-      if (config.topic_of(p).name == sim::kConsumerOffsets) return risk;
-    }
-  }
-  return std::nullopt;
-}
-
 std::map<GroupKey, Group> groups_in(const AuditCases& cases, const AuditInput& input) {
   const model::ClusterConfig& config = config_of(input);
   const Presences presences = presences_in(cases, config.partitions.size());
-  const std::optional<sim::Risk> of_offsets = worst_of_offsets(presences, config);
   std::map<GroupKey, Group> groups;
   // A variation tries only racks, so it does not know that a single crash does as much.
   const bool has_fragile_quorum = presences.contains({1, sim::Effect::no_leader, sim::RiskCause::small_quorum});
@@ -135,9 +120,8 @@ std::map<GroupKey, Group> groups_in(const AuditCases& cases, const AuditInput& i
       // Brokers write the offsets themselves, always with acks=all.
       if (risk.cause == sim::RiskCause::acks && topic == sim::kConsumerOffsets) continue;
       const int by_release = (presence.releases & judges) == judges ? 0 : 1;
-      Group& group =
-          groups[{risk, risk == of_offsets && topic == sim::kConsumerOffsets, presence.releases == 0 ? 2 : by_release,
-                  !sim::is_of_quorum(risk.cause) && input.accepted_topics.contains(topic)}];
+      Group& group = groups[{risk, presence.releases == 0 ? 2 : by_release,
+                             !sim::is_of_quorum(risk.cause) && input.accepted_topics.contains(topic)}];
       group.partitions.resize(config.partitions.size());
       group.partitions[index(p)] = true;
       group.presence.releases |= presence.releases;
@@ -145,6 +129,12 @@ std::map<GroupKey, Group> groups_in(const AuditCases& cases, const AuditInput& i
     }
   }
   return groups;
+}
+
+sim::TopicRole role_of(const std::string& topic, const AuditInput& input) {
+  if (topic == sim::kConsumerOffsets) return sim::TopicRole::offsets;
+  if (topic.starts_with("__")) return sim::TopicRole::internal;
+  return input.knowledge.has_made_up_topic ? sim::TopicRole::made_up : sim::TopicRole::of_user;
 }
 
 // The attempts of one case that show the risk in the group's partitions, the likeliest first.
@@ -184,9 +174,9 @@ const AuditCase& case_that_shows(const sim::Risk& risk, const Group& group, cons
   return *best;
 }
 
-void name_topics(const Group& group, const model::ClusterConfig& config, sim::AuditFinding& finding) {
+void name_topics(const Group& group, const AuditInput& input, sim::AuditFinding& finding) {
   finding.is_of_whole_topics = true;
-  for (const model::TopicConfig& topic : config.topics) {
+  for (const model::TopicConfig& topic : config_of(input).topics) {
     const auto first = group.partitions.begin() + topic.first_partition;
     const auto size = static_cast<std::ptrdiff_t>(topic.assignment.size());
     const std::ptrdiff_t count = std::count(first, first + size, true);
@@ -195,6 +185,8 @@ void name_topics(const Group& group, const model::ClusterConfig& config, sim::Au
     finding.partitions += count;
     finding.is_of_whole_topics = finding.is_of_whole_topics && count == size;
   }
+  std::ranges::stable_sort(finding.topics, {}, [&](const std::string& topic) { return role_of(topic, input); });
+  finding.role = role_of(finding.topics.front(), input);
 }
 
 sim::Harm harm_of(const sim::Risk& risk, const sim::Attempt& attempt) {
@@ -205,32 +197,55 @@ sim::Harm harm_of(const sim::Risk& risk, const sim::Attempt& attempt) {
   return is_leaderless ? sim::Harm::leaderless : sim::Harm::writes_refused;
 }
 
-// A class may have been tried with a partition of another topic. The scenario is about one of the finding's own.
-TriedProbe own_probe(const ChosenAttempt& witness, const FoundRisk& found, const AuditInput& input) {
-  TriedProbe own{witness.of->partition, witness.of->probe, {}};
-  const std::string& name = own.probe.plan.config.topics.front().name;
-  if (model::is_among(found.finding.topics, name)) return own;
-  const AuditedCluster cluster = cluster_of(*found.in, input);
+// For each probe, a partition that it stands for. Only those of the finding's most important topics count.
+std::map<const TriedProbe*, model::PartitionId> shown_partitions(const std::vector<ChosenAttempt>& witnesses,
+                                                                 const FoundRisk& found, const AuditInput& input) {
+  std::map<sim::TopicRole, std::map<const TriedProbe*, model::PartitionId>> by_role;
   for (const Surveyed& surveyed : found.in->survey) {
+    if (std::ranges::find(witnesses, surveyed.tried, &ChosenAttempt::of) == witnesses.end()) continue;
     for (const model::PartitionId p : surveyed.members.partitions) {
-      if (surveyed.tried != witness.of || !found.partitions[index(p)]) continue;
-      const std::string& topic = cluster.plan.config.topic_of(p).name;
-      // Only the name changes, so that the run stays the same.
-      member_in(member_in(own.probe.scenario, "cluster"), "topics").members.front().key = topic;
-      for (Value& client : member_in(own.probe.scenario, "clients").items) member_in(client, "topic").text = topic;
-      own.probe.plan.config.topics.front().name = topic;
-      own.stands_for = cluster.plan.config.name_of(p);
-      return own;
+      if (found.partitions[index(p)])
+        by_role[role_of(config_of(input).topic_of(p).name, input)].emplace(surveyed.tried, p);
     }
   }
+  return by_role.begin()->second;
+}
+
+// A class may have been tried with a partition of another topic. The scenario is about one of the finding's own.
+TriedProbe own_probe(const TriedProbe& tried, model::PartitionId partition, const sim::AuditFinding& finding,
+                     const AuditInput& input) {
+  TriedProbe own{tried.partition, tried.probe, {}};
+  const std::string& topic = config_of(input).topic_of(partition).name;
+  std::string& name = own.probe.plan.config.topics.front().name;
+  if (model::is_among(finding.topics, name) && role_of(name, input) == role_of(topic, input)) return own;
+  // Only the name changes, so that the run stays the same.
+  member_in(member_in(own.probe.scenario, "cluster"), "topics").members.front().key = topic;
+  for (Value& client : member_in(own.probe.scenario, "clients").items) member_in(client, "topic").text = topic;
+  name = topic;
+  own.stands_for = config_of(input).name_of(partition);
   return own;
+}
+
+// The loss of the quorum alone may stop no write, but then the crash of a leader does.
+std::int32_t stopping_machines(const sim::Risk& risk, const std::vector<ChosenAttempt>& witnesses) {
+  if (risk.effect == sim::Effect::loss || risk.cause == sim::RiskCause::never_recovers) return 0;
+  std::int32_t fewest = INT32_MAX;
+  for (const ChosenAttempt& witness : witnesses) {
+    const bool needs_crash =
+        sim::is_of_quorum(risk.cause) && !witness.attempt->damage[sim::Harm::writes_refused].until_repair;
+    fewest = std::min(fewest, sim::machines_hit(witness.of->probe.plan, *witness.attempt) + (needs_crash ? 1 : 0));
+  }
+  return fewest;
 }
 
 void describe_witness(const std::vector<ChosenAttempt>& witnesses, const AuditInput& input, Surveyor& surveyor,
                       FoundRisk& found) {
   sim::AuditFinding& finding = found.finding;
-  const TriedProbe own = own_probe(witnesses.front(), found, input);
-  const ChosenAttempt likeliest{&own, witnesses.front().attempt};
+  const std::map<const TriedProbe*, model::PartitionId> shown = shown_partitions(witnesses, found, input);
+  const auto chosen = std::ranges::find_if(witnesses, [&](const ChosenAttempt& one) { return shown.contains(one.of); });
+  ENSURE(chosen != witnesses.end());
+  const TriedProbe own = own_probe(*chosen->of, shown.at(chosen->of), finding, input);
+  const ChosenAttempt likeliest{&own, chosen->attempt};
   const sim::Plan& probe = own.probe.plan;
   const sim::Harm harm = harm_of(finding.risk, *likeliest.attempt);
   std::size_t runs = 0;
@@ -243,7 +258,8 @@ void describe_witness(const std::vector<ChosenAttempt>& witnesses, const AuditIn
   finding.failures = failure_words(*likeliest.attempt);
   finding.file = std::move(cell.file);
   finding.scenario = std::move(cell.scenario);
-  finding.lost_races = sim::is_intolerable(finding, 2) ? likeliest.attempt->lost_races : 0;
+  finding.lost_races = sim::does_lasting_harm(finding, 2) ? likeliest.attempt->lost_races : 0;
+  finding.stopping_machines = stopping_machines(finding.risk, witnesses);
   finding.machines = sim::machines_hit(probe, *likeliest.attempt);
   finding.needs_rack = model::has_any(likeliest.attempt->failures,
                                       [](const sim::Failure& failure) { return !sim::rack_of(failure).empty(); });
@@ -261,7 +277,9 @@ void describe_witness(const std::vector<ChosenAttempt>& witnesses, const AuditIn
   if (sim::is_loss(harm) && !is_lasting) {
     std::vector<sim::LossWitness> losing;
     losing.reserve(witnesses.size());
-    for (const ChosenAttempt& witness : witnesses) losing.push_back({&witness.of->probe.plan, witness.attempt});
+    for (const ChosenAttempt& witness : witnesses) {
+      if (shown.contains(witness.of)) losing.push_back({&witness.of->probe.plan, witness.attempt});
+    }
     finding.losses = sim::loss_sizes(losing, harm, surveyor.options(), runs);
   }
   surveyor.count(runs);
@@ -293,13 +311,14 @@ void mark_assumed_values(const AuditInput& input, sim::AuditFinding& finding) {
   }
 }
 
-bool is_inherent(const sim::AuditFinding& finding, const sim::Plan& cluster) {
+// find_fix() takes this back if a setting avoids the harm.
+bool is_inherent(const sim::AuditFinding& finding) {
   using enum sim::RiskCause;
   const sim::RiskCause cause = finding.risk.cause;
   if (finding.risk.failures < 2) return false;
-  if (cause == lost_metadata || cause == never_recovers) return cluster.ephemeral.empty();
   if (cause == every_copy) return !finding.has_mixed_topics && finding.in_sync >= 3 && finding.min_insync_replicas >= 2;
-  return cause == last_replica_standing || cause == kafka_bug || cause == small_quorum;
+  return cause == last_replica_standing || cause == kafka_bug || cause == small_quorum || cause == lost_metadata ||
+         cause == never_recovers || cause == two_replicas_down;
 }
 
 }  // namespace
@@ -319,15 +338,16 @@ std::vector<FoundRisk> findings_in(const AuditCases& cases, const AuditInput& in
       // Together the partitions cover every release, although none of them has the risk in all.
       if (found.finding.assumption.empty()) found.finding.assumption = "a release that depends on the partition";
     }
-    name_topics(group, config_of(input), found.finding);
+    name_topics(group, input, found.finding);
     describe_witness(witnesses_in(*found.in, key.risk, group), input, surveyor, found);
-    found.finding.is_inherent = is_inherent(found.finding, input.releases[input.usual].plan);
+    found.finding.is_inherent = is_inherent(found.finding);
     found.finding.rests_on_placement = key.assumed == 2 && !group.presence.variations.contains(Variation::reassigned);
     mark_assumed_values(input, found.finding);
   }
   const auto order = [](const FoundRisk& found) {
     const sim::Risk& risk = found.finding.risk;
-    return std::tuple(risk.failures > 0, risk.effect, risk.failures, !found.finding.assumption.empty());
+    return std::tuple(risk.failures > 0, risk.effect, risk.failures, found.finding.role,
+                      !found.finding.assumption.empty());
   };
   std::stable_sort(all.begin(), all.end(), [&](const FoundRisk& a, const FoundRisk& b) { return order(a) < order(b); });
   return all;

@@ -1,9 +1,10 @@
 #include "tools/audit/findings/fixes.h"
 
 #include <algorithm>
-#include <functional>
 #include <set>
 
+#include "tools/audit/findings/avoidable.h"
+#include "tools/audit/findings/fix_trial.h"
 #include "tools/audit/findings/known_bugs.h"
 #include "tools/audit/findings/procedures.h"
 #include "tools/audit/findings/remedies.h"
@@ -59,82 +60,27 @@ std::vector<Remedies> remedies_for(const sim::Risk& risk) {
       return {usual_remedies(), {newer_kafka}, usual_and(newer_kafka)};
     case sim::RiskCause::acks:
     case sim::RiskCause::partial_cut:
+    case sim::RiskCause::two_replicas_down:
       break;
   }
   return {};
 }
 
-// A setting changes every partition of a topic.
-std::vector<bool> whole_topics(std::vector<bool> partitions, const model::ClusterConfig& config) {
-  for (const model::TopicConfig& topic : config.topics) {
-    const auto first = partitions.begin() + topic.first_partition;
-    const auto end = first + static_cast<std::ptrdiff_t>(topic.assignment.size());
-    if (std::find(first, end, true) != end) std::fill(first, end, true);
-  }
-  return partitions;
-}
-
-Survey part_of(Survey survey, const std::vector<bool>& partitions) {
-  for (Surveyed& one : survey)
-    std::erase_if(one.members.partitions, [&](model::PartitionId p) { return !partitions[index(p)]; });
-  std::erase_if(survey, [](const Surveyed& one) { return one.members.partitions.empty(); });
-  return survey;
-}
-
 // nullopt: the remedies change nothing, or the changed cluster is not possible.
 std::optional<sim::Fix> try_remedies(const Remedies& remedies, const AuditCase& in, std::vector<bool> partitions,
                                      const sim::Risk& risk, const AuditInput& input, Surveyor& surveyor) {
-  AuditedCluster cluster = cluster_of(in, input);
-  const bool is_of_quorum = sim::is_of_quorum(risk.cause);
-  if (is_of_quorum) {
-    // The quorum is the same for all partitions, so one of them shows what a failure does to it.
-    std::fill(std::find(partitions.begin(), partitions.end(), true) + 1, partitions.end(), false);
-  } else {
-    partitions = whole_topics(std::move(partitions), cluster.plan.config);
-  }
-  sim::Fix fix = apply_remedies(remedies, partitions, risk.effect != sim::Effect::loss, input, cluster);
-  if (fix.remedies.empty()) return std::nullopt;
-  fix.is_of_quorum = is_of_quorum;
-  // Another cluster has other dangerous pairs, so a few pairs do not show that a loss by two failures is gone.
-  const bool is_thorough =
-      risk.effect == sim::Effect::loss || (!is_of_quorum && (risk.failures == 2 || in.depth >= Depth::thorough));
-  const Depth depth = is_thorough ? Depth::thorough : Depth::screening;
-  const std::optional<Survey> survey = surveyor.survey(cluster, depth, partitions);
-  if (!survey) return std::nullopt;
-  fix.before = risks_by_partitions(part_of(in.survey, partitions));
-  fix.after = risks_by_partitions(*survey);
-  return fix;
-}
-
-bool adds_risk(const sim::Fix& fix, const std::function<bool(const sim::Risk&)>& counts) {
-  return std::any_of(fix.after.begin(), fix.after.end(), [&](const auto& row) {
-    const auto before = fix.before.find(row.first);
-    return counts(row.first) && (before == fix.before.end() || before->second < row.second);
-  });
-}
-
-// A risk that comes back under another cause is not removed. Two failures can lose records in several ways at once, so
-// there each cause is judged alone.
-bool removes(const sim::Fix& fix, const sim::Risk& risk) {
-  const auto stays = [&](const auto& row) {
-    const sim::Risk& other = row.first;
-    return other.cause == risk.cause && other.effect == risk.effect && other.failures <= risk.failures;
-  };
-  const auto replaces = [&](const sim::Risk& other) {
-    return sim::is_finding(other) && other.cause != sim::RiskCause::acks &&
-           (other.effect == sim::Effect::loss) == (risk.effect == sim::Effect::loss) &&
-           sim::is_of_quorum(other.cause) == sim::is_of_quorum(risk.cause) &&
-           other.failures <= std::min(risk.failures, 1);
-  };
-  return std::none_of(fix.after.begin(), fix.after.end(), stays) && !adds_risk(fix, replaces);
+  FixTrial trial = trial_of(in, std::move(partitions), risk, input);
+  trial.fix = apply_remedies(remedies, trial.partitions, {.prefers_writes = risk.effect != sim::Effect::loss}, input,
+                             trial.cluster);
+  trial.fix.is_of_quorum = sim::is_of_quorum(risk.cause);
+  if (trial.fix.remedies.empty() || !run_trial(trial, in, risk, surveyor)) return std::nullopt;
+  return std::move(trial.fix);
 }
 
 // Every run has a second producer with acks=all, and risks_in() gives this cause only where that producer loses less.
-sim::Fix fix_of_acks(const FoundRisk& found) {
+sim::Fix fix_of_acks() {
   sim::Fix fix;
   fix.remedies = {sim::Remedy::acks_all};
-  fix.before = fix.after = risks_by_partitions(part_of(found.in->survey, found.partitions));
-  std::erase_if(fix.after, [](const auto& row) { return row.first.cause == sim::RiskCause::acks; });
   return fix;
 }
 
@@ -144,7 +90,7 @@ sim::EpisodeKind kind_of_harm(const sim::Risk& risk) {
 
 std::optional<sim::Fix> best_change(const FoundRisk& found, const AuditInput& input, Surveyor& surveyor) {
   const sim::Risk& risk = found.finding.risk;
-  if (risk.cause == sim::RiskCause::acks) return fix_of_acks(found);
+  if (risk.cause == sim::RiskCause::acks) return fix_of_acks();
   const auto is_new_harm = [](const sim::Risk& other) {
     return sim::is_finding(other) && other.cause != sim::RiskCause::acks && other.failures < 2;
   };
@@ -170,20 +116,40 @@ std::optional<sim::Fix> best_change(const FoundRisk& found, const AuditInput& in
   return with_harm;
 }
 
+void add_procedure(const FoundRisk& found, const AuditInput& input, Surveyor& surveyor, sim::Fix& fix) {
+  const AuditedCluster& described = input.releases[found.in->release];
+  fix.needs_real_racks = found.finding.rests_on_placement && !input.knowledge.unknown_racks.empty() &&
+                         found.finding.risk.cause == sim::RiskCause::shared_rack;
+  fix.precautions = precautions_for(fix, input);
+  if (input.knowledge.is_reshaped) return;
+  fix.procedure = procedure_of(fix, described.plan, input);
+  fix.harm_on_the_way = harm_of_steps(fix.procedure.confirmed().steps(), described, surveyor);
+  if (!fix.harm_on_the_way.empty()) fix.procedure = {};
+}
+
+// The other inherent risks follow from the number of copies or from the protocol. A search that misses one of them on
+// the sound configuration has only been lucky.
+bool may_be_avoidable(const sim::AuditFinding& finding) {
+  return !finding.is_inherent || finding.risk.cause == sim::RiskCause::lost_metadata ||
+         finding.risk.cause == sim::RiskCause::never_recovers;
+}
+
 }  // namespace
 
-std::optional<sim::Fix> fix_for(const FoundRisk& found, const AuditInput& input, Surveyor& surveyor) {
+void find_fix(FoundRisk& found, const AuditInput& input, Surveyor& surveyor) {
+  sim::AuditFinding& finding = found.finding;
   std::optional<sim::Fix> fix = best_change(found, input, surveyor);
-  if (!fix) return fix;
-  const AuditedCluster& described = input.releases[found.in->release];
-  fix->needs_real_racks = found.finding.rests_on_placement && !input.knowledge.unknown_racks.empty() &&
-                          found.finding.risk.cause == sim::RiskCause::shared_rack;
-  fix->precautions = precautions_for(*fix, input);
-  if (input.knowledge.is_reshaped) return fix;
-  fix->procedure = procedure_of(*fix, described.plan, input);
-  fix->harm_on_the_way = harm_of_steps(fix->procedure.confirmed().steps(), described, surveyor);
-  if (!fix->harm_on_the_way.empty()) fix->procedure = {};
-  return fix;
+  if (may_be_avoidable(finding)) {
+    const bool is_proven = fix && is_sound(*fix);
+    std::optional<sim::Fix> sound = is_proven ? std::nullopt : sound_change_for(found, input, surveyor);
+    finding.is_avoidable = is_proven || sound.has_value();
+    // More machines can dodge what a timeout causes, but they do not cure it.
+    if (sound && (!fix || !sound->timeouts.empty())) fix = std::move(sound);
+  }
+  finding.is_inherent = finding.is_inherent && !finding.is_avoidable;
+  if (!fix) return;
+  add_procedure(found, input, surveyor, *fix);
+  finding.fix = std::move(fix);
 }
 
 std::optional<sim::Fix> all_fixes_together(const std::vector<FoundRisk>& findings, const AuditCase& worst,

@@ -8,10 +8,10 @@
 
 namespace scenarios {
 
-// Tries the remedies for the finding's cause, and then all usual remedies together, in the case of the finding's
-// scenario. Each experiment repeats the search that found the risk. The result is the first fix that removes the risk
-// and adds no risk of one failure, or else the first that removes it. nullopt: none removes it.
-std::optional<sim::Fix> fix_for(const FoundRisk& found, const AuditInput& input, Surveyor& surveyor);
+// Decides whether the finding is avoidable (avoidable.h), and gives it its fix. It tries the remedies for the finding's
+// cause, and then all usual remedies together, in the case of the finding's scenario. The fix is the first that removes
+// the risk and adds no risk of one failure, or else the first that removes it, or else the sound configuration.
+void find_fix(FoundRisk& found, const AuditInput& input, Surveyor& surveyor);
 
 // Applies the remedies that the fixes have for topics all at once, in the worst case. nullopt: fewer than two differ.
 std::optional<sim::Fix> all_fixes_together(const std::vector<FoundRisk>& findings, const AuditCase& worst,

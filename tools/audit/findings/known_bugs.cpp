@@ -56,6 +56,16 @@ std::vector<std::string> known_bugs_of(const AuditInput& input) {
   return names;
 }
 
+std::vector<std::string> fixed_bugs_of(const AuditInput& input) {
+  std::vector<std::string> names;
+  for (const KnownBug& bug : kKnownBugs) {
+    const bool stays = model::applies_in(model::row_of(bug.gap).modes, true) &&
+                       model::has_gap(model::profiles().back().rules, bug.gap);
+    if (!stays && can_occur(bug, input)) names.emplace_back(bug.name);
+  }
+  return names;
+}
+
 std::vector<std::string> precautions_for(const sim::Fix& fix, const AuditInput& input) {
   std::vector<std::string> sentences;
   if (fix.remedies.contains(sim::Remedy::eligible_leader_replicas)) {

@@ -43,7 +43,7 @@ std::vector<FoundRisk> audit_next_topic(const AuditInput& input, std::size_t rel
            risk.cause == no_spare_replica || (risk.cause == every_copy && is_weak);
   };
   std::vector<FoundRisk> findings = findings_in(cases, next, surveyor, is_of_settings);
-  for (FoundRisk& found : findings) found.finding.fix = fix_for(found, next, surveyor);
+  for (FoundRisk& found : findings) find_fix(found, next, surveyor);
   return findings;
 }
 

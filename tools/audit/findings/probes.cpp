@@ -188,6 +188,8 @@ std::string shape_of(const AuditedCluster& cluster) {
   for (const Member& part : cluster.scenario.find("cluster")->members) {
     if (part.key != "topics" && part.key != "racks" && part.key != "note") shape += part.key + json_of(part.value);
   }
+  if (const Value* settings = cluster.scenario.find("clients")->items.front().find("config"))
+    shape += json_of(*settings);
   std::map<std::string_view, int> voters;
   for (const model::NodeId voter : cluster.plan.config.voters) ++voters[cluster.plan.place_of(voter)];
   std::multiset<int> counts;

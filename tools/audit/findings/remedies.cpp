@@ -30,13 +30,15 @@ void follow_reassignment(model::Replicas& isr, const model::Replicas& old, const
   isr = next;
 }
 
-void reassign(const std::vector<bool>& partitions, const AuditInput& input, sim::Plan& plan, sim::Fix& fix) {
+void reassign(const std::vector<bool>& partitions, bool keeps_three, const AuditInput& input, sim::Plan& plan,
+              sim::Fix& fix) {
   Balancer balancer(plan);
   const Balancer before = balancer;
   for (model::TopicConfig& topic : plan.config.topics) {
     const auto bytes = input.topic_bytes.find(topic.name);
     for (std::size_t number = 0; number < topic.assignment.size(); ++number) {
       model::Replicas& old = topic.assignment[number];
+      if (keeps_three && old.size() >= kUsualCopies) continue;
       const model::Replicas replicas = balancer.better(old, topic.min_insync_replicas);
       if (replicas == old || !partitions[static_cast<std::size_t>(topic.first_partition) + number]) continue;
       fix.remedies.insert(replicas.size() > old.size() ? Remedy::more_replicas : Remedy::spread_replicas);
@@ -201,12 +203,19 @@ void change_quorum(const std::set<Remedy>& remedies, AuditedCluster& cluster, si
 
 }  // namespace
 
-sim::Fix apply_remedies(const std::set<Remedy>& remedies, const std::vector<bool>& partitions, bool prefers_writes,
+bool is_selected(const model::TopicConfig& topic, const std::vector<bool>& partitions) {
+  const auto first = partitions.begin() + topic.first_partition;
+  const auto end = first + std::ssize(topic.assignment);
+  return std::find(first, end, true) != end;
+}
+
+sim::Fix apply_remedies(const std::set<Remedy>& remedies, const std::vector<bool>& partitions, RemedyOptions options,
                         const AuditInput& input, AuditedCluster& cluster) {
   sim::Fix fix;
   if (remedies.contains(Remedy::more_racks)) add_racks(cluster, fix);
   // The new replicas are chosen first, so that they do not depend on the other remedies.
-  if (remedies.contains(Remedy::more_replicas)) reassign(partitions, input, cluster.plan, fix);
+  if (remedies.contains(Remedy::more_replicas))
+    reassign(partitions, options.keeps_three_replicas, input, cluster.plan, fix);
   if (remedies.contains(Remedy::restore_replicas)) restore_replicas(partitions, cluster, fix);
   if (remedies.contains(Remedy::persistent_storage) && !cluster.plan.ephemeral.empty()) {
     fix.remedies.insert(Remedy::persistent_storage);
@@ -214,9 +223,7 @@ sim::Fix apply_remedies(const std::set<Remedy>& remedies, const std::vector<bool
     erase_member(member_in(cluster.scenario, "cluster"), "ephemeral");
   }
   for (model::TopicConfig& topic : cluster.plan.config.topics) {
-    const auto first = partitions.begin() + topic.first_partition;
-    const auto end = first + static_cast<std::ptrdiff_t>(topic.assignment.size());
-    if (std::find(first, end, true) != end) change_topic(remedies, prefers_writes, input, topic, fix);
+    if (is_selected(topic, partitions)) change_topic(remedies, options.prefers_writes, input, topic, fix);
   }
   if (remedies.contains(Remedy::newer_kafka)) upgrade(true, cluster, fix);
   if (remedies.contains(Remedy::eligible_leader_replicas)) upgrade(false, cluster, fix);

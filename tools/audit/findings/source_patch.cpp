@@ -203,10 +203,8 @@ class SourcePatcher {
       partitions[p] = topics.contains(cluster.plan.config.topic_of(model::partition_id(p)).name);
     const std::optional<Survey> survey =
         surveyor_.survey(cluster, risk.failures < 2 ? Depth::screening : Depth::thorough, partitions);
-    return survey && std::ranges::none_of(risks_by_partitions(*survey), [&](const auto& row) {
-             const sim::Risk& left = row.first;
-             return left.cause == risk.cause && left.effect == risk.effect && left.failures <= risk.failures;
-           });
+    return survey && std::ranges::none_of(risks_by_partitions(*survey),
+                                          [&](const auto& row) { return sim::is_same_harm(row.first, risk); });
   }
 
   const AuditInput& input_;

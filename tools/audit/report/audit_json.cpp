@@ -109,6 +109,7 @@ void write_audit_finding(JsonWriter& json, const sim::AuditFinding& finding, con
   json.end_array();
   json.member("patched", finding.is_patched);
   json.member("inherent", finding.is_inherent);
+  json.member("avoidable", finding.is_avoidable);
   json.member("lost_races", finding.lost_races);
   json.list("needs", finding.fix ? inputs_needed_by(*finding.fix) : std::vector<std::string>());
   text_or_null("cost", finding.fix ? cost_of(*finding.fix) : "");
@@ -144,11 +145,14 @@ std::string json_of_audit(const sim::Audit& audit, const AuditContext& context) 
   JsonWriter json(out, 4);
   json.begin_object();
   json.member("version", 1);
-  json.member("answer", lacks_verdict(audit, 2) ? verdict_of(audit) : answer_of(audit));
-  json.member("verdict", verdict_of(audit));
-  constexpr auto kTolerances = std::to_array<const char*>({"yes", "no", "unknown"});
-  json.list("tolerates", std::vector{kTolerances.at(static_cast<std::size_t>(sim::tolerance_of(audit, 1))),
-                                     kTolerances.at(static_cast<std::size_t>(sim::tolerance_of(audit, 2)))});
+  json.member("answer", lacks_verdict(audit, context.rule) ? verdict_of(audit, context.rule) : answer_of(audit));
+  json.member("verdict", verdict_of(audit, context.rule));
+  const auto word_for = [&](sim::AuditRule rule) {
+    constexpr auto kTolerances = std::to_array<const char*>({"yes", "no", "unknown"});
+    return kTolerances.at(static_cast<std::size_t>(sim::tolerance_of(audit, rule)));
+  };
+  json.member("passes", word_for(context.rule));
+  json.list("tolerates", std::vector{word_for(1), word_for(2)});
   json.list("not_understood", audit.not_understood);
   json.list("files", audit.files);
   json.key("understood_command");
@@ -156,8 +160,7 @@ std::string json_of_audit(const sim::Audit& audit, const AuditContext& context) 
   json.list("known_bugs", audit.known_bugs);
   json.member("mode", audit.mode);
   json.member("kafka", audit.version);
-  std::vector<std::string> assumptions = audit.assumptions;
-  if (!audit.release_doubt.empty()) assumptions.insert(assumptions.begin(), release_line(audit));
+  std::vector<std::string> assumptions = assumptions_of(audit, true);
   assumptions.insert(assumptions.end(), audit.not_understood.begin(), audit.not_understood.end());
   json.list("assumptions", assumptions);
   for (const auto& [name, findings] : {std::pair("findings", &audit.findings), std::pair("accepted", &audit.accepted),

@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 #include <string_view>
-#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -13,6 +13,7 @@
 #include "reports/text/wrap.h"
 #include "tools/audit/report/audit_table.h"
 #include "tools/audit/report/audit_verdict.h"
+#include "tools/audit/report/finding_blocks.h"
 #include "tools/audit/report/finding_words.h"
 #include "tools/audit/report/fix_commands.h"
 #include "tools/audit/report/source_words.h"
@@ -25,88 +26,49 @@ constexpr std::size_t kLabelColumns = 8, kCommandsShown = 5, kPlacesShown = 3;
 constexpr const char* kByHand = "Change by hand, in this order:";
 constexpr const char* kWithoutUnread = "If those files do not affect the cluster, name only the others:";
 
-// A finding as people read it. An outage with the cause, the partitions and the fix of a loss is a part of its block.
-struct FindingBlock {
-  const sim::AuditFinding* finding = nullptr;
-  std::string title, why, where, how, fix, cost, see;
-  std::vector<std::string> commands;
-  bool is_advice = false;
-};
-
-bool is_part_of(const sim::AuditFinding& later, const sim::AuditFinding& first) {
-  return first.risk.cause == later.risk.cause && first.risk.failures == later.risk.failures &&
-         first.risk.effect == sim::Effect::loss && later.risk.effect != sim::Effect::loss &&
-         first.topics == later.topics && first.partitions == later.partitions && first.assumption == later.assumption &&
-         (first.fix ? summary_of(*first.fix) : "") == (later.fix ? summary_of(*later.fix) : "");
-}
-
-std::string further_harm(const sim::AuditFinding& finding) {
-  return fmt::format(" {} while the {} is down.",
-                     finding.risk.effect == sim::Effect::no_leader ? "There is no leader" : "Writes stop",
-                     finding.needs_rack ? "rack" : "broker");
-}
-
-FindingBlock block_of(const sim::AuditFinding& finding, const sim::Audit& audit, const AuditContext& context) {
-  FindingBlock block;
-  block.finding = &finding;
-  block.title = heading_of(finding) + ": " + subject_of(finding, audit);
-  if (!finding.assumption.empty()) block.title += " (assumed: " + finding.assumption + ")";
-  block.why = cause_of(finding);
-  block.where = sources_text(finding);
-  if (finding.risk.failures > 0) {
-    const bool is_plain = finding.risk.failures == 1 && finding.machines == 1;
-    block.how = finding.failures + (is_plain ? "." : " (" + counted(finding.machines, "machine") + ").");
-  }
-  if (finding.lost_races > 0)
-    block.how += fmt::format(" This race went wrong with {} of {} seeds.", finding.lost_races, sim::kRaceSeeds);
-  if (!finding.losses.empty()) block.how += " " + losses_text(finding.losses);
-  block.fix = finding.fix ? advice_of(*finding.fix) : "None found: the usual changes did not remove this finding.";
-  if (finding.is_patched) block.fix = (finding.fix ? block.fix + " " : "") + "The patch below removes this finding.";
-  if (finding.fix) {
-    block.commands = steps_of(*finding.fix, audit, context);
-    if (!finding.fix->needs_real_racks) block.cost = cost_of(*finding.fix);
-  }
-  block.see = context.shell_word(context.program) + " run " + context.shell_word(context.folder + finding.file);
-  return block;
-}
-
-std::vector<FindingBlock> blocks_of(const sim::Audit& audit, const AuditContext& context, bool are_limits = false) {
-  std::vector<FindingBlock> blocks;
-  for (const sim::AuditFinding& finding : audit.findings) {
-    // A limit that fails the gate needs its explanation.
-    if ((finding.is_inherent && !sim::is_intolerable(finding, context.tolerate)) != are_limits) continue;
-    const auto first = std::find_if(blocks.begin(), blocks.end(),
-                                    [&](const FindingBlock& block) { return is_part_of(finding, *block.finding); });
-    if (first == blocks.end()) {
-      blocks.push_back(block_of(finding, audit, context));
-    } else {
-      first->why += further_harm(finding);
-    }
-  }
-  for (const sim::AuditFinding& finding : audit.advice) {
-    if (are_limits || is_part_of(finding, audit.advice.front())) continue;
-    FindingBlock& block = blocks.emplace_back(block_of(finding, audit, context));
-    block.title = "ADVICE: " + advice_title(finding);
-    block.cost.clear();
-    block.is_advice = true;
-  }
-  return blocks;
-}
-
 std::string runs_line(const sim::Audit& audit) {
   return fmt::format("The audit made {}. A repair takes {}.", counted(audit.runs, "run"), short_seconds(audit.repair));
 }
+
+// A verdict that fails does not rest on the scope, so the scope then follows the findings.
+std::vector<std::string> closing_sentences(const sim::Audit& audit, sim::AuditRule rule, bool is_whole) {
+  std::vector<std::string> sentences = limits_of(audit, is_whole);
+  for (std::string& remark : remarks_on(audit)) sentences.push_back(std::move(remark));
+  if (sim::tolerance_of(audit, rule) == sim::Tolerance::no)
+    sentences.insert(sentences.end(), audit.scope.begin(), audit.scope.end());
+  return sentences;
+}
+
+// The first `whole` blocks are in full, and the others of the first `shown` have only their source and their fix.
+struct Extent {
+  std::size_t whole = 0, shown = 0;
+  bool has_remarks = true, has_assumptions = true;
+
+  // Returns false if nothing more can go.
+  bool shorten() {
+    if (whole > 1) {
+      --whole;
+    } else if (has_remarks) {
+      has_remarks = false;
+    } else if (shown > 1) {
+      --shown;
+    } else {
+      return std::exchange(has_assumptions, false);
+    }
+    return true;
+  }
+};
 
 class AuditText {
  public:
   AuditText(const sim::Audit& audit, const AuditContext& context, std::size_t columns, bool is_whole)
       : audit_(audit), context_(context), columns_(columns), is_whole_(is_whole), blocks_(blocks_of(audit, context)) {}
 
-  std::size_t block_count() const { return blocks_.size(); }
+  Extent everything() const { return {blocks_.size(), blocks_.size()}; }
 
   std::string head() const {
     constexpr std::size_t kFilesShown = 12;
-    std::string text = one_line(verdict_of(audit_)) + "\n" + paragraph(gate_line(audit_, context_.tolerate));
+    std::string text = one_line(verdict_of(audit_, context_.rule)) + "\n" + paragraph(gate_line(audit_, context_.rule));
     if (audit_.runs > 0) text += paragraph(release_line(audit_)) + paragraph(cluster_line(audit_));
     text += labelled("Read: ", one_line(files_text(audit_, is_whole_ ? audit_.files.size() : kFilesShown)));
     for (const std::string& sentence : audit_.not_understood) text += labelled("Not understood: ", sentence);
@@ -114,35 +76,33 @@ class AuditText {
     return text;
   }
 
-  // The `whole` most urgent blocks are in full, and the others of the `shown` most urgent have only title and fix.
-  std::string with_blocks(std::size_t whole, std::size_t shown, bool has_remarks = true) const {
+  std::string with_blocks(const Extent& extent) const {
     std::string text = head();
-    bool follows_short = false;
-    for (std::size_t i = 0; i < blocks_.size(); ++i) {
-      const std::size_t rank = urgency_rank(i);
-      if (rank >= shown) continue;
-      if (rank < whole || !follows_short) text += "\n";
-      follows_short = rank >= whole;
+    for (std::size_t i = 0; i < extent.shown; ++i) {
+      if (i <= extent.whole) text += "\n";
       append_wrapped(text, blocks_[i].title, kLabelColumns, columns_, 0);
-      text += rank < whole ? whole_block(blocks_[i]) : short_block(blocks_[i]);
+      text += i < extent.whole ? whole_block(blocks_[i]) : short_block(blocks_[i]);
     }
-    if (shown < blocks_.size()) text += paragraph(omitted_line(shown));
+    if (extent.shown < blocks_.size()) text += paragraph(omitted_line(extent.shown));
     text += "\n";
     if (!audit_.patch.empty())
       text += paragraph(patch_sentences(audit_)) + "  " + one_line(context_.patch_command) + "\n";
     const std::vector<std::string> steps = manual_steps(audit_, is_whole_ ? SIZE_MAX : kPlacesShown);
     if (!steps.empty()) text += paragraph(kByHand);
     for (std::size_t i = 0; i < steps.size(); ++i) text += labelled(fmt::format("  {}. ", i + 1), one_line(steps[i]));
-    if (!has_remarks) return text;
-    for (const std::string& limit : limits_of(audit_)) text += paragraph(limit);
-    for (const std::string& remark : remarks_on(audit_)) text += paragraph(remark);
-    for (const std::string& assumption : audit_.assumptions) text += labelled("Assumed: ", assumption);
+    if (extent.has_remarks) {
+      for (const std::string& sentence : closing_sentences(audit_, context_.rule, is_whole_))
+        text += paragraph(sentence);
+    }
+    if (extent.has_assumptions) {
+      for (const std::string& assumption : assumptions_of(audit_, is_whole_)) text += labelled("Assumed: ", assumption);
+    }
     return text;
   }
 
   std::string limits_in_full() const {
     std::string text;
-    for (const FindingBlock& block : blocks_of(audit_, context_, true))
+    for (const FindingBlock& block : limit_blocks_of(audit_, context_))
       text += "\n" + labelled("Limit:  ", block.title) + whole_block(block);
     return text;
   }
@@ -150,30 +110,11 @@ class AuditText {
   std::string paragraph(const std::string& text) const { return labelled("", text); }
 
  private:
-  // Counts the blocks that are more urgent: those with fewer failures, and among equals the earlier ones. An outage
-  // that rests on an assumption counts as one with two failures.
-  std::size_t urgency_rank(std::size_t block) const {
-    const auto key = [&](std::size_t i) {
-      const sim::AuditFinding& finding = *blocks_[i].finding;
-      const bool is_doubtful =
-          finding.risk.failures > 0 && finding.risk.effect != sim::Effect::loss && !finding.assumption.empty();
-      return std::tuple(is_doubtful || blocks_[i].is_advice ? 2 : finding.risk.failures, i);
-    };
-    std::size_t rank = 0;
-    for (std::size_t other = 0; other < blocks_.size(); ++other) rank += key(other) < key(block) ? 1U : 0U;
-    return rank;
-  }
-
-  // An omitted finding needs more failures than a shown one, but it can do more harm, so the line names each harm.
   std::string omitted_line(std::size_t shown) const {
-    std::vector<std::string> headings;
-    for (std::size_t i = 0; i < blocks_.size(); ++i) {
-      if (urgency_rank(i) < shown) continue;
-      std::string heading = blocks_[i].is_advice ? "ADVICE" : heading_of(*blocks_[i].finding);
-      if (std::ranges::find(headings, heading) == headings.end()) headings.push_back(std::move(heading));
-    }
-    return fmt::format("... and {}: {}", counted(static_cast<std::int64_t>(blocks_.size() - shown), "more finding"),
-                       joined(headings, "; "));
+    std::vector<std::string> titles;
+    for (const FindingBlock& block : std::span(blocks_).subspan(shown))
+      titles.insert(titles.end(), block.titles.begin(), block.titles.end());
+    return fmt::format("... and {}: {}", counted(std::ssize(titles), "more finding"), joined(titles, "; "));
   }
 
   std::string labelled(const std::string& label, const std::string& text) const {
@@ -182,12 +123,16 @@ class AuditText {
     return text.empty() ? "" : line;
   }
 
+  std::string also_lines(const FindingBlock& block) const {
+    std::string text;
+    for (const std::string& other : block.also) text += labelled("  also  ", other);
+    return text;
+  }
+
   // Only the source and the fix, whose commands are in a file.
   std::string short_block(const FindingBlock& block) const {
-    const std::string where = labelled("  where ", block.where);
-    if (block.commands.empty()) return where + labelled("  fix   ", block.fix);
-    return where + labelled("  fix   ", advice_of(*block.finding->fix, false) + " See " + context_.folder +
-                                            command_file_of(*block.finding->fix, audit_));
+    const std::string fix = block.commands.empty() ? block.fix : short_fix_of(*block.finding->fix, audit_, context_);
+    return labelled("  where ", block.where) + labelled("  fix   ", fix) + also_lines(block);
   }
 
   // A command stays on one line, so that it can be copied.
@@ -202,7 +147,7 @@ class AuditText {
     } else {
       for (const std::string& command : block.commands) text += indent + one_line(command) + "\n";
     }
-    return text + labelled("  cost  ", block.cost) + "  see   " + one_line(block.see) + "\n";
+    return text + labelled("  cost  ", block.cost) + "  see   " + one_line(block.see) + "\n" + also_lines(block);
   }
 
   const sim::Audit& audit_;
@@ -243,19 +188,15 @@ std::string fenced_commands(const std::vector<std::string>& commands) {
 
 std::string text_of_audit(const sim::Audit& audit, const AuditContext& context, std::size_t columns) {
   const AuditText layout(audit, context, columns, false);
-  if (lacks_verdict(audit, context.tolerate))
+  if (lacks_verdict(audit, context.rule))
     return layout.head() + (audit.runs > 0 ? layout.paragraph("-v shows the findings in the part that was read.") : "");
-  const std::string last =
-      layout.paragraph("All details, and what was not tried: -v, or " + context.folder + kWholeAuditFile);
-  std::size_t whole = layout.block_count();
-  std::size_t shown = whole;
+  Extent extent = layout.everything();
   while (true) {
-    std::string text = layout.with_blocks(whole, shown) + last;
-    if (std::cmp_less_equal(std::count(text.begin(), text.end(), '\n'), kAuditLinesMax)) return text;
-    if (shown <= 1)
-      return layout.with_blocks(whole, shown, false) +
-             layout.paragraph("The assumptions and all details: -v, or " + context.folder + kWholeAuditFile);
-    --(whole > 1 ? whole : shown);
+    const char* const rest =
+        extent.has_assumptions ? "All details, and what was not tried" : "The assumptions and all details";
+    std::string text = layout.with_blocks(extent) +
+                       layout.paragraph(fmt::format("{}: -v, or {}{}", rest, context.folder, kWholeAuditFile));
+    if (std::cmp_less_equal(std::ranges::count(text, '\n'), kAuditLinesMax) || !extent.shorten()) return text;
   }
 }
 
@@ -263,7 +204,7 @@ std::string whole_text_of_audit(const sim::Audit& audit, const AuditContext& con
   const AuditText layout(audit, context, columns, true);
   const std::string not_tried = layout.paragraph("Not tried: " + joined(audit.not_tried, "; ") + ".");
   if (audit.runs == 0) return layout.head() + not_tried;
-  std::string text = layout.with_blocks(layout.block_count(), layout.block_count());
+  std::string text = layout.with_blocks(layout.everything());
   for (const sim::ShorterTimeout& timeout : audit.timeouts) {
     text += layout.paragraph(
         fmt::format("{}: {}. The price: {}.", timeout.setting, joined(gains_of(timeout), "; "),
@@ -281,15 +222,14 @@ std::string markdown_of_audit(const sim::Audit& audit, const AuditContext& conte
   const auto item = [](const char* label, const std::string& words) {
     return words.empty() ? "" : fmt::format("- **{}** {}\n", label, markdown_words(words));
   };
-  std::string text = "## Kafka audit\n\n**" + markdown_words(verdict_of(audit)) + "**\n\n";
-  text += item("Gate:", gate_line(audit, context.tolerate));
+  std::string text = "## Kafka audit\n\n**" + markdown_words(verdict_of(audit, context.rule)) + "**\n\n";
+  text += item("Gate:", gate_line(audit, context.rule));
   for (const std::string& sentence : audit.not_understood) text += item("Not understood:", sentence);
   if (!audit.understood_command.empty())
     text += fmt::format("- {}\n{}", kWithoutUnread, fenced_commands({audit.understood_command}));
   text += item("Read:", one_line(files_text(audit, audit.files.size())));
-  if (lacks_verdict(audit, context.tolerate)) return text;
+  if (lacks_verdict(audit, context.rule)) return text;
   text += "- " + markdown_words(release_line(audit)) + "\n- " + markdown_words(cluster_line(audit)) + "\n";
-  for (const std::string& assumption : audit.assumptions) text += item("Assumed:", assumption);
   for (FindingBlock& block : blocks_of(audit, context)) {
     text += "\n### " + markdown_words(block.title) + "\n\n" + item("Why:", block.why) + item("Where:", block.where) +
             item("How:", block.how);
@@ -301,13 +241,17 @@ std::string markdown_of_audit(const sim::Audit& audit, const AuditContext& conte
     }
     if (!block.commands.empty()) text += fenced_commands(block.commands);
     text += item("Cost:", block.cost) + "- **See:**\n" + fenced_commands({block.see});
+    for (const std::string& other : block.also) text += item("Also:", other);
   }
   if (!audit.patch.empty())
     text += "\n" + markdown_words(patch_sentences(audit)) + "\n" + fenced_commands({context.patch_command});
   if (!audit.manual_changes.empty()) text += fmt::format("\n{}\n\n", kByHand);
   for (const std::string& step : manual_steps(audit, SIZE_MAX)) text += "1. " + markdown_words(one_line(step)) + "\n";
-  for (const std::string& limit : limits_of(audit)) text += "\n" + markdown_words(limit) + "\n";
-  for (const std::string& remark : remarks_on(audit)) text += "\n" + markdown_words(remark) + "\n";
+  for (const std::string& sentence : closing_sentences(audit, context.rule, false))
+    text += "\n" + markdown_words(sentence) + "\n";
+  const std::vector<std::string> assumptions = assumptions_of(audit, false);
+  if (!assumptions.empty()) text += "\n";
+  for (const std::string& assumption : assumptions) text += item("Assumed:", assumption);
   return text + "\n" + markdown_words(runs_line(audit) + " Not tried: " + joined(audit.not_tried, "; ") + ".") + "\n";
 }
 

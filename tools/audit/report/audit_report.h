@@ -22,7 +22,7 @@ struct AuditContext {
   std::string folder;   // of the scenarios and the other files, with its slash
   KafkaConnection connection;
   std::function<std::string(const std::string&)> shell_word;
-  std::int32_t tolerate = 0;    // the option
+  sim::AuditRule rule{};
   std::string patch_command{};  // applies kPatchFile; empty: the audit has no patch
 };
 
@@ -30,8 +30,8 @@ inline constexpr std::size_t kAuditLinesMax = 40;
 inline constexpr const char* kWholeAuditFile = "findings.txt";  // in the folder; it has the whole text
 inline constexpr const char* kPatchFile = "fix.patch";
 
-// Fits kAuditLinesMax lines by shortening the findings that need the most failures. One finding stays whole, and the
-// remarks and assumptions go last.
+// Fits kAuditLinesMax lines. It first shortens the later findings, then leaves out the remarks, then only names the
+// later findings, and at last leaves out the assumptions. One finding stays whole.
 std::string text_of_audit(const sim::Audit& audit, const AuditContext& context, std::size_t columns);
 // Every finding in full, the table, and what was not tried.
 std::string whole_text_of_audit(const sim::Audit& audit, const AuditContext& context, std::size_t columns);

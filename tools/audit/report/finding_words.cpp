@@ -22,21 +22,9 @@ using sim::Effect;
 using sim::Remedy;
 using sim::RiskCause;
 
-std::string as_sentence(std::string text) {
-  // Kafka's keys keep their case.
-  const bool is_key = text.substr(0, text.find(' ')).find('=') != std::string::npos;
-  if (!is_key && text.front() >= 'a' && text.front() <= 'z') text.front() = static_cast<char>(text.front() - 'a' + 'A');
-  return text + ".";
-}
-
 std::string rough_time(model::Duration time) {
   const std::int64_t seconds = (time.us + 999'999) / 1'000'000;
   return seconds < 120 ? fmt::format("{} s", seconds) : fmt::format("{} min", (seconds + 59) / 60);
-}
-
-std::string failures_text(std::int32_t failures) {
-  if (failures > 2) return "a restart of all controllers";
-  return failures < 2 ? "one failure" : "two failures";
 }
 
 // The cause without numbers, for partitions whose numbers differ. It is empty if the usual sentence has no numbers.
@@ -46,6 +34,7 @@ std::string general_cause_of(const sim::Risk& risk) {
     return "The failures can destroy every copy that min.insync.replicas guarantees.";
   if (risk.cause == RiskCause::shared_rack && risk.effect == Effect::no_writes)
     return "So many replicas share a rack that the others are fewer than min.insync.replicas.";
+  if (risk.cause == RiskCause::two_replicas_down) return "The other replicas are fewer than min.insync.replicas.";
   if (risk.cause != RiskCause::no_spare_replica) return "";
   return risk.failures == 0 ? "min.insync.replicas is above the number of replicas, so every write with acks=all fails."
                             : "min.insync.replicas needs every replica.";
@@ -55,7 +44,6 @@ std::string own_cause_of(const sim::AuditFinding& finding) {
   if (std::string general = general_cause_of(finding.risk); finding.has_mixed_topics && !general.empty())
     return general;
   const std::string least = fmt::format("min.insync.replicas={}", finding.min_insync_replicas);
-  const bool is_loss = finding.risk.effect == Effect::loss;
   switch (finding.risk.cause) {
     case RiskCause::only_replica:
       return "There is only one replica.";
@@ -71,7 +59,7 @@ std::string own_cause_of(const sim::AuditFinding& finding) {
     case RiskCause::leader_alone:
       return "With min.insync.replicas=1, a leader that is alone in its ISR still acknowledges.";
     case RiskCause::shared_rack:
-      if (!is_loss && finding.risk.effect == Effect::no_writes)
+      if (finding.risk.effect == Effect::no_writes)
         return fmt::format("Several of their {} replicas share a rack, and {}.", finding.replicas, least);
       return finding.risk.failures < 2 ? "All replicas of the ISR are in one rack."
                                        : "Replicas share a rack, so that rack can hold every copy of a record.";
@@ -102,6 +90,9 @@ std::string own_cause_of(const sim::AuditFinding& finding) {
       return "A controller leads without committed metadata, because too many controllers have lost their logs.";
     case RiskCause::never_recovers:
       return "The cluster lacks a controller, a leader or enough in-sync replicas long after every machine is back.";
+    case RiskCause::two_replicas_down:
+      return fmt::format("With {}, writes survive two crashes only on {} replicas.", least,
+                         finding.min_insync_replicas + 2);
     case RiskCause::partial_cut:
     case RiskCause::unexplained:
       break;
@@ -139,10 +130,10 @@ std::vector<std::string> topics_where(const sim::Audit& audit, const std::functi
 // "writes stop in 12 partitions after one failure"
 std::string risk_text(const sim::Risk& risk, std::int64_t partitions) {
   const std::string count = counted(partitions, "partition");
-  const std::string when = risk.failures == 0 ? "now" : "after " + failures_text(risk.failures);
+  const std::string when = risk.failures == 0 ? "now" : "after " + failures_text(risk);
   if (sim::is_of_quorum(risk.cause)) return "the quorum can be lost " + when;
   if (risk.effect == Effect::loss)
-    return fmt::format("{} can lose records {}", count, risk.failures == 2 ? "only after two failures" : when);
+    return fmt::format("{} can lose records {}", count, risk.failures >= 2 ? "only " + when : when);
   return fmt::format("{} can {} {}", count, risk.effect == Effect::no_leader ? "have no leader" : "refuse writes",
                      when);
 }
@@ -162,10 +153,10 @@ std::vector<std::string> risks_left(const sim::Fix& fix) {
   return texts;
 }
 
-std::int64_t most_losing_by_two(const std::map<sim::Risk, std::int64_t>& risks) {
+std::int64_t most_losing_by_several(const std::map<sim::Risk, std::int64_t>& risks) {
   std::int64_t most = 0;
   for (const auto& [risk, partitions] : risks) {
-    if (risk.failures == 2 && risk.effect == Effect::loss) most = std::max(most, partitions);
+    if (risk.failures >= 2 && risk.effect == Effect::loss) most = std::max(most, partitions);
   }
   return most;
 }
@@ -182,6 +173,8 @@ std::string everyday_text(const sim::EverydayCost& cost) {
 std::string change_text(Remedy remedy, const sim::Fix& fix) {
   if (remedy == Remedy::restore_replicas)
     return fix.is_of_quorum ? "all controllers running and caught up" : "all replicas back in the ISR";
+  if (remedy == Remedy::default_timeouts)
+    return "Kafka's default for " + listed({fix.timeouts.begin(), fix.timeouts.end()});
   if (remedy == Remedy::more_brokers) return "at least three brokers";
   if (remedy == Remedy::more_racks) return "brokers in three racks";
   if (remedy == Remedy::more_replicas) return counted(fix.replicas, "replica");
@@ -196,7 +189,26 @@ std::string change_text(Remedy remedy, const sim::Fix& fix) {
   return std::string(remedies::change_of(remedy).name) + (remedy == Remedy::acks_all ? " in the producer" : "");
 }
 
+std::string release_name(const sim::Audit& audit) {
+  if (!audit.has_eligible_leader_replicas) return "Kafka " + audit.version;
+  return fmt::format("Kafka {} {} eligible leader replicas", audit.version,
+                     *audit.has_eligible_leader_replicas ? "with" : "without");
+}
+
 }  // namespace
+
+std::string as_sentence(std::string text) {
+  // Kafka's keys keep their case.
+  const bool is_key = text.substr(0, text.find(' ')).find('=') != std::string::npos;
+  if (!is_key && text.front() >= 'a' && text.front() <= 'z') text.front() = static_cast<char>(text.front() - 'a' + 'A');
+  return text + ".";
+}
+
+std::string failures_text(const sim::Risk& risk) {
+  if (risk.failures <= 2) return risk.failures < 2 ? "one failure" : "two failures";
+  if (risk.cause == RiskCause::lost_metadata) return "a restart of all controllers";
+  return risk.failures == 3 ? "three failures" : counted(risk.failures, "failure");
+}
 
 std::string first_names(std::vector<std::string> names, std::size_t most) {
   if (names.size() > most + 1) {
@@ -207,14 +219,14 @@ std::string first_names(std::vector<std::string> names, std::size_t most) {
 }
 
 std::string release_line(const sim::Audit& audit) {
-  std::string line = "Kafka " + audit.version;
-  if (audit.has_eligible_leader_replicas)
-    line +=
-        *audit.has_eligible_leader_replicas ? " with eligible leader replicas" : " without eligible leader replicas";
-  if (audit.release_doubt.empty()) return line;
-  line += " (assumed: " + audit.release_doubt + ")";
+  if (audit.release_doubt.empty()) return release_name(audit);
+  return audit.releases_tried.empty() ? "Kafka " + audit.version : audit.releases_tried;
+}
+
+std::string release_assumption(const sim::Audit& audit) {
   const bool has_several_versions = !audit.releases_tried.empty() && audit.releases_tried != "Kafka " + audit.version;
-  return has_several_versions ? line + ". It is the worst of " + audit.releases_tried + "." : line;
+  return fmt::format("{}{} ({}).", release_name(audit),
+                     has_several_versions ? ", the worst of " + audit.releases_tried : "", audit.release_doubt);
 }
 
 std::string cluster_line(const sim::Audit& audit) {
@@ -253,8 +265,11 @@ std::string answer_of(const sim::Audit& audit) {
     return text + ". Two failures can" + (losing[0].empty() ? "" : " also") + " lose them in " +
            first_names(losing[1], 5) + ".";
   if (std::cmp_equal(losing[0].size(), audit.topics)) return text + ".";
+  const std::vector<std::string> by_more = topics_where(
+      audit, [](const sim::Risk& risk) { return risk.failures > 2; }, named);
   return text + ". None of " + counted(tried[1], "schedule") + " with two failures loses any" +
-         (losing[0].empty() ? "." : " in another topic.");
+         (losing[0].empty() ? "." : " in another topic.") +
+         (by_more.empty() ? "" : " More failures can lose them in " + first_names(by_more, 5) + ".");
 }
 
 std::vector<std::string> remarks_on(const sim::Audit& audit) {
@@ -299,10 +314,10 @@ std::vector<std::string> remarks_on(const sim::Audit& audit) {
 
 std::string heading_of(const sim::AuditFinding& finding) {
   const sim::Risk& risk = finding.risk;
-  if (risk.cause == RiskCause::lost_metadata) return "METADATA LOST after " + failures_text(risk.failures);
-  if (risk.cause == RiskCause::never_recovers) return "NO RECOVERY after " + failures_text(risk.failures);
+  if (risk.cause == RiskCause::lost_metadata) return "METADATA LOST after " + failures_text(risk);
+  if (risk.cause == RiskCause::never_recovers) return "NO RECOVERY after " + failures_text(risk);
   if (risk.effect == Effect::loss)
-    return risk.failures == 0 ? "DATA LOSS without any failure" : "DATA LOSS after " + failures_text(risk.failures);
+    return risk.failures == 0 ? "DATA LOSS without any failure" : "DATA LOSS after " + failures_text(risk);
   const bool is_quorum = sim::is_of_quorum(risk.cause);
   std::string harm = risk.effect == Effect::no_leader ? "NO LEADER" : "WRITES STOP";
   if (is_quorum) harm = "NO CONTROLLER";
@@ -326,6 +341,8 @@ std::string subject_of(const sim::AuditFinding& finding, const sim::Audit& audit
 }
 
 std::string cause_of(const sim::AuditFinding& finding) {
+  if (finding.fix && !finding.fix->timeouts.empty())
+    return "The cause is a changed timeout: with Kafka's defaults, the audit finds no such harm.";
   std::string text = own_cause_of(finding);
   if (finding.risk.cause == RiskCause::lost_metadata) return text + " Topics can vanish with all their records.";
   if (sim::is_of_quorum(finding.risk.cause)) return text + " Without it, no failed leader is replaced.";
@@ -382,6 +399,7 @@ std::string cost_of(const sim::Fix& fix) {
     if (most.before > 0) parts.back() += fmt::format(" (+{} %)", (most.after - most.before) * 100 / most.before);
   }
   if (has(Remedy::persistent_storage)) parts.push_back(remedies::price_of(Remedy::persistent_storage));
+  if (has(Remedy::default_timeouts)) parts.push_back(remedies::price_of(Remedy::default_timeouts));
   if (has(Remedy::clean_elections)) parts.push_back(remedies::price_of(Remedy::clean_elections));
   if (fix.min_insync_replicas.contains(1)) parts.push_back(remedies::price_of(Remedy::lower_min_insync_replicas));
   // A fix may uncover a loss by two failures that a worse risk had hidden. The fix has not caused that loss.
@@ -393,8 +411,10 @@ std::string cost_of(const sim::Fix& fix) {
     std::int64_t more = partitions - (before == fix.before.end() ? 0 : before->second);
     // One cause of a loss by two failures can hide another, so only the partitions that had no such loss count.
     if (risk.failures == 2 && risk.effect == Effect::loss)
-      more = std::min(more, partitions - most_losing_by_two(fix.before));
+      more = std::min(more, partitions - most_losing_by_several(fix.before));
     if (more <= 0 || sim::is_of_quorum(risk.cause) || (risk.failures == 2 && was_worse)) continue;
+    // These are tried only on some partitions, so more replicas can uncover them.
+    if (risk.failures > 2 || risk.cause == RiskCause::two_replicas_down) continue;
     // The runs before a change of the quorum may have tried only racks.
     if (fix.controllers > 0) continue;
     if (!sim::is_finding(risk) && !has(Remedy::min_insync_replicas) && !has(Remedy::more_replicas)) continue;

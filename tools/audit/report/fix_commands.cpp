@@ -164,7 +164,8 @@ std::string advice_of(const sim::Fix& fix, bool with_precautions) {
   if (fix.needs_real_racks) return "Give the real racks with --broker-racks first. The brokers may be well placed.";
   std::string text = summary_of(fix);
   if (fix.remedies.contains(sim::Remedy::more_brokers))
-    text += " Add a third broker, and audit again: on two replicas, a minimum ISR of 2 stops writes in every restart.";
+    text +=
+        " Add a third broker, and audit again: on two replicas, min.insync.replicas=2 stops writes in every restart.";
   if (!fix.procedure.needs().empty()) text += " To get the commands, add " + listed(inputs_needed_by(fix)) + ".";
   if (fix.remedies.contains(sim::Remedy::more_racks)) text += " Move the brokers, and then audit again.";
   if (fix.lowers_min_insync_replicas) text += " A lower minimum gives up a guarantee, so no command sets it.";

@@ -7,15 +7,16 @@
 #include <set>
 
 #include "reports/text/words.h"
+#include "tools/audit/report/finding_words.h"
 
 namespace reports {
 
-std::string sources_text(const sim::AuditFinding& finding) {
+std::string sources_text(const std::vector<sim::SourceLine>& sources) {
   std::vector<std::string> parts;
   std::set<std::string> keys;
-  for (const sim::SourceLine& source : finding.sources) {
+  for (const sim::SourceLine& source : sources) {
     if (!keys.insert(source.key).second) continue;
-    const std::int64_t others = std::ranges::count(finding.sources, source.key, &sim::SourceLine::key) - 1;
+    const std::int64_t others = std::ranges::count(sources, source.key, &sim::SourceLine::key) - 1;
     parts.push_back(fmt::format("{}:{} {}{}{}", source.file, source.line, source.is_set ? "" : "lacks ", source.key,
                                 others > 0 ? " (and " + counted(others, "more place") + ")" : ""));
   }
@@ -41,9 +42,9 @@ std::string patch_sentences(const sim::Audit& audit) {
 
 std::vector<std::string> manual_steps(const sim::Audit& audit, std::size_t most) {
   constexpr auto kConditions = std::to_array<std::string_view>(
-      {"", "Reassign the topics that exist already, because the next edit moves no replica.",
-       "Check with kafka-topics.sh --describe that every topic, also __consumer_offsets, has more replicas in sync "
-       "than the new minimum. Otherwise its writes can stop.",
+      {"", "If the topics exist already, reassign them, because the next edit moves no replica.",
+       "If the cluster runs already, check with kafka-topics.sh --describe that every topic, also __consumer_offsets, "
+       "has more replicas in sync than the new minimum. Otherwise its writes can stop.",
        "Check that the producer's topics have more replicas in sync than their minimum."});
   std::vector<std::string> steps;
   sim::ManualChange::Stage stage{};
@@ -68,10 +69,9 @@ std::vector<std::string> manual_steps(const sim::Audit& audit, std::size_t most)
 
 std::string advice_title(const sim::AuditFinding& finding) {
   const sim::Risk& risk = finding.risk;
-  const char* const some = risk.failures == 1 ? "after one failure" : "after two failures";
   return fmt::format("The next topic with the brokers' defaults can {} {}",
                      risk.effect == sim::Effect::loss ? "lose records" : "refuse writes",
-                     risk.failures == 0 ? "without any failure" : some);
+                     risk.failures == 0 ? "without any failure" : "after " + failures_text(risk));
 }
 
 }  // namespace reports

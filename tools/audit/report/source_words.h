@@ -2,13 +2,14 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "tools/audit/search/audit.h"
 
 namespace reports {
 
 // "b1.properties:4 min.insync.replicas (and 2 more lines)". Empty: no line causes the finding.
-std::string sources_text(const sim::AuditFinding& finding);
+std::string sources_text(const std::vector<sim::SourceLine>& sources);
 // The changes that the patch leaves out, each after its precondition and with at most `most` of its lines.
 std::vector<std::string> manual_steps(const sim::Audit& audit, std::size_t most);
 // Introduces the command of the patch. Empty: there is no patch.

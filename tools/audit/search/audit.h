@@ -64,8 +64,10 @@ struct Audit {
   std::string understood_command;       // repeats the audit without the files that were not understood; may be empty
   std::vector<std::string> ephemeral;   // the servers with ephemeral storage
   std::vector<std::string> known_bugs;  // confirmed bugs of the plausible releases
+  std::vector<std::string> fixed_bugs;  // those of them that the newest release lacks
 
   std::vector<AuditFinding> findings, accepted;  // the most harmful first
+  bool two_crashes_stop_writes = false;          // this is among the findings only if two failures must be tolerated
   std::vector<AuditFinding> advice;              // about the next topic with the brokers' defaults; it fails no gate
   std::map<std::string, std::string> patch;      // by file: the hunks of a unified diff without context
   std::vector<ManualChange> manual_changes;      // to make after the patch, in this order
@@ -79,19 +81,28 @@ struct Audit {
   std::int64_t runs = 0;
 };
 
-// Whether so many failures do lasting harm, or the finding needs no failure at all.
-inline bool is_intolerable(const AuditFinding& finding, std::int32_t failures) {
+// Whether so many failures do harm that a repair does not end, or the finding needs no failure at all.
+inline bool does_lasting_harm(const AuditFinding& finding, std::int32_t failures) {
   const Risk& risk = finding.risk;
   const bool lasts = risk.effect == Effect::loss || risk.cause == RiskCause::never_recovers;
   return risk.failures == 0 || (lasts && risk.failures <= failures);
 }
 
+// The rule of an audit: the number of failures that the cluster must tolerate, or nullopt for no avoidable harm.
+using AuditRule = std::optional<std::int32_t>;
+
+inline bool breaks(const AuditFinding& finding, AuditRule rule) {
+  if (!rule) return finding.is_avoidable || finding.risk.failures == 0;
+  return does_lasting_harm(finding, *rule) || (finding.stopping_machines > 0 && finding.stopping_machines <= *rule);
+}
+
 enum class Tolerance : std::uint8_t { yes, no, unknown };
 
-inline Tolerance tolerance_of(const Audit& audit, std::int32_t failures) {
+inline Tolerance tolerance_of(const Audit& audit, AuditRule rule) {
+  if (rule == 2 && audit.two_crashes_stop_writes) return Tolerance::no;
   bool is_known = audit.not_understood.empty();
   for (const AuditFinding& finding : audit.findings) {
-    if (!is_intolerable(finding, failures)) continue;
+    if (!breaks(finding, rule)) continue;
     if (!finding.rests_on_placement) return Tolerance::no;
     is_known = false;
   }

@@ -18,6 +18,9 @@ namespace sim {
 
 inline constexpr std::string_view kConsumerOffsets = "__consumer_offsets";
 
+// In the order of a report. A made-up topic stands for those of the user, if the files name none.
+enum class TopicRole : std::uint8_t { of_user, made_up, offsets, internal };
+
 using remedies::Remedy;
 
 struct BrokerGrowth {
@@ -34,6 +37,7 @@ struct Fix {
   bool leaves_zookeeper = false;                 // newer_kafka needs a migration to KRaft mode
   std::int32_t default_min_insync_replicas = 0;  // of the brokers
   std::set<std::int32_t> min_insync_replicas;    // the new values
+  std::set<std::string> timeouts;                // the keys that default_timeouts resets
   // These leave out the topics whose replicas the files do not name. Such topics are changed in their own files.
   std::vector<Reassignment> reassignments;
   std::map<std::string, std::map<std::string, std::string>> topic_configs;  // by topic, then by key
@@ -71,12 +75,16 @@ struct ManualChange {
 
 struct AuditFinding {
   Risk risk;
-  std::vector<std::string> topics;
+  std::vector<std::string> topics;  // by their roles
+  TopicRole role{};                 // of the first topic
   std::int64_t partitions = 0;
   bool is_of_whole_topics = false;  // every partition of these topics has the risk
   std::string assumption;           // "all controllers are in one rack"; empty: every case has the risk
   bool rests_on_placement = false;  // the assumption is about where servers or replicas are
   bool is_inherent = false;         // a cluster with three replicas and three controllers in three racks has it too
+  bool is_avoidable = false;        // tools/audit/findings/avoidable.h
+  std::int32_t stopping_machines =
+      0;  // writes stop for as long as so many machines are down; 0: this is no such outage
 
   // Of the likeliest attempt that shows the risk.
   std::string failures;  // in an operator's words

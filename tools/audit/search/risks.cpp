@@ -11,7 +11,8 @@
 namespace sim {
 namespace {
 
-constexpr model::Duration kStallMost = model::seconds(4);  // the first failure comes after 5 s
+constexpr model::Duration kStallMost = model::seconds(4);     // the first failure comes after 5 s
+constexpr model::Duration kUsualNotice = model::seconds(60);  // Pace::notice is below this with Kafka's defaults
 
 bool is_hit_by(const Attempt& attempt, model::NodeId node) {
   return model::has_any(attempt.failures, [&](const Failure& failure) { return hits(failure, node); });
@@ -53,8 +54,10 @@ std::optional<Risk> outage_in(const Plan& probe, const Attempt& attempt, model::
   const bool is_stalled = attempt.failures.empty() && attempt.damage[Harm::writes_refused].amount.value > kStallMost.us;
   if (!lasts(Harm::writes_refused) && !is_stalled) return std::nullopt;
   const auto failures = static_cast<std::int32_t>(attempt.failures.size());
-  // If the repair comes before the cluster has reacted, every failover seems to last until the repair.
-  const bool had_time = repair > pace_of(probe.config).notice && !attempt.leaves_producer_behind;
+  // If the repair comes before the cluster has reacted, every failover seems to last until the repair. That does not
+  // excuse a cluster whose own timeouts are slower than an ordinary repair.
+  const bool had_time =
+      repair > std::min(pace_of(probe.config).notice, kUsualNotice) && !attempt.leaves_producer_behind;
   if (!takes_machines_down(attempt)) {
     const bool is_cut = attempt.failures.front().fault.kind == FaultKind::cut && rack_of(attempt.failures[0]).empty();
     return is_cut && had_time ? std::optional(Risk{1, Effect::no_writes, RiskCause::partial_cut}) : std::nullopt;
@@ -76,6 +79,13 @@ std::optional<Risk> outage_in(const Plan& probe, const Attempt& attempt, model::
 std::vector<Risk> risks_shown_by(const Plan& probe, const Attempt& attempt, model::Duration repair, bool judges_acks1) {
   const auto failures = static_cast<std::int32_t>(attempt.failures.size());
   std::vector<Risk> risks;
+  if (failures > 2 && attempt.aim) {
+    if (attempt.loss_causes.contains(*attempt.aim)) risks.push_back({failures, Effect::loss, *attempt.aim});
+    return risks;
+  }
+  if (attempt.aim == RiskCause::two_replicas_down && attempt.damage[Harm::writes_refused].until_repair &&
+      spared_by(attempt, in_sync_at_start(probe, {})) < needed_for_writes(probe))
+    risks.push_back({failures, Effect::no_writes, RiskCause::two_replicas_down});
   if (attempt.loses_metadata) risks.push_back({failures, Effect::loss, RiskCause::lost_metadata});
   if (failures > 2) return risks;
   if (attempt.never_recovers) risks.push_back({failures, Effect::no_leader, RiskCause::never_recovers});
@@ -93,7 +103,12 @@ std::vector<Risk> risks_shown_by(const Plan& probe, const Attempt& attempt, mode
 
 // Whether `other` makes `risk` not worth telling.
 bool is_covered_by(const Risk& risk, const Risk& other) {
-  if (risk.cause == RiskCause::lost_metadata) return other.cause == risk.cause && other.failures < risk.failures;
+  if (risk.cause == RiskCause::lost_metadata || risk.failures > 2)
+    return other.cause == risk.cause && other.failures < risk.failures;
+  // What no setting avoids must not hide what a setting may avoid, or what --tolerate asks about.
+  const bool needs_setting = is_of_setting(risk.cause) || risk.cause == RiskCause::never_recovers ||
+                             risk.cause == RiskCause::two_replicas_down;
+  if (needs_setting && other.cause != risk.cause && !is_of_setting(other.cause)) return false;
   if (risk.cause == RiskCause::never_recovers) {
     const bool is_as_bad =
         other.cause == risk.cause || (other.effect == Effect::loss && other.cause != RiskCause::acks);

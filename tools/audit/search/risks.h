@@ -13,8 +13,8 @@ namespace sim {
 // For each risk, the indexes of the attempts that show it. The likeliest attempt comes first.
 using Witnesses = std::map<Risk, std::vector<std::size_t>>;
 
-// A partition that one failure already harms in some way gets no risk of that kind for two failures. Two failures are
-// judged only by lost records and by the quorum, because two failures can stop the writes of almost every partition.
+// A partition that one failure already harms in some way gets no risk of that kind for two failures, unless only the
+// second risk is that of a setting. Of the outages by two failures, only those by two crashes count.
 // `judges_acks1`: the records of the producer with acks=1 count as well.
 Witnesses risks_in(const Plan& probe, const std::vector<Attempt>& attempts, model::Duration repair, bool judges_acks1);
 

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <functional>
+#include <iterator>
 #include <map>
 #include <set>
 #include <span>
@@ -11,6 +12,7 @@
 #include "sim/run/threads.h"
 #include "sim/search/draw.h"
 #include "sim/search/goal.h"
+#include "tools/audit/search/aimed_attempts.h"
 #include "tools/audit/search/loss_causes.h"
 
 namespace sim {
@@ -19,7 +21,6 @@ namespace {
 // The second moment has another phase of heartbeats and ISR checks, and a record on its way.
 constexpr std::array kFailureMoments{Time{5'000'000}, Time{12'000'400}};
 constexpr model::Duration kAWhile = model::seconds(5);  // for records to be written in a new state
-constexpr std::size_t kRanksOfKind = 100;
 
 // What a single failure has made of the partition, before its repair.
 struct Weakened {
@@ -139,9 +140,9 @@ Weakened try_out(const Plan& probe, Attempt& attempt, const WorstOptions& option
   attempt.loses_metadata = outcome.impact.has_lost_metadata;
   attempt.lost_races = 0;
   const bool was_in_service = !attempt.failures.empty() && weakening.was_writable(attempt.failures.front().fault.at);
-  attempt.never_recovers = !options.is_brief && was_in_service && attempt.loss_causes.empty() &&
-                           !attempt.loses_metadata && is_out_of_service(outcome.impact.ending) &&
-                           stays_out_of_service(plan);
+  attempt.never_recovers = !options.is_brief && attempt.failures.size() <= 2 && was_in_service &&
+                           attempt.loss_causes.empty() && !attempt.loses_metadata &&
+                           is_out_of_service(outcome.impact.ending) && stays_out_of_service(plan);
   attempt.without_controller = outcome.impact.controller.longest;
   weakening.found.lacks_controller = outcome.impact.controller.longest > pace_of(probe.config).notice;
   // A producer may need longer than an early repair takes. Only the whole time tells whether it waits for the repair.
@@ -300,7 +301,8 @@ void add_second_looks(const Plan& probe, std::vector<Attempt>& attempts, const W
 }
 
 bool ends_in_race(const Plan& probe, const Attempt& attempt) {
-  if (attempt.failures.empty() || attempt.without_controller <= pace_of(probe.config).notice) return false;
+  if (attempt.failures.empty() || attempt.failures.size() > 2) return false;
+  if (attempt.without_controller <= pace_of(probe.config).notice) return false;
   const auto loses_data = [&](model::NodeId node) {
     return model::has_any(attempt.failures,
                           [&](const Failure& failure) { return destroys_copy(probe, failure, node); });
@@ -332,19 +334,6 @@ void repeat_races(const Plan& probe, std::vector<Attempt>& attempts, const Worst
   }
 }
 
-Failure crash_of(const Plan& probe, std::span<const model::NodeId> brokers, Time at) {
-  Failure failure{{}, "", {brokers.begin(), brokers.end()}, true};
-  failure.fault.kind = FaultKind::crash;
-  failure.fault.at = at;
-  for (const model::NodeId broker : brokers) {
-    failure.fault.who.push_back(node_target(probe, broker));
-    failure.words += broker == brokers.front() ? "" : broker == brokers.back() ? " and " : ", ";
-    failure.words += probe.config.name_of(broker);
-  }
-  failure.words += brokers.size() == 1 ? " crashes" : " crash";
-  return failure;
-}
-
 bool is_tried_first(const Plan& probe, const Failure& failure, const WorstOptions& options) {
   if (options.is_brief) return takes_copies(failure, in_sync_at_start(probe, {}));
   if (!options.racks.empty()) return options.racks.contains(std::string(rack_of(failure)));
@@ -354,35 +343,6 @@ bool is_tried_first(const Plan& probe, const Failure& failure, const WorstOption
       (options.times_all_outages && !options.is_screening) || !probe.ephemeral.empty() || !probe.down.empty();
   return tries_all || !rack_of(failure).empty() || !probe.config.is_controller(node) ||
          node == probe.config.controller(1);
-}
-
-// Two voters crash one after the other, the partition's replicas first. nullopt: the quorum has no such two.
-std::optional<Attempt> quorum_check(const Plan& probe) {
-  std::vector<model::NodeId> voters;
-  const model::Replicas isr = in_sync_at_start(probe, {});
-  for (const model::Replicas* nodes : {&isr, &probe.config.voters}) {
-    for (const model::NodeId node : *nodes) {
-      const bool is_new = !model::is_among(voters, node) && !model::is_among(probe.down, node);
-      if (is_new && probe.config.voters.contains(node)) voters.push_back(node);
-    }
-  }
-  if (voters.size() < 2) return std::nullopt;
-  const Time first = kFailureMoments.front();
-  Attempt attempt{{crash_of(probe, std::span(voters).subspan(1, 1), first),
-                   crash_of(probe, std::span(voters).first(1), first + model::seconds(1))},
-                  probe.seed,
-                  3 * kRanksOfKind};
-  attempt.is_quorum_check = true;
-  return attempt;
-}
-
-// One voter that stays restores the logs of the others, so no pair shows what an ephemeral quorum risks.
-Attempt crash_of_all_voters(const Plan& probe) {
-  Attempt attempt{{}, probe.seed, 4 * kRanksOfKind};
-  for (const model::NodeId& voter : probe.config.voters)
-    attempt.failures.push_back(crash_of(probe, {&voter, 1}, kFailureMoments.front()));
-  attempt.is_quorum_check = true;
-  return attempt;
 }
 
 }  // namespace
@@ -401,7 +361,8 @@ Attempt with_crash_of_leader(const Plan& probe, Attempt attempt) {
   const auto hits_leader = [&](const Failure& failure) { return hits(failure, leader.front()); };
   if (attempt.failures.empty() || leader.front() == model::kNoNode || model::has_any(attempt.failures, hits_leader))
     return attempt;
-  attempt.failures.push_back(crash_of(probe, leader, attempt.failures.back().fault.at + model::seconds(1)));
+  attempt.failures.push_back(
+      failure_of(probe, FaultKind::crash, leader, attempt.failures.back().fault.at + model::seconds(1)));
   return attempt;
 }
 
@@ -447,8 +408,8 @@ std::vector<Attempt> attempts_on(const Plan& probe, const WorstOptions& options)
   });
   std::vector<Attempt> pairs;
   if (!firsts.empty()) pairs = pairs_after(attempts, std::move(firsts), failures, options, pace_of(probe.config));
-  if (const std::optional<Attempt> check = quorum_check(probe); check && !options.is_brief && options.racks.empty())
-    pairs.push_back(*check);
+  if (!options.is_brief && options.racks.empty())
+    std::ranges::move(aimed_attempts(probe, kFailureMoments.front(), options.repair), std::back_inserter(pairs));
   if (!options.is_brief)
     for_each_on_threads(pairs.size(), options.jobs, [&](std::size_t i) { try_out(probe, pairs[i], options); });
   const auto loses = [](const Attempt& attempt) { return attempt.damage[Harm::records_lost].amount.value > 0; };
@@ -458,9 +419,6 @@ std::vector<Attempt> attempts_on(const Plan& probe, const WorstOptions& options)
     attempts.push_back(std::move(pair));
   }
   if (options.repeats_races && !options.is_brief) repeat_races(probe, attempts, options);
-  const auto is_ephemeral = [&](model::NodeId voter) { return model::is_among(probe.ephemeral, voter); };
-  if (!options.is_brief && probe.config.voters.size() > 2 && std::ranges::all_of(probe.config.voters, is_ephemeral))
-    try_out(probe, attempts.emplace_back(crash_of_all_voters(probe)), options);
   return attempts;
 }
 
@@ -481,10 +439,10 @@ std::vector<Attempt> last_attempts_on(const Plan& probe, const WorstOptions& opt
   }
   const model::Duration apart = pace_of(probe.config).notice + kAWhile;
   for (std::size_t behind = 1; behind < all.size(); ++behind) {
-    Failure followers = crash_of(probe, replicas.last(behind), first);
+    Failure followers = failure_of(probe, FaultKind::crash, replicas.last(behind), first);
     followers.needs_repair = false;
     followers.fault.lasts = apart + model::seconds(1);
-    const Failure others = crash_of(probe, replicas.first(all.size() - behind), first + apart);
+    const Failure others = failure_of(probe, FaultKind::crash, replicas.first(all.size() - behind), first + apart);
     attempts.push_back({{followers, others}, probe.seed, 2 * kRanksOfKind + behind, controller_at(probe, 0)});
   }
   for (Attempt& attempt : attempts) try_out(probe, attempt, options);

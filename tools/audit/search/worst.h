@@ -7,6 +7,7 @@
 
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -52,8 +53,9 @@ struct Attempt {
   // The partition has a new leader that takes writes, and the producer is slow to find it. How slow depends on which
   // broker it happens to ask: one without power costs it a time-out, those that are cut off may keep it for good.
   bool leaves_producer_behind = false;
-  bool is_second_look = false;   // at such a failure, with another seed
-  bool is_quorum_check = false;  // two voters crash, which is tried besides the pairs
+  bool is_second_look = false;     // at such a failure, with another seed
+  bool is_quorum_check = false;    // two voters crash, which is tried besides the pairs
+  std::optional<RiskCause> aim{};  // the risk for which it is tried besides the pairs
   std::set<RiskCause> loss_causes{};
   model::Duration without_controller{};  // the longest time
   bool loses_metadata = false, never_recovers = false;
@@ -82,6 +84,7 @@ struct WorstOptions {
 // The first has no failure. Then each single failure comes at two moments. Where brokers can be the controller, the
 // leader is it at the first and a follower at the second. Those that leave the producer behind come again with other
 // seeds. Then come the pairs: first failures by how few copies they leave, second ones by what they do to those copies.
+// The aimed attempts (aimed_attempts.h) come last.
 std::vector<Attempt> attempts_on(const Plan& probe, const WorstOptions& options);
 // For a partition that keeps its records of acks=all through two failures. Its leader is cut off from the cluster. And
 // any number of replicas crash: some followers are down, and return when all the others have crashed.

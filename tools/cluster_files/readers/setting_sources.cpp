@@ -74,7 +74,7 @@ void note_listed_topic(const DescribedTopic& topic, std::vector<SettingSource>& 
 }  // namespace
 
 bool is_source_key(std::string_view key) {
-  return model::is_among(kPatchedKeys, key) || key == "broker.rack" || key == "acks" ||
+  return model::is_among(kPatchedKeys, key) || key == "broker.rack" || key == "acks" || is_timeout(key) ||
          key == "controller.quorum.voters" || key == "controller.quorum.bootstrap.servers";
 }
 
