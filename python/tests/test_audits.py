@@ -16,6 +16,14 @@ def test_a_single_copy_tolerates_no_failure(tmp_path):
     assert "a&lt;b" in table
 
 
+def test_avoidable_harm_fails_an_assertion(tmp_path):
+    cluster = {"cluster": {"topics": {"t": {"partitions": [[1, 2, 3]]}}}}
+    weak, sound = (fencepost.audit(cluster, pairs=1, out=tmp_path, settings={"min.insync.replicas": n}) for n in (1, 2))
+    assert (weak.ok, bool(weak), weak.tolerates(1)) == (False, False, True)
+    assert sound.ok
+    assert sound
+
+
 def test_an_accepted_topic_is_tolerated(tmp_path):
     (tmp_path / "topics.txt").write_text(
         "Topic: tmp.a\tPartitionCount: 1\tConfigs:\n\tTopic: tmp.a\tPartition: 0\tLeader: 1\tReplicas: 1\tIsr: 1\n"

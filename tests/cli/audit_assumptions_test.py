@@ -20,11 +20,11 @@ LEDGER = {"ledger": ("", ["1,2,3"])}
 
 
 def test_version():
-    """A version that is not given is not taken to be the safest, and the first line says what was assumed"""
+    """A version that is not given is not taken to be the safest, and the assumption names the option that settles it"""
     topics = write_topics(PLACE, "old.txt", LEDGER, "\tElr: N/A\tLastKnownElr: N/A")
     result = audit(PLACE, "--from", THREE, topics, "--controller-racks", "a,b,c", "--tolerate", "2")
     same((result["exit"], result["mode"], result["kafka"]), (10, "kraft", "3.9"))
-    has(result["assumptions"][0], "Kafka 3.9 (assumed: old.txt shows no eligible leader replicas; set --kafka-version)")
+    has(result["assumptions"][0], "Kafka 3.9, the worst of", "old.txt shows no eligible leader replicas; set --kafka-v")
 
 
 def test_eligible_leader_replicas():
@@ -33,7 +33,8 @@ def test_eligible_leader_replicas():
     given = ["--from", THREE, topics, "--kafka-version", "4.3", "--controller-racks", "a,b,c", "--tolerate", "2"]
     unknown = audit(PLACE, *given)
     same((unknown["exit"], found(unknown, "DATA LOSS")["assumption"]), (10, "eligible leader replicas are off"))
-    same(audit(PLACE, *given, "--set", "eligible.leader.replicas.version=1")["exit"], 0)
+    enabled = audit(PLACE, *given, "--set", "eligible.leader.replicas.version=1")
+    same([finding["title"] for finding in enabled["findings"] if finding["harm"] == "loss"], [])
 
 
 def test_controllers_default():
@@ -73,7 +74,7 @@ def test_no_topics():
 def test_other_mode():
     """--mode audits the files of one mode as a cluster of the other mode"""
     topics = write_topics(PLACE, "plain.txt", LEDGER)
-    for folder, mode in [(THREE, "zookeeper"), (write_nodes(PLACE, "zk", "abc", controllers=()), "kraft")]:
+    for folder, mode in [(THREE, "zookeeper"), (write_nodes(PLACE, "zk", "abc", TWO, ()), "kraft")]:
         result = audit(PLACE, "--from", folder, topics, "--mode", mode, "--kafka-version", "3.9", "--pairs", "1")
         same((result["exit"], result["mode"]), (0, mode))
 

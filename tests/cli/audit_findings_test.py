@@ -42,7 +42,7 @@ def test_findings():
     same(found(AUDIT, "share a rack, and min.insync.replicas=2")["partitions"], 1)
     same(found(AUDIT, "unclean election")["topics"], ["reckless"])
     same("good" in found(AUDIT, "The last member of an ISR")["topics"], True)
-    has(found(AUDIT, "DATA LOSS after two failures: __consumer_offsets")["cause"], "consumer groups")
+    has(found(AUDIT, "two failures: reckless and __consumer_offsets")["cause"], "consumer groups")
 
 
 def test_finding_in_scenario():
@@ -105,9 +105,9 @@ def test_advice():
         found(AUDIT, "unclean election")["fix"],
         "--entity-name reckless --add-config unclean.leader.election.enable=false",
     )
-    alone = [finding for finding in AUDIT["findings"] if "alone in its ISR" in finding["cause"]]
-    same([TWO in finding["fix"] for finding in alone], [True, True])
-    has(alone[0]["cost"], "cut off from its followers refuses writes")
+    alone = found(AUDIT, "alone in its ISR")
+    has(alone["fix"], f"reckless --add-config {TWO}", f"__consumer_offsets --add-config {TWO}")
+    has(alone["cost"], "cut off from its followers refuses writes")
     has(found(AUDIT, "needs all 3 replicas")["fix"], TWO)
     has(found(AUDIT, "DATA LOSS after one failure")["fix"], "--entity-name=-single", "'my audit/fix-1.json'\n# Wait")
 
@@ -224,14 +224,15 @@ def test_accept():
 
 @tap.long
 def test_one_screen():
-    """The text fits 40 lines and names every harm, and the whole text is saved"""
+    """The text fits 40 lines and names every finding with its topics, and the whole text is saved"""
     text = PLACE.run("audit", *CLUSTER, *QUICK).out
     same(len(text.splitlines()) <= 40, True)
     has(text, "Kafka 3.9\nKRaft, 4 brokers in 3 racks, 6 topics, 7 partitions\n", "WRITES STOP while one rack is down")
-    has(text, "  why   ", "  fix   ", "  cost  ", " run 'my audit/lost-", "Everyday cost: a broker crash")
+    has(text, "  why   ", "  fix   ", "  cost  ", " run 'my audit/lost-")
     whole = PLACE.read("my audit/findings.txt")
-    for heading in re.findall(r"^([A-Z]+ [A-Z]+ [a-z ]+): ", whole, re.M):
-        has(" ".join(text.split()), heading)
+    has(whole, "Everyday cost: a broker crash")
+    for title in re.findall(r"^(?:  also  )?([A-Z]+ [A-Z]+ [a-z ]+: [^.\n]*)", whole, re.M):
+        has(" ".join(text.split()), title)
     same(("TWO FAILURES" in text, "TWO FAILURES" in whole, len(whole.splitlines()) > 40), (False, True, True))
 
 

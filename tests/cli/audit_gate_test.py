@@ -46,8 +46,9 @@ def test_textbook():
     ended = PLACE.run("audit", *given, *QUICK)
     same(ended.out.splitlines()[0], "Survives the loss of any one broker or rack. No setting to change.")
     same((ended.returncode, "DATA LOSS" in ended.out, "stays eligible" in ended.out), (0, False, False))
-    has(ended.out, "As in any such cluster", "skipped leader epoch")
+    has(ended.out, "As in any such cluster")
     result = audit(PLACE, *given)
+    has(result["known_bugs"], "skipped leader epoch")
     same(({finding["inherent"] for finding in result["findings"]}, result["tolerates"]), ({True}, ["yes", "no"]))
     has(found(result, "The last member")["fix"], "can lower min.insync.replicas")
 

@@ -52,7 +52,7 @@ def test_existing_replicas():
     """No patch pretends to move replicas, and the steps raise the minimum last"""
     kafka = STRIMZI + "    config:\n      default.replication.factor: 3\n      offsets.topic.replication.factor: 1\n"
     patch, steps, _ = changes({"kafka.yaml": kafka, "t.yaml": HEAD.format("KafkaTopic", "t") + "  replicas: 1\n"})
-    order = ["Reassign", "factor to 3 at c/kafka.yaml:11", "spec.replicas to 3 at c/t.yaml:6", "Check", "replicas to 2"]
+    order = ["reassign", "factor to 3 at c/kafka.yaml:11", "spec.replicas to 3 at c/t.yaml:6", "check", "replicas to 2"]
     same((patch, sorted(order, key=steps.index)), ("", order))
 
 

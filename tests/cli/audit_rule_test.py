@@ -107,10 +107,10 @@ def test_timeouts():
     finding = found(result, "NO RECOVERY")
     same((result["exit"], finding["inherent"]), (10, False))
     same(blamed_keys(result), {"broker.session.timeout.ms", "broker.heartbeat.interval.ms"})
-    endless = cluster(mode="zookeeper", config={"zookeeper.session.timeout.ms": 300_000})
+    endless = cluster(config={"broker.session.timeout.ms": 300_000})
     result = audit(PLACE, endless, *QUICKEST)
     same(result["exit"], 10)
-    has(" ".join(finding["fix"] for finding in result["findings"]), "default for zookeeper.session.timeout.ms")
+    same(found(result, "WRITES STOP")["fix"], "Kafka's default for broker.session.timeout.ms.")
 
 
 def test_ephemeral():

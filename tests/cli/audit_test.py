@@ -84,9 +84,8 @@ def test_settings():
         [row["setting"] for row in AUDIT["settings"]][:3],
         ["3 replicas, min.insync.replicas=2", "min.insync.replicas=2", "replicas placed by broker.rack"],
     )
-    same(
-        PLACE.run("audit", cluster("lax"), *OPTIONS, "--tolerate", "2", "--set", "min.insync.replicas=2").returncode, 0
-    )
+    codes = [PLACE.run("audit", cluster("lax"), *OPTIONS, "--set", f"min.insync.replicas={n}").returncode for n in "12"]
+    same(codes, [10, 0])
 
 
 @tap.long

@@ -130,19 +130,19 @@ def test_settings_without_attack():
 
 
 @tap.long
-def test_tolerate():
-    """The job that audits a cluster is green with two replicas, and red with one unless it accepts that topic"""
+def test_audit():
+    """The job that audits a cluster is green with three replicas, and red with fewer unless it accepts that topic"""
     steps = steps_of("audit")
-    for topic, replicas, exit_code in [("t", "1,2", 0), ("t", "1", 10), ("scratch.a", "1", 0)]:
+    for topic, replicas, exit_code in [("t", "1,2,3", 0), ("t", "1,2", 10), ("t", "1", 10), ("scratch.a", "1", 0)]:
         place = Place(PROGRAM)
         place.write("scratch.file", "")  # the shell must not expand the glob of topics
         place.write("kafka/server.properties", "broker.id=1\nzookeeper.connect=zk:2181\ninter.broker.protocol.version=3.9\n")
-        place.write("kafka/topics.txt", f"Topic: {topic}\tPartitionCount: 1\tConfigs:\n"
+        place.write("kafka/topics.txt", f"Topic: {topic}\tPartitionCount: 1\tConfigs: min.insync.replicas={min(2, len(replicas))}\n"
                                         f"\tTopic: {topic}\tPartition: 0\tLeader: 1\tReplicas: {replicas}\tIsr: {replicas}\n")
         code, out, _ = github(place).job(steps)
         same(code, exit_code)
         has(out, "## Kafka audit")
-        same("### DATA LOSS after one failure" in out, exit_code == 10)
+        same("### DATA LOSS after one failure" in out, (topic, replicas) == ("t", "1"))
 
 
 def test_upgrade():

@@ -111,12 +111,25 @@ def test_quoted_inputs():
 def test_quoted_audit():
     """The audit takes quoted words, and a topic's glob never names a file"""
     place = Place(PROGRAM)
-    place.write("the cluster.json", '{"cluster": {"brokers": 1, "topics": {"t": {"partitions": [[1]]}}}}')
+    place.write("the cluster.json", '{"cluster": {"brokers": 3, "topics": {"t": {"partitions": [[1]]}}}}')
     inputs = {"scenarios": "", "audit": "'the cluster.json' --pairs 1 --repair 40s\n--format 'markdown'"}
     for accept, wanted in [("", 10), ("t*", 0), ("'t*'", 0), ("'t*", 64)]:
         code, out, _ = GitHub(place.name, "file://" + RELEASE.root).uses({**inputs, "accept": accept})
         same((accept, code, "## Kafka audit" in out), (accept, wanted, wanted != 64))
-    same(GitHub(place.name, "file://" + RELEASE.root).uses({**inputs, "tolerate": ""})[0], 0)
+    same(GitHub(place.name, "file://" + RELEASE.root).uses({**inputs, "tolerate": "0"})[0], 0)
+
+
+def test_gitlab_audit():
+    """The template's audit fails on avoidable harm, alone and beside scenarios that pass"""
+    place = checkout("green")
+    job = gitlab_job("j: {extends: .fencepost}", "j")
+    for minimum, scenarios, wanted in [(2, "", 0), (1, "", 10), (1, "scenarios", 10)]:
+        topic = {"partitions": [[1, 2, 3]], "config": {"min.insync.replicas": minimum}}
+        place.write("the cluster.json", json.dumps({"cluster": {"topics": {"t": topic}}}))
+        variables = {"FENCEPOST_URL": RELEASE.url, "FENCEPOST_SCENARIOS": scenarios, "FENCEPOST_SEEDS": "1:1",
+                     "FENCEPOST_AUDIT": "'the cluster.json' --pairs 1 --repair 1m"}
+        code, out, _ = run_gitlab_job(job, place.name, environment=variables)
+        same((minimum, code, "Survives" in out, " passed, 0 failed" in out), (minimum, wanted, True, bool(scenarios)))
 
 
 def test_github():

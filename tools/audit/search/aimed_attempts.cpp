@@ -16,6 +16,8 @@ using Nodes = std::vector<model::NodeId>;
 constexpr model::Duration kUntilFlushed = model::seconds(45);
 // This follows a session timeout, and covers the election of a controller and a few writes.
 constexpr model::Duration kUntilWritten = model::seconds(10);
+// If the replicas take the quorum with them, races decide who leaves the ISR in time and who registers first.
+constexpr std::uint64_t kSeedsWithVoters = 8;
 
 const char* verb_of(FaultKind kind, bool is_plural) {
   if (kind == FaultKind::stop) return is_plural ? " stop" : " stops";
@@ -62,12 +64,14 @@ Attempt aimed_at(RiskCause cause, const Plan& probe, model::NodeId leader) {
   return attempt;
 }
 
-// The last follower misses some records, and is the first to return after the others have crashed.
-Attempt follower_returns_first(RiskCause cause, const Plan& probe, std::span<const model::NodeId> isr, Time first) {
+// The last follower misses some records, and is the first to return after the others have crashed. A clean stop takes
+// it out of the ISR at once, so it waits less for a controller, and a long session cannot make it give up.
+Attempt follower_returns_first(RiskCause cause, FaultKind kind, const Plan& probe, std::span<const model::NodeId> isr,
+                               Time first) {
   Attempt attempt = aimed_at(cause, probe, isr.front());
-  add_failures(probe, FaultKind::crash, isr.last(1), first, attempt);
-  add_failures(probe, FaultKind::crash, isr.first(isr.size() - 1),
-               first + pace_of(probe.config).session + kUntilWritten, attempt);
+  const Time left = kind == FaultKind::stop ? first : first + pace_of(probe.config).session;
+  add_failures(probe, kind, isr.last(1), first, attempt);
+  add_failures(probe, FaultKind::crash, isr.first(isr.size() - 1), left + kUntilWritten, attempt);
   return attempt;
 }
 
@@ -80,23 +84,27 @@ Attempt last_replica_fails(RiskCause cause, const Plan& probe, Nodes others, Fai
   return attempt;
 }
 
-void add_weak_settings(const Plan& probe, const Nodes& isr, Time first, model::Duration repair,
-                       std::vector<Attempt>& attempts) {
+std::vector<Attempt> attempts_on_weak_settings(const Plan& probe, const Nodes& isr, Time first,
+                                               model::Duration repair) {
   const model::TopicConfig& topic = probe.config.topics.front();
+  std::vector<Attempt> attempts;
   const auto add_last = [&](RiskCause cause, FaultKind kind, model::NodeId node) {
     const Time at = first + std::min(kUntilFlushed, model::seconds(repair.us / 2'000'000));
     attempts.push_back(last_replica_fails(cause, probe, isr, failure_of(probe, kind, {&node, 1}, at), first));
   };
-  if (topic.unclean_leader_election_enable)
-    attempts.push_back(follower_returns_first(RiskCause::unclean_election, probe, isr, first));
+  if (topic.unclean_leader_election_enable) {
+    for (const FaultKind kind : {FaultKind::crash, FaultKind::stop})
+      attempts.push_back(follower_returns_first(RiskCause::unclean_election, kind, probe, isr, first));
+  }
   if (topic.min_insync_replicas < 2) {
     for (const FaultKind kind : {FaultKind::power_loss, FaultKind::wipe})
       add_last(RiskCause::leader_alone, kind, isr.front());
   }
-  const auto ephemeral = std::ranges::find_first_of(isr, probe.ephemeral);
-  if (ephemeral == isr.end()) return;
-  attempts.push_back(follower_returns_first(RiskCause::ephemeral_storage, probe, isr, first));
-  add_last(RiskCause::ephemeral_storage, FaultKind::crash, *ephemeral);
+  if (const auto ephemeral = std::ranges::find_first_of(isr, probe.ephemeral); ephemeral != isr.end()) {
+    attempts.push_back(follower_returns_first(RiskCause::ephemeral_storage, FaultKind::crash, probe, isr, first));
+    add_last(RiskCause::ephemeral_storage, FaultKind::crash, *ephemeral);
+  }
+  return attempts;
 }
 
 }  // namespace
@@ -122,7 +130,11 @@ std::vector<Attempt> aimed_attempts(const Plan& probe, Time first, model::Durati
   if (isr.size() < 2) return attempts;
   if (std::cmp_less(isr.size() - 2, probe.config.topics.front().min_insync_replicas))
     attempts.emplace_back(two_crashes(probe, isr, first)).aim = RiskCause::two_replicas_down;
-  add_weak_settings(probe, isr, first, repair, attempts);
+  const bool has_voter = std::ranges::find_first_of(isr, probe.config.voters) != isr.end();
+  for (const Attempt& attempt : attempts_on_weak_settings(probe, isr, first, repair)) {
+    for (std::uint64_t seed = 1; seed <= (has_voter ? kSeedsWithVoters : 1); ++seed)
+      attempts.emplace_back(attempt).seed = seed;
+  }
   return attempts;
 }
 
