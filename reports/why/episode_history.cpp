@@ -58,7 +58,8 @@ class EpisodeHistory {
     return fact != nullptr && fact->partition == partition_ ? fact : nullptr;
   }
 
-  // Follows the middle one of the harmed records. Of failed records, only those with the commonest error count.
+  // Follows the middle one of the harmed records. Of failed records, only those with the commonest error count. Of
+  // lost records, those with acks=1 count only if there are no others.
   template <typename Harm>
   void follow_typical() {
     const auto producer_of = [](const sim::RecordedFact& told) {
@@ -66,7 +67,6 @@ class EpisodeHistory {
       return told.node;
     };
     std::vector<const sim::RecordedFact*> alike;
-    std::int64_t records = 0;
     for (const sim::RecordedFact& told : outcome_.facts) {
       const auto* harm = std::get_if<Harm>(&told.fact);
       if (harm == nullptr || told.at < episode_.from || told.at > episode_.until ||
@@ -77,9 +77,13 @@ class EpisodeHistory {
         if (std::ranges::count(episode_.reasons, harm->error, &sim::EpisodeReason::error) == 0) continue;
       }
       alike.push_back(&told);
-      records += harm->count;
     }
-    std::int64_t passed = 0;
+    if constexpr (std::is_same_v<Harm, model::RecordLost>) {
+      const auto is_lax = [](const sim::RecordedFact* told) { return std::get<Harm>(told->fact).acks == 1; };
+      if (!std::ranges::all_of(alike, is_lax)) std::erase_if(alike, is_lax);
+    }
+    std::int64_t records = 0, passed = 0;
+    for (const sim::RecordedFact* told : alike) records += std::get<Harm>(told->fact).count;
     for (const sim::RecordedFact* told : alike) {
       const auto& harm = std::get<Harm>(told->fact);
       passed += harm.count;
