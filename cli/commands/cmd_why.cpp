@@ -333,13 +333,34 @@ void choose_run(WhyArguments& arguments, Question& question) {
                                   reports::joined(arguments.repeat_options, " "));
 }
 
+// Answers a question about a harm that has not happened. If there are several moments, this one is their worst.
+int report_absent_harm(const WhyArguments& arguments, const sim::Plan& plan, const sim::Outcome& outcome) {
+  const std::size_t harm = scenarios::find_harm(episode_name_of(arguments.event)).value();
+  const sim::Measure measure = outcome.impact.harms[harm];
+  const std::string sentence =
+      fmt::format("This run has no episode of the kind {} ({}: {}).", sim::kHarmMeasures[harm].name(),
+                  sim::kHarmMeasures[harm].label, reports::harm_text(harm, measure));
+  const std::optional<sim::Episode> worst = first_episode(remedies::explained_episodes(plan, outcome, ""));
+  const std::string other = worst ? reports::episode_sentence(plan, outcome, *worst) : "";
+  const std::string text = opening_text(arguments, plan, outcome) + wrapped_lines({sentence, other}) +
+                           wrapped_lines(reports::caveat_lines(plan, outcome));
+  return print(text) ? kGood : kUsage;
+}
+
+// Whether the event names a kind of episode, or the fact of a harmed record that the run lacks.
+bool is_harm_without_fact(const std::string& event, const sim::Outcome& outcome) {
+  const auto is_fact = [&](const sim::RecordedFact& told) { return model::name_of(told.fact) == event; };
+  return (event == "records_failed" || names_episode(episode_name_of(event))) &&
+         !model::has_any(outcome.facts, is_fact);
+}
+
 int explain_run(const WhyArguments& arguments, const LoadedPlan& loaded) {
   const sim::Plan& plan = loaded.plan;
   if (arguments.format == "text" && (arguments.event.empty() || names_episode(arguments.event))) {
     sim::Outcome outcome = sim::run_for_story(plan);
     const std::string text = episode_answer(arguments, loaded, outcome);
     if (!text.empty()) return print_with_advice(text, arguments, loaded, outcome);
-    if (!arguments.event.empty()) return refuse_question("this run has no episode of the kind " + arguments.event);
+    if (!arguments.event.empty()) return report_absent_harm(arguments, plan, outcome);
   }
   sim::CausalRun run = sim::run_with_causes(plan);
   std::string event = arguments.event.empty() ? default_event(plan, run.outcome) : arguments.event;
@@ -358,11 +379,12 @@ int explain_run(const WhyArguments& arguments, const LoadedPlan& loaded) {
   const auto episode = is_json || arguments.format == "text"
                            ? first_episode(proven_episodes(plan, run.outcome, kind, !is_json))
                            : std::nullopt;
-  if (is_json && (event.empty() || (episode && names_episode(event)))) {
-    const std::string question(episode ? sim::name_of(episode->kind) : "");
+  const bool has_no_chain = is_harm_without_fact(event, run.outcome);
+  if (is_json && (event.empty() || has_no_chain)) {
+    const std::string question(episode ? sim::name_of(episode->kind) : event);
     return print(reports::json_of_why(plan, run, {}, question, nullptr, episode, write_advice)) ? kGood : kUsage;
   }
-  if (is_json && names_episode(event)) return refuse_question("this run has no episode of the kind " + event);
+  if (arguments.format == "text" && has_no_chain && !episode) return report_absent_harm(arguments, plan, run.outcome);
   if (event.empty()) {
     return refuse_question("which EVENT? Every invariant held and no record was lost; the facts of this run are: " +
                            reports::joined(told_facts(run), ", "));

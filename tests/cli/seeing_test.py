@@ -44,7 +44,7 @@ def test_why():
     same(run("why", zombie, "controller_elected", "--format", "mermaid").out.splitlines()[0], "sequenceDiagram")
     for arguments, code, words in [([zombie, "controler_elected"], 64, 'did you mean "controller_elected"?'),
                                    ([zombie, "controller_elected:9"], 64, "a number from 1 to 2"),
-                                   ([zombie, "record_lost"], 64, "this run has no fact record_lost"),
+                                   ([zombie, "log_lost"], 64, "this run has no fact log_lost"),
                                    ([zombie, "999999"], 64, "there is no event 999999"),
                                    ([zombie, "violation"], 64, "every invariant held"),
                                    (["--until", "1s", "--format", "dot"], 64, "which EVENT?"),
