@@ -34,6 +34,11 @@ void apply_json_edit(const JsonEdit& edit, Value& root) {
   for (const PathStep& step : edit.path) {
     if (const auto* index = std::get_if<std::size_t>(&step)) {
       place->kind = Value::Kind::array;
+      if (edit.json.empty() && &step == &edit.path.back()) {
+        if (*index < place->items.size())
+          place->items.erase(place->items.begin() + static_cast<std::ptrdiff_t>(*index));
+        return;
+      }
       place = *index < place->items.size() ? &place->items[*index] : &place->items.emplace_back();
     } else if (edit.json.empty() && &step == &edit.path.back()) {
       return erase_member(*place, std::get<std::string>(step));

@@ -13,7 +13,7 @@ using PathStep = std::variant<std::string, std::size_t>;  // a key, or an index
 
 struct JsonEdit {
   std::vector<PathStep> path;
-  std::string json{};  // the new value; empty: the member is removed
+  std::string json{};  // the new value; empty: the member or item is removed
   bool operator==(const JsonEdit&) const = default;
 };
 

@@ -22,6 +22,10 @@ IMMEDIATE = (
     "waiting until the ISR is full",
     "moving the replicas of a broker that is gone",
     "one unclean election",
+    "stopping a ",
+    "keeping a flapping server down",
+    "moving the leaders off a troubled broker",
+    "moving the replicas off a troubled broker",
 )
 
 

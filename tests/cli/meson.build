@@ -12,7 +12,7 @@ called += ['answers', 'blame', 'laws', 'set_owners', 'guards', 'one_input', 'wha
 called += ['audit_patch', 'drill', 'from_files', 'equal_answers', 'gate_script', 'outputs', 'group_promises']
 called += ['blind_spots', 'boot', 'model_limits', 'limits', 'measures', 'moments', 'on_kafka', 'one_answer', 'races']
 called += ['ci_turns', 'client_options', 'drawn_remedies', 'history', 'known_cures', 'layout_options']
-called += ['last_replica', 'operator_cures']
+called += ['first_moves', 'last_replica', 'operator_cures']
 called += ['questions', 'rehearse_virtual', 'remedies', 'small_cases', 'timeouts', 'translations', 'words']
 called += ['assumptions', 'expert_remedies', 'explanations', 'fair_lessons', 'kafka_only', 'kafka_races', 'kafka_search']
 called += ['file_settings', 'input_effects', 'kafka_words']
@@ -24,7 +24,7 @@ split_calls += ['exhaustive', 'harms', 'history', 'impact', 'incidents', 'json_d
 split_calls += ['moments', 'new_cluster', 'one_input', 'outcome', 'own_invariants']
 split_calls += ['protocol', 'random_clusters', 'rehearse_client', 'rehearse_script', 'rehearse']
 split_calls += ['saved_files', 'saved_findings', 'workloads', 'wrapper']
-split_calls += ['expert_remedies', 'explanations', 'fair_lessons', 'kafka_search']
+split_calls += ['expert_remedies', 'explanations', 'fair_lessons', 'first_moves', 'kafka_search']
 foreach area : called + installing
   cases = area in slow_areas ? {'slow': 'all'} : {'unit': 'all'}
   if area in split_calls

@@ -9,7 +9,6 @@
 #include "scenarios/json/value_tree.h"
 #include "scenarios/plan/rolling_restart.h"
 #include "scenarios/plan/spoken_entries.h"
-#include "sim/run/impact/mechanisms.h"
 #include "tools/remedies/proposals.h"
 
 namespace remedies {
@@ -168,43 +167,6 @@ void propose_slower_roll(const Symptom& symptom, std::vector<Proposal>& found) {
   end_later_by(symptom, (slower - now) * turns, found.back().options);
 }
 
-// Returns the one broker whose link, cut by this fault, the clients have waited for this long, or kNoNode.
-model::NodeId awaited_broker(const Symptom& symptom, std::int32_t fault, model::Duration least) {
-  std::set<model::NodeId> brokers;
-  for (const sim::Episode& episode : symptom.outcome.impact.episodes) {
-    for (const sim::Phase& phase : episode.phases) {
-      if (phase.kind != sim::PhaseKind::link_repair || phase.until - phase.from <= least || episode.clients.empty())
-        continue;
-      for (const sim::Impairment& cut : episode.impairments) {
-        if (std::cmp_not_equal(cut.fault, fault + 1) || !cut.touches(phase.node)) continue;
-        const model::NodeId other = cut.node == phase.node ? cut.peer : cut.node;
-        brokers.insert(symptom.plan.config.is_broker(phase.node) ? phase.node : other);
-      }
-    }
-  }
-  return brokers.size() == 1 ? *brokers.begin() : model::kNoNode;
-}
-
-// Kafka keeps a broker whose disk is slow or hangs, or that only the clients cannot reach. Only a kill ends a process
-// that waits for a hung disk.
-void propose_stop_of_sick_broker(const Symptom& symptom, std::vector<Proposal>& found) {
-  constexpr model::Duration kReaction = model::seconds(30);
-  for (std::size_t i = 0; i < symptom.outcome.faults.size(); ++i) {
-    const sim::AppliedFault& applied = symptom.outcome.faults[i].applied;
-    const sim::Fault& fault = symptom.plan.faults[applied.row];
-    const bool is_of_disk = fault.kind == FaultKind::slow_disk || fault.kind == FaultKind::hang_disk;
-    model::NodeId broker = is_of_disk && applied.who.size() == 1 ? applied.who.front() : model::kNoNode;
-    if (fault.kind == FaultKind::cut) broker = awaited_broker(symptom, static_cast<std::int32_t>(i), kReaction);
-    if (applied.undo || !symptom.plan.config.is_broker(broker) || (fault.lasts && *fault.lasts <= kReaction)) continue;
-    const sim::Time at = (fault.window ? fault.window->last : applied.at) + kReaction;
-    const std::string words = fmt::format("{} {} at {}{}", fault.kind == FaultKind::hang_disk ? "crash" : "stop",
-                                          symptom.plan.config.name_of(broker), whole_seconds({at.us}),
-                                          fault.lasts ? " for " + whole_seconds(*fault.lasts - kReaction) : "");
-    found.push_back(proposal_of(is_of_disk ? Remedy::stop_sick_broker : Remedy::stop_cut_broker, {{"--fault", words}}));
-    found.back().prices = {reaction_price(kReaction)};
-  }
-}
-
 }  // namespace
 
 Options options_for_brokers(const Symptom& symptom, std::size_t brokers) {
@@ -222,12 +184,11 @@ std::vector<Proposal> action_proposals(const Symptom& symptom) {
   std::vector<Proposal> found;
   propose_throttled_moves(symptom, found);
   if (symptom.is_outage()) propose_throttled_copies(symptom, found);
-  for (const auto postpone : {stops_in_turn, stops_after_recovery}) {
+  for (const auto postpone : {stops_in_turn, stops_after_recovery, wipes_in_turn}) {
     if (std::optional<Proposal> later = postpone(symptom)) found.push_back(*std::move(later));
   }
   propose_clean_stops(symptom, found);
   propose_slower_roll(symptom, found);
-  if (symptom.is_outage()) propose_stop_of_sick_broker(symptom, found);
   return found;
 }
 

@@ -39,6 +39,19 @@ struct Worsening {
   bool is_in_one_run = false;  // of several
 };
 
+// A price must matter to a user, and must not be a value that the unchanged scenario has at another moment too. Each
+// lost record matters.
+bool is_price(const Advice& advice, const Worsening& one) {
+  const bool is_wait = sim::kHarmMeasures[one.harm].is_time() && one.harm < sim::harm_index("write_median_us");
+  const std::int64_t usual =
+      one.is_in_one_run ? worst_of(measures_of(advice.before, one.harm)).value : one.before.value;
+  const std::int64_t growth = one.after.value - usual;
+  if (one.harm <= sim::harm_index("records_skipped")) return growth > 0;
+  // A percentile that lies within an outage moves with the length of the run.
+  if (one.harm >= sim::harm_index("write_median_us") && usual >= sim::kLate.us) return false;
+  return growth >= (is_wait ? sim::kLate.us : 1) && growth * 10 >= one.after.value;
+}
+
 // A measure counts if it is worse on average, or else in the asked run.
 std::vector<Worsening> worsenings_of(const Advice& advice, const Trial& trial) {
   std::vector<Worsening> found;
@@ -115,7 +128,11 @@ std::string price_text(const Advice& advice, const Trial& trial) {
     rest.emplace_back(ends ? "most of the harm comes before the change, which ends it"
                            : "it helps at other moments, but not in this run");
   }
-  const std::vector<Worsening> worsenings = worsenings_of(advice, trial);
+  std::vector<Worsening> worsenings = worsenings_of(advice, trial);
+  // A server that was taken out must catch up, as the first part says.
+  std::erase_if(worsenings, [&](const Worsening& one) {
+    return !is_price(advice, one) || (one.harm == sim::harm_index("recovery_us") && takes_out_server(trial.proposal));
+  });
   const auto repeats = [&](std::size_t harm, std::size_t slow, std::size_t stopped) {
     return harm == slow && std::ranges::count(worsenings, stopped, &Worsening::harm) > 0;
   };

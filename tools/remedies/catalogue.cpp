@@ -9,7 +9,8 @@ namespace remedies {
 namespace {
 
 constexpr std::string_view kMachines = "new or moved machines",
-                           kReactionTime = "an alarm and an operator must react in that time";
+                           kReactionTime = "an alarm and an operator must react in that time",
+                           kFewerReplicas = "the broker's partitions have one replica less meanwhile";
 
 constexpr auto kChangeRows = [] {
   using enum Remedy;
@@ -47,8 +48,13 @@ constexpr auto kChangeRows = [] {
        gentle_action},
       {slower_roll, "a slower rolling restart", "the restart takes longer", gentle_action},
       {throttled_copy, "a throttled copy", "a replica takes longer to rejoin the ISR", gentle_action},
-      {stop_sick_broker, "stopping a broker with a bad disk", kReactionTime, gentle_action},
-      {stop_cut_broker, "stopping a broker that is cut off", kReactionTime, gentle_action},
+      {stop_sick_broker, "stopping a broker with a bad disk", kFewerReplicas, gentle_action},
+      {stop_cut_broker, "stopping a broker that is cut off", kFewerReplicas, gentle_action},
+      {stop_slow_broker, "stopping a broker with a bad link", kFewerReplicas, gentle_action},
+      {stop_controller, "stopping a troubled controller", "the quorum has one voter less meanwhile", gentle_action},
+      {keep_down, "keeping a flapping server down", "the cluster has one server less meanwhile", gentle_action},
+      {move_leaders, "moving the leaders off a troubled broker", "the other brokers get its clients", gentle_action},
+      {move_replicas, "moving the replicas off a troubled broker", "replicas must be copied", gentle_action},
       {larger_buffer, "a larger buffer", "the producer needs more memory, and loses more if it crashes", tuning, true},
       {flushes, "flush.messages", "each write waits for the disk", tuning, true},
       {newer_kafka, "a newer release", "an upgrade", upgrade},
@@ -93,6 +99,8 @@ constexpr auto kTimeoutRows = std::to_array<Timeout>({
      "a dead controller is replaced later"},
     {"controller.quorum.election.timeout.ms", 500, "slow votes cause another election",
      "a failed election is repeated later"},
+    {"controller.quorum.request.timeout.ms", 1'000, "a slow controller causes retries sooner",
+     "a request to a dead controller is repeated later"},
     {"socket.connection.setup.timeout.ms", 1'000, kEarlyRetries, kLateRetries},
     {"socket.connection.setup.timeout.max.ms", 1'000, kEarlyRetries, kLateRetries},
     {"api.version.request.timeout.ms", 1'000, kEarlyRetries, kLateRetries},

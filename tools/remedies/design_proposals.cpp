@@ -222,7 +222,14 @@ class DesignProposer {
 
   void propose_controllers() {
     const auto now = static_cast<std::int32_t>(config_.voters.size()), voters = better_quorum_size(now);
-    if (!config_.is_kraft() || !lacks_quorum() || voters == now) return;
+    // A fault that hits every voter would hit a new one too.
+    const auto hits_all = [&](const sim::RecordedFault& one) {
+      const auto is_hit = [&](model::NodeId voter) { return model::is_among(one.applied.who, voter); };
+      return now > 1 && one.applied.at.us >= 0 && is_disturbance(plan_.faults[one.applied.row].kind) &&
+             std::ranges::all_of(config_.voters, is_hit);
+    };
+    if (!config_.is_kraft() || !lacks_quorum() || voters == now || model::has_any(symptom_.outcome.faults, hits_all))
+      return;
     const std::size_t brokers = config_.controllers == 0 ? static_cast<std::size_t>(voters) : 0;
     Proposal more =
         proposal_of(Remedy::more_controllers, with_brokers(brokers, {"--controllers", std::to_string(voters)}));

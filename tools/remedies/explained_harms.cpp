@@ -79,6 +79,16 @@ std::vector<sim::Episode> explained_episodes(const sim::Plan& plan, const sim::O
     return one.kind == sim::EpisodeKind::records_lost && !impact.losses.empty() &&
            std::ranges::all_of(one.clients, has_no_acks);
   });
+  // A producer with acks=1 has accepted a loss, so the loss of a stricter one says more, even if it is smaller.
+  const auto lost_strictly = [&](const sim::Episode& one) {
+    return one.kind == sim::EpisodeKind::records_lost && model::has_any(one.clients, [&](model::NodeId client) {
+             return plan.config.producer(client).acks == model::Acks::all;
+           });
+  };
+  if (model::has_any(episodes, lost_strictly))
+    std::erase_if(episodes, [&](const sim::Episode& one) {
+      return one.kind == sim::EpisodeKind::records_lost && !lost_strictly(one);
+    });
   if (episodes.empty()) return {};
   std::vector<sim::Episode> explained{std::ranges::min(episodes, sim::is_worse)};
   const Severity severity = severity_of_harm(explained.front().kind);
@@ -93,7 +103,12 @@ std::vector<std::size_t> harms_to_cure(const sim::Plan& plan, const sim::Outcome
   constexpr std::size_t kMostHarms = 2;
   const auto is_breach = [](const sim::InvariantResult& result) { return result.broken && result.promised; };
   std::vector<std::size_t> harms;
-  if (plan.config.has_application() || model::has_any(outcome.invariants, is_breach)) return harms;
+  const auto has_lost_disks = [](const sim::Episode& one) {
+    return one.kind == sim::EpisodeKind::metadata_lost && !one.faults.empty();
+  };
+  if (plan.config.has_application() ||
+      (model::has_any(outcome.invariants, is_breach) && !model::has_any(outcome.impact.episodes, has_lost_disks)))
+    return harms;
   for (const sim::Expectation* limit : broken_limits(plan, outcome)) {
     if (kind.empty() && harms.size() < kMostHarms) harms.push_back(sim::limited_harm(*limit).value_or(0));
   }

@@ -24,7 +24,8 @@ std::vector<sim::Episode> explained_episodes(const sim::Plan& plan, const sim::O
 
 // Returns the harms of up to two broken limits, or else those of the explained episodes, as indexes into
 // sim::kHarmMeasures. No setting mends a broken invariant, and a real application would have behaved differently after
-// any change, so such a run has none. An upgrade can cure the known bug of an old release.
+// any change, so such a run has none. An upgrade can cure the known bug of an old release, and a design the loss of the
+// controllers' disks.
 std::vector<std::size_t> harms_to_cure(const sim::Plan& plan, const sim::Outcome& outcome, std::string_view kind);
 
 // Returns the kind of episode that is nearest to a harm: writes_slow for the latency of writes.

@@ -8,6 +8,7 @@ remedies_sources = files(
   'design_proposals.cpp',
   'design_rules.cpp',
   'explained_harms.cpp',
+  'flapping_proposals.cpp',
   'follower_reads.cpp',
   'proposals.cpp',
   'recovery_proposals.cpp',
@@ -16,6 +17,7 @@ remedies_sources = files(
   'timeout_proposals.cpp',
   'trial_runs.cpp',
   'trials.cpp',
+  'trouble_proposals.cpp',
   'upgrade_proposals.cpp',
 )
 

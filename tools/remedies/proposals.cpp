@@ -5,6 +5,8 @@
 #include <algorithm>
 
 #include "model/base/ensure.h"
+#include "scenarios/json/value_tree.h"
+#include "sim/kernel/fault_moment.h"
 #include "sim/kernel/number_words.h"
 #include "sim/run/impact/mechanisms.h"
 #include "tools/remedies/safety.h"
@@ -43,6 +45,48 @@ void end_later_by(const Symptom& symptom, model::Duration time, Options& options
     options.push_back({"--until", whole_seconds({(symptom.plan.until + time).us})});
 }
 
+void add_faults(const Symptom& symptom, const std::vector<std::string>& faults, const std::string& instruction,
+                Proposal& proposal) {
+  constexpr std::size_t kMostOptions = 12;
+  std::size_t place = part_or_null(symptom.scenario, "faults").items.size();
+  for (const std::string& words : faults) {
+    if (faults.size() <= kMostOptions) {
+      proposal.options.push_back({"--fault", words});
+    } else {
+      proposal.edits.push_back({{"faults", place++}, scenarios::json_string(words)});
+    }
+  }
+  if (!proposal.edits.empty()) proposal.instructions = {instruction};
+}
+
+std::map<std::size_t, std::size_t> written_places(const Symptom& symptom, const std::vector<sim::FaultKind>& kinds) {
+  std::vector<std::size_t> rows, places;
+  for (std::size_t i = 0; i < symptom.plan.faults.size(); ++i) {
+    const sim::Fault& fault = symptom.plan.faults[i];
+    if (model::is_among(kinds, fault.kind) && fault.at >= sim::Time{0}) rows.push_back(i);
+  }
+  const std::vector<scenarios::Value>& faults = part_or_null(symptom.scenario, "faults").items;
+  for (std::size_t i = 0; i < faults.size(); ++i) {
+    const auto is_written = [&](sim::FaultKind kind) {
+      return faults[i].find(name_of(kind)) != nullptr ||
+             (kind == sim::FaultKind::stop && faults[i].find("restart") != nullptr) ||
+             (kind == sim::FaultKind::cut && faults[i].find("isolate") != nullptr);
+    };
+    if (model::has_any(kinds, is_written)) places.push_back(i);
+  }
+  std::map<std::size_t, std::size_t> by_row;
+  for (std::size_t i = 0; i < rows.size() && rows.size() == places.size(); ++i) by_row[rows[i]] = places[i];
+  return by_row;
+}
+
+bool keeps_moments(const Symptom& symptom, Proposal proposal) {
+  const std::optional<sim::Plan> plan = symptom.load(proposal);
+  if (!plan) return false;
+  const std::map<sim::Window, sim::Time> now = windows_of(*plan), before = windows_of(symptom.plan);
+  const auto is_same = [](const auto& a, const auto& b) { return a.first == b.first; };
+  return std::ranges::mismatch(now, before, is_same).in1 == now.end();
+}
+
 Proposal together(Proposal a, const Proposal& b) {
   const auto add_new = [](const auto& more, auto& known) {
     for (const auto& one : more) {
@@ -67,14 +111,35 @@ Proposal together(Proposal a, const Proposal& b) {
   a.kind = std::max(a.kind, b.kind);
   a.removes_cause = a.removes_cause && b.removes_cause;
   a.shortened_ms = 0;
+  a.prevented_faults = std::max(a.prevented_faults, b.prevented_faults);
   if (a.new_release.empty()) std::tie(a.old_release, a.new_release) = std::pair(b.old_release, b.new_release);
   return a;
+}
+
+bool is_part_of(const Proposal& part, const Proposal& whole) {
+  return part.names.size() < whole.names.size() &&
+         std::ranges::all_of(part.names, [&](const std::string& name) { return model::is_among(whole.names, name); });
+}
+
+bool share_name(const Proposal& a, const Proposal& b) {
+  return model::has_any(a.names, [&](const std::string& name) { return model::is_among(b.names, name); });
+}
+
+bool needs_brokers(const Proposal& proposal) {
+  return std::ranges::count(proposal.options, "--brokers", &Option::name) > 0;
 }
 
 bool is_immediate(const Proposal& proposal) {
   using enum Remedy;
   return proposal.names.size() == (has_change(proposal, {rebootstrap}) ? 2U : 1U) &&
-         has_change(proposal, {start_server, wait_for_isr, replace_replicas, forced_election});
+         (has_change(proposal, {start_server, wait_for_isr, replace_replicas, forced_election}) ||
+          takes_out_server(proposal));
+}
+
+bool takes_out_server(const Proposal& proposal) {
+  using enum Remedy;
+  return has_change(proposal, {stop_sick_broker, stop_cut_broker, stop_slow_broker, stop_controller, keep_down,
+                               move_leaders, move_replicas});
 }
 
 bool accepts_loss(const Proposal& proposal) {
@@ -82,15 +147,18 @@ bool accepts_loss(const Proposal& proposal) {
 }
 
 bool can_combine(const Proposal& a, const Proposal& b) {
-  const auto appends = [](const Proposal& one) {
+  const auto resizes = [](const Proposal& one) {
     return model::has_any(one.edits, [](const scenarios::JsonEdit& edit) {
       return edit.path.size() == 2 && edit.path.front() == scenarios::PathStep("faults");
     });
   };
-  const auto adds = [&](const Proposal& one) {
-    return appends(one) || std::ranges::count(one.options, "--fault", &Option::name) > 0;
+  const auto changes_faults = [](const Proposal& one) {
+    const auto is_of_fault = [](const scenarios::JsonEdit& edit) {
+      return edit.path.front() == scenarios::PathStep("faults");
+    };
+    return model::has_any(one.edits, is_of_fault) || std::ranges::count(one.options, "--fault", &Option::name) > 0;
   };
-  return !(appends(a) && adds(b)) && !(appends(b) && adds(a));
+  return !(resizes(a) && changes_faults(b)) && !(resizes(b) && changes_faults(a));
 }
 
 void add_to_load_options(const Proposal& proposal, scenarios::LoadOptions& options) {

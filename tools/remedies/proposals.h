@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -35,18 +36,25 @@ struct Proposal {
   std::vector<std::string> instructions{};
   std::int64_t shortened_ms = 0;             // the new value, if it only lowers one timeout
   std::string old_release{}, new_release{};  // if it upgrades the brokers or the clients
+  std::int64_t prevented_faults = 0;         // that strike in the asked run, and that its edits remove
 };
 Proposal proposal_of(Remedy id, Options options = {});
 Option setting_option(std::string_view key, const std::string& value);
 Option setting_option(std::string_view key, std::int64_t value);
 // An option that both have keeps its larger number.
 Proposal together(Proposal a, const Proposal& b);
+// These two compare the names, and ignore the values.
+bool is_part_of(const Proposal& part, const Proposal& whole);
+bool share_name(const Proposal& a, const Proposal& b);
+bool needs_brokers(const Proposal& proposal);  // that the cluster does not have
 // Whether an operator can do it during the incident, with the cluster as it is. A combination counts only if its
 // other part lets the clients find the brokers again.
 bool is_immediate(const Proposal& proposal);
+// Whether it takes the work away from a server that has a bad link or disk, or that fails again and again.
+bool takes_out_server(const Proposal& proposal);
 // Whether its purpose is to give up records for the end of an outage.
 bool accepts_loss(const Proposal& proposal);
-// False if both add faults, and one does so by an edit. That edit would replace the other proposal's fault.
+// False if one adds or removes faults by an edit, and the other changes the faults too. The indexes would be wrong.
 bool can_combine(const Proposal& a, const Proposal& b);
 void add_to_load_options(const Proposal& proposal, scenarios::LoadOptions& options);
 
@@ -75,11 +83,19 @@ std::vector<Proposal> client_proposals(const Symptom& symptom);
 std::vector<Proposal> design_proposals(const Symptom& symptom);
 std::vector<Proposal> action_proposals(const Symptom& symptom);
 std::vector<Proposal> recovery_proposals(const Symptom& symptom);  // for servers that stay down
+std::vector<Proposal> flapping_proposals(const Symptom& symptom);  // for servers that fail again and again
+std::vector<Proposal> trouble_proposals(const Symptom& symptom);   // for running servers with a bad link or disk
+// The same actions, done as soon as the trouble begins. A percentile or a rare stall shows no later action, and an ISR
+// may soon have only the troubled broker left.
+std::vector<Proposal> trouble_proposals_at_once(const Symptom& symptom);
 std::vector<Proposal> timeout_proposals(const Symptom& symptom);
 std::vector<Proposal> upgrade_proposals(const Symptom& symptom);  // to the newest release
 Proposal rebootstrap_proposal();
 // Returns 5 s for the clients' request timeout, for the age of their metadata, and for both.
 std::vector<Proposal> short_client_timeouts(const Symptom& symptom);
+// Returns sets of longer timeouts with which a quorum may outlast its slow or stalled voters, the shorter set first.
+// Each proposal changes one timeout, which may do nothing without the others of its set.
+std::vector<std::vector<Proposal>> longer_quorum_timeouts(const Symptom& symptom);
 
 // Returns the minor releases between the two of an upgrade, the oldest first.
 std::vector<std::string> releases_within(const Proposal& upgrade);
@@ -97,7 +113,38 @@ std::optional<Proposal> stops_in_turn(const Symptom& symptom);
 // Returns the scenario with its planned stops and rolling restarts postponed, from the first one that begins before the
 // cluster has recovered from earlier faults. nullopt: there is no such stop, or the cluster never recovers.
 std::optional<Proposal> stops_after_recovery(const Symptom& symptom);
+// Returns the stops of brokers before their wipes, which follow each other only when the ISRs are full again. nullopt:
+// the wipes are no maintenance, because there is only one, or because a fault wipes several brokers.
+std::optional<Proposal> wipes_in_turn(const Symptom& symptom);
 
+// Returns the groups of servers that a fault singles out: its targets, or each side of its links. A group with more
+// than half of the brokers or of the dedicated controllers does not count.
+std::vector<std::vector<model::NodeId>> servers_hit_by(const model::ClusterConfig& config,
+                                                       const sim::AppliedFault& fault);
+// Returns the index in "faults" for each row of Plan::faults with one of these kinds, or nothing if they do not
+// correspond.
+std::map<std::size_t, std::size_t> written_places(const Symptom& symptom, const std::vector<sim::FaultKind>& kinds);
+// Returns the faults, without a time, that replace these brokers in each partition by others that run at that time.
+std::vector<std::string> reassignments_off(const Symptom& symptom, const std::vector<model::NodeId>& brokers,
+                                           sim::Time at);
+// A fault that is moved or removed loses its window, and a moment lists its times in the order of the windows. Returns
+// whether the changed scenario can still run at the moments of the asked one.
+bool keeps_moments(const Symptom& symptom, Proposal proposal);
+// Adds faults in words. Nobody reads a command with dozens of options, so a long list becomes edits with the
+// instruction.
+void add_faults(const Symptom& symptom, const std::vector<std::string>& faults, const std::string& instruction,
+                Proposal& proposal);
+
+template <typename Nodes>
+std::vector<std::string> names_of(const model::ClusterConfig& config, const Nodes& nodes) {
+  std::vector<std::string> names;
+  names.reserve(nodes.size());
+  for (const model::NodeId node : nodes) names.push_back(config.name_of(node));
+  return names;
+}
+
+// An alarm and an operator usually need this long.
+inline constexpr model::Duration kUsualReaction = model::seconds(30);
 std::string whole_seconds(model::Duration time);   // rounded up: "40s"
 std::string reaction_price(model::Duration time);  // of an action that comes so long after its cause
 // Adds --until, unless the end is open and follows the faults by itself.

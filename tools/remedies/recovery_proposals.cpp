@@ -5,7 +5,6 @@
 #include <map>
 #include <set>
 
-#include "scenarios/json/value_tree.h"
 #include "sim/kernel/number_words.h"
 #include "sim/run/impact/episodes.h"
 #include "sim/run/impact/mechanisms.h"
@@ -14,7 +13,6 @@
 namespace remedies {
 namespace {
 
-constexpr model::Duration kUsualReaction = model::seconds(30);
 // A broker needs about this long to start, register and catch up.
 constexpr model::Duration kComeback = model::seconds(10);
 
@@ -35,6 +33,35 @@ class RecoveryProposer {
     propose_moves();
     if (symptom_.is_outage()) propose_elections();
     return std::move(found_);
+  }
+
+  std::vector<std::string> reassignments_off(const std::vector<model::NodeId>& gone, sim::Time at) const {
+    std::map<model::NodeId, std::int64_t> spare;  // with the number of their replicas
+    for (std::size_t i = 1; i <= config_.brokers.size(); ++i) {
+      if (running_from(model::node_id(i), at) == at && !model::is_among(gone, model::node_id(i)))
+        spare[model::node_id(i)] = 0;
+    }
+    for (std::size_t i = 0; i < config_.partitions.size(); ++i) {
+      for (const model::NodeId broker : replicas_of(model::partition_id(i))) {
+        if (spare.contains(broker)) ++spare[broker];
+      }
+    }
+    const bool is_of_clients = sim::kHarmMeasures[symptom_.measure].sufferer != sim::Sufferer::cluster;
+    std::vector<std::string> faults;
+    for (std::size_t i = 0; i < config_.partitions.size(); ++i) {
+      const model::PartitionId partition = model::partition_id(i);
+      model::Replicas replicas = replicas_of(partition);
+      const std::size_t wanted = replicas.size();
+      const bool has_source = model::has_any(
+          replicas, [&](model::NodeId one) { return !model::is_among(gone, one) || running_from(one, at) == at; });
+      for (const model::NodeId broker : gone) replicas.remove(broker);
+      if (!has_source || replicas.size() == wanted || (is_of_clients && sim::is_unused(config_, partition)) ||
+          !fill_up(replicas, wanted, spare))
+        continue;
+      faults.push_back(
+          fmt::format("reassign {} to {}", config_.name_of(partition), sim::joined(names_of(config_, replicas), ",")));
+    }
+    return faults;
   }
 
  private:
@@ -59,19 +86,9 @@ class RecoveryProposer {
   // An action follows its cause at every moment of a window.
   std::string time_words(sim::Time at) const { return whole_seconds({(at + slack_).us}); }
 
-  // Nobody reads a command with dozens of options, so a long list of faults becomes edits with an instruction.
   void add(Proposal proposal, const std::vector<std::string>& faults, sim::Time last, const std::string& instruction) {
-    constexpr std::size_t kMostOptions = 12;
     if (faults.empty()) return;
-    std::size_t place = part_or_null(symptom_.scenario, "faults").items.size();
-    for (const std::string& words : faults) {
-      if (faults.size() <= kMostOptions) {
-        proposal.options.push_back({"--fault", words});
-      } else {
-        proposal.edits.push_back({{"faults", place++}, scenarios::json_string(words)});
-      }
-    }
-    if (!proposal.edits.empty()) proposal.instructions = {instruction};
+    add_faults(symptom_, faults, instruction, proposal);
     if (const sim::Time end = last + slack_ + kComeback; end > plan_.until)
       end_later_by(symptom_, end - plan_.until, proposal.options);
     found_.push_back(std::move(proposal));
@@ -152,40 +169,12 @@ class RecoveryProposer {
       at = std::max(at, due);
     }
     if (gone.empty()) return;
-    std::map<model::NodeId, std::int64_t> spare;  // with the number of their replicas
-    for (std::size_t i = 1; i <= config_.brokers.size(); ++i) {
-      if (running_from(model::node_id(i), at) == at) spare[model::node_id(i)] = 0;
-    }
-    for (std::size_t i = 0; i < config_.partitions.size(); ++i) {
-      for (const model::NodeId broker : replicas_of(model::partition_id(i))) {
-        if (spare.contains(broker)) ++spare[broker];
-      }
-    }
-    const bool is_of_clients = sim::kHarmMeasures[symptom_.measure].sufferer != sim::Sufferer::cluster;
-    std::vector<std::string> faults;
-    for (std::size_t i = 0; i < config_.partitions.size(); ++i) {
-      const model::PartitionId partition = model::partition_id(i);
-      model::Replicas replicas = replicas_of(partition);
-      const std::size_t wanted = replicas.size();
-      for (const model::NodeId broker : gone) replicas.remove(broker);
-      if (replicas.empty() || replicas.size() == wanted || (is_of_clients && sim::is_unused(config_, partition)) ||
-          !fill_up(replicas, wanted, spare))
-        continue;
-      faults.push_back(fmt::format("reassign {} to {} at {}", config_.name_of(partition),
-                                   sim::joined(names_of(replicas), ","), time_words(at)));
-    }
+    std::vector<std::string> faults = reassignments_off(gone, at);
+    for (std::string& words : faults) words += " at " + time_words(at);
     add(proposal_of(Remedy::replace_replicas), faults, at,
         fmt::format("move the replicas of {} to the other brokers at {} ({})",
-                    sim::first_few(names_of(gone), "brokers"), time_words(at),
+                    sim::first_few(names_of(config_, gone), "brokers"), time_words(at),
                     sim::counted(std::ssize(faults), "partition")));
-  }
-
-  template <typename Nodes>
-  std::vector<std::string> names_of(const Nodes& nodes) const {
-    std::vector<std::string> names;
-    names.reserve(nodes.size());
-    for (const model::NodeId node : nodes) names.push_back(config_.name_of(node));
-    return names;
   }
 
   // Returns the first time from `at` on when a broker other than the awaited ones could be elected, or sim::kNoEnd.
@@ -235,5 +224,10 @@ class RecoveryProposer {
 }  // namespace
 
 std::vector<Proposal> recovery_proposals(const Symptom& symptom) { return RecoveryProposer(symptom).propose(); }
+
+std::vector<std::string> reassignments_off(const Symptom& symptom, const std::vector<model::NodeId>& brokers,
+                                           sim::Time at) {
+  return RecoveryProposer(symptom).reassignments_off(brokers, at);
+}
 
 }  // namespace remedies

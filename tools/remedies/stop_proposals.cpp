@@ -18,6 +18,7 @@ namespace {
 
 // The return of a broker falls differently between the heartbeats at another moment.
 constexpr model::Duration kMargin = model::seconds(5);
+constexpr std::size_t kMostStops = 8;
 
 // The time in which one broker is stopped.
 struct PlannedStop {
@@ -27,6 +28,7 @@ struct PlannedStop {
   std::size_t row = 0;                     // of Plan::faults
   std::optional<std::size_t> start_row{};  // if a fault of its own starts the broker again
   bool shares_row = false;
+  bool replaces_disk = false;  // kMargin after the stop
 };
 
 // Returns nothing if some broker does not return, or if its stop cannot be moved.
@@ -66,28 +68,17 @@ std::optional<model::Duration> time_until_full(const sim::Plan& asked, const Pla
   fault.at = stop.at;
   fault.lasts = stop.lasts;
   fault.who.emplace_back().node = stop.broker;
+  if (stop.replaces_disk) {
+    sim::Fault wipe = fault;
+    wipe.kind = sim::FaultKind::wipe;
+    wipe.at = stop.at + kMargin;
+    wipe.lasts.reset();
+    plan.faults.push_back(std::move(wipe));
+  }
   std::erase_if(plan.faults,
                 [&](const sim::Fault& one) { return one.kind == sim::FaultKind::start && one.at >= sim::Time{0}; });
   const std::optional<sim::Time> healthy = sim::run(plan, {.keep_figures = true}).impact.healthy_from;
   return healthy ? std::optional(std::max(*healthy - stop.at, stop.lasts)) : std::nullopt;
-}
-
-// Returns the index in "faults" of each stop and start of the plan, or nothing if they do not correspond.
-std::map<std::size_t, std::size_t> written_places(const Symptom& symptom) {
-  std::vector<std::size_t> rows, places;
-  for (std::size_t i = 0; i < symptom.plan.faults.size(); ++i) {
-    const sim::Fault& fault = symptom.plan.faults[i];
-    if (fault.kind == sim::FaultKind::stop || (fault.kind == sim::FaultKind::start && fault.at >= sim::Time{0}))
-      rows.push_back(i);
-  }
-  const std::vector<scenarios::Value>& faults = part_or_null(symptom.scenario, "faults").items;
-  for (std::size_t i = 0; i < faults.size(); ++i) {
-    if (faults[i].find("stop") != nullptr || faults[i].find("restart") != nullptr || faults[i].find("start") != nullptr)
-      places.push_back(i);
-  }
-  std::map<std::size_t, std::size_t> by_row;
-  for (std::size_t i = 0; i < rows.size() && rows.size() == places.size(); ++i) by_row[rows[i]] = places[i];
-  return by_row;
 }
 
 // An entry of "faults" that has a time or a window.
@@ -169,15 +160,6 @@ Proposal postponed(const Symptom& symptom, std::span<const TimedEntry> stops, mo
   return proposal;
 }
 
-// A postponed stop loses its window, and a moment lists its times in the order of the windows.
-bool keeps_moments(const Symptom& symptom, Proposal proposal) {
-  const std::optional<sim::Plan> plan = symptom.load(proposal);
-  if (!plan) return false;
-  const std::map<sim::Window, sim::Time> now = windows_of(*plan), before = windows_of(symptom.plan);
-  const auto is_same = [](const auto& a, const auto& b) { return a.first == b.first; };
-  return std::ranges::mismatch(now, before, is_same).in1 == now.end();
-}
-
 }  // namespace
 
 std::optional<Proposal> stops_after_recovery(const Symptom& symptom) {
@@ -205,10 +187,48 @@ std::optional<Proposal> stops_after_recovery(const Symptom& symptom) {
   return std::nullopt;
 }
 
+std::optional<Proposal> wipes_in_turn(const Symptom& symptom) {
+  const std::map<std::size_t, std::size_t> places = written_places(symptom, {sim::FaultKind::wipe});
+  if (places.size() < 2 || places.size() > kMostStops) return std::nullopt;
+  Proposal proposal = proposal_of(Remedy::wait_for_isr);
+  std::vector<std::string> moves;
+  sim::Time free_from;
+  model::Duration delay;
+  for (const sim::RecordedFault& recorded : symptom.outcome.faults) {
+    const sim::AppliedFault& applied = recorded.applied;
+    const sim::Fault& fault = symptom.plan.faults[applied.row];
+    if (fault.kind != sim::FaultKind::wipe || applied.undo) continue;
+    const bool is_one_broker = applied.who.size() == 1 && symptom.plan.config.is_broker(applied.who.front());
+    if (!is_one_broker || !fault.lasts || fault.when || fault.when_state) return std::nullopt;
+    const sim::Time asked = fault.window ? fault.window->last : applied.at;
+    const PlannedStop stop{.broker = applied.who.front(),
+                           .at = std::max(asked, free_from),
+                           .lasts = *fault.lasts + kMargin,
+                           .replaces_disk = true};
+    const std::string name = symptom.plan.config.name_of(stop.broker), at = whole_seconds({(stop.at + kMargin).us});
+    const std::size_t place = places.at(applied.row);
+    proposal.edits.push_back({{"faults", place, "at"}, scenarios::json_string(at)});
+    // A role would name another broker after the stop.
+    proposal.edits.push_back({{"faults", place, "wipe"}, scenarios::json_string(name)});
+    proposal.options.push_back(
+        {"--fault", fmt::format("stop {} at {} for {}", name, whole_seconds({stop.at.us}), whole_seconds(stop.lasts))});
+    moves.push_back(fmt::format("{} at {}", name, at));
+    delay = std::max(delay, stop.at + kMargin - asked);
+    const std::optional<model::Duration> busy = time_until_full(symptom.plan, stop);
+    if (!busy) return std::nullopt;
+    free_from = stop.at + *busy + kMargin;
+  }
+  if (moves.size() < 2) return std::nullopt;
+  proposal.prices.emplace_back("only a planned replacement allows it");
+  proposal.instructions = {
+      fmt::format("stop each broker first, and wait until the ISR is full: wipe {}", fmt::join(moves, ", "))};
+  end_later_by(symptom, delay, proposal.options);
+  return keeps_moments(symptom, proposal) ? std::optional(proposal) : std::nullopt;
+}
+
 std::optional<Proposal> stops_in_turn(const Symptom& symptom) {
-  constexpr std::size_t kMostStops = 8;
   const std::vector<PlannedStop> stops = planned_stops(symptom);
-  std::map<std::size_t, std::size_t> places = written_places(symptom);
+  std::map<std::size_t, std::size_t> places = written_places(symptom, {sim::FaultKind::stop, sim::FaultKind::start});
   if (stops.size() < 2 || stops.size() > kMostStops || places.empty()) return std::nullopt;
   Proposal proposal = proposal_of(Remedy::wait_for_isr);
   const auto text_of = [](sim::Time at) { return scenarios::json_string(whole_seconds({at.us})); };

@@ -29,6 +29,7 @@ std::vector<std::string> detectors_of(const model::ClusterConfig& config, model:
   if (config.is_broker(node))
     return {"replica.lag.time.max.ms",
             config.is_kraft() ? "broker.session.timeout.ms" : "zookeeper.session.timeout.ms"};
+  if (node == model::kZooKeeper && !config.is_kraft()) return {"zookeeper.session.timeout.ms"};
   if (config.is_consumer(node) && config.consumer(node).subscribes)
     return {"session.timeout.ms", "max.poll.interval.ms"};
   return {};
@@ -141,7 +142,53 @@ std::int64_t longer_value(std::int64_t now, std::int64_t absence_ms) {
   return 2 * now < needed && needed <= 3 * now ? 3 * now : 2 * now;
 }
 
+// Returns for how long a fault has held up a voter's write or round trip, at most. A fault without an end does not
+// count if it stops the voter altogether.
+model::Duration longest_stall_of_voter(const Symptom& symptom) {
+  using enum sim::FaultKind;
+  const bool has_lost_controller = symptom.outcome.impact.harms[sim::harm_index("no_controller_us")].value > 0;
+  // Late heartbeats get a running broker fenced, which then misses the new leaders.
+  if (!has_lost_controller && !symptom.waits_for(PhaseKind::stale_broker)) return {};
+  model::Duration longest;
+  for (const sim::ImpairmentSpan& span : sim::spans_of(symptom.outcome.impairments)) {
+    const auto is_hit = [&](model::NodeId voter) { return span.what.touches(voter); };
+    if (span.what.fault == 0 || std::ranges::none_of(symptom.plan.config.voters, is_hit)) continue;
+    const sim::Fault& fault = symptom.plan.faults[symptom.outcome.faults[span.what.fault - 1].applied.row];
+    model::Duration stall;
+    if (fault.kind == delay) stall = (fault.by + fault.jitter) * 2;
+    if (fault.kind == slow_disk)
+      stall = fault.by + fault.jitter + symptom.plan.links.zk_write_max * fault.per_mille / 1'000;
+    if (fault.kind == lose) stall = symptom.plan.config.quorum.controller_quorum_fetch_timeout;
+    const bool is_stop = fault.kind == pause || fault.kind == cut || fault.kind == hang_disk;
+    if (is_stop && has_lost_controller && span.until != sim::kNoEnd) stall = span.until - span.from;
+    longest = std::max(longest, stall);
+  }
+  return longest;
+}
+
 }  // namespace
+
+std::vector<std::vector<Proposal>> longer_quorum_timeouts(const Symptom& symptom) {
+  // Nobody would wait longer for a dead controller.
+  constexpr std::int64_t kLongestMs = 60'000;
+  const std::int64_t stall_ms = longest_stall_of_voter(symptom).us / 1'000;
+  if (stall_ms == 0) return {};
+  const reports::SettingsInForce settings = reports::settings_in_force(symptom.plan);
+  std::vector<std::vector<Proposal>> sets;
+  for (const std::int64_t factor : {2, 6}) {
+    const std::int64_t ms = (stall_ms * factor + 999) / 1'000 * 1'000;
+    std::vector<Proposal> set;
+    for (const std::string key : {"controller.quorum.fetch.timeout.ms", "controller.quorum.request.timeout.ms",
+                                  "controller.quorum.election.timeout.ms", "broker.session.timeout.ms"}) {
+      const std::int64_t now = milliseconds_in(find_in_force(settings, key).value_or(reports::SettingInForce{}).value);
+      // A session must still cover its heartbeats.
+      const std::int64_t longer = key.starts_with("broker.") ? now + ms : ms;
+      if (longer > now) set.push_back(with_values(symptom, *find_timeout(key), {{key, longer}}, false));
+    }
+    if (ms <= kLongestMs) sets.push_back(std::move(set));
+  }
+  return sets;
+}
 
 std::vector<Proposal> timeout_proposals(const Symptom& symptom) {
   const reports::SettingsInForce settings = reports::settings_in_force(symptom.plan);

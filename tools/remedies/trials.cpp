@@ -1,6 +1,7 @@
 #include "tools/remedies/trials.h"
 
 #include <algorithm>
+#include <numeric>
 #include <set>
 #include <tuple>
 #include <utility>
@@ -30,23 +31,14 @@ struct Candidate : Trial {
   bool is_trade_off() const { return proposal.kind == Kind::weakens_durability; }
 };
 
-bool is_part_of(const Proposal& part, const Proposal& whole) {
-  return part.names.size() < whole.names.size() &&
-         std::ranges::all_of(part.names, [&](const std::string& name) { return model::is_among(whole.names, name); });
-}
-
-bool share_name(const Proposal& a, const Proposal& b) {
-  return model::has_any(a.names, [&](const std::string& name) { return model::is_among(b.names, name); });
+bool is_gentle_action(const Candidate* one) {
+  return is_immediate(one->proposal) && one->proposal.kind == Kind::gentle_action;
 }
 
 // A new leader is of no use to a client that knows only the dead one.
 bool strands_client(const Candidate& one) {
   const auto waits = [](const sim::Episode& harm) { return harm.time_in(sim::PhaseKind::bootstrap) >= sim::kLate; };
   return is_immediate(one.proposal) && model::has_any(one.variant->summary.worst.impact.episodes, waits);
-}
-
-bool needs_brokers(const Proposal& proposal) {
-  return std::ranges::count(proposal.options, "--brokers", &Option::name) > 0;
 }
 
 // A cure for lost records may keep a partition down until the end, so that the run can neither confirm the last records
@@ -104,16 +96,16 @@ class RemedySearch {
   void try_proposals() {
     std::vector<Proposal> singles;
     for (const auto propose : {client_proposals, design_proposals, action_proposals, recovery_proposals,
-                               timeout_proposals, upgrade_proposals})
+                               flapping_proposals, trouble_proposals, timeout_proposals, upgrade_proposals})
       std::ranges::move(propose(symptom_), std::back_inserter(singles));
     std::ranges::stable_sort(singles, {}, place_in_catalogue);
     try_once(singles);
     try_with_rebootstrap();
+    try_quorum_timeouts();
     try_pairs();
     // An operator's reaction does not prevent the next incident.
     const auto prevents = [](const Candidate& one) {
-      return one.is_promising() && !one.is_trade_off() &&
-             !(is_immediate(one.proposal) && one.proposal.kind == Kind::gentle_action);
+      return one.is_promising() && !one.is_trade_off() && !is_gentle_action(&one);
     };
     if (std::ranges::any_of(candidates_, prevents)) return;
     // Some harms need a whole design, such as brokers, replicas and controllers, or all timeouts of a failover.
@@ -149,7 +141,14 @@ class RemedySearch {
       confirm(*one);
       if (one->result == Result::helps) best.push_back(one);
     }
-    if (std::ranges::all_of(best, &Candidate::is_trade_off)) add_short_timeouts(taken, best);
+    if (!model::has_any(best, is_gentle_action) && !model::has_any(taken, is_gentle_action)) add_actions_at_once(best);
+    // Taking a broker out does not prevent the next time at which clients cling to one.
+    const bool clings =
+        symptom_.waits_for(sim::PhaseKind::stale_broker) || symptom_.waits_for(sim::PhaseKind::request_timeout);
+    const auto is_last_resort = [&](const Candidate* one) {
+      return one->is_trade_off() || (clings && takes_out_server(one->proposal));
+    };
+    if (std::ranges::all_of(best, is_last_resort)) add_short_timeouts(taken, best);
     return ranked(best);
   }
 
@@ -223,6 +222,7 @@ class RemedySearch {
   void judge(Candidate& one, std::size_t moments, Result if_good) const {
     const Runs measured = Runs(one.variant->summary.runs).first(moments);
     one.runs.assign(measured.begin(), measured.end());
+    for (sim::RunResult& run : one.runs) run.felt_faults += one.proposal.prevented_faults;
     // Any other change may only have postponed the loss beyond the end.
     for (std::size_t i = 0; i < moments && symptom_.is_loss() && one.proposal.removes_cause; ++i)
       discount_outage(harm_, runs_.before().runs[i], one.runs[i]);
@@ -263,6 +263,39 @@ class RemedySearch {
       pairs.push_back(together(one.proposal, rebootstrap_proposal()));
     }
     try_once(pairs);
+  }
+
+  // Raises all timeouts of the quorum, and then leaves out each one that the gain does not need.
+  void try_quorum_timeouts() {
+    const auto joint = [](const std::vector<Proposal>& parts) {
+      return std::accumulate(parts.begin() + 1, parts.end(), parts.front(), together);
+    };
+    for (std::vector<Proposal> parts : longer_quorum_timeouts(symptom_)) {
+      const Runs whole = first_run(joint(parts));
+      const bool helps = !whole.empty() && has_gain(whole);
+      for (std::size_t i = parts.size(); helps && i-- > 0 && parts.size() > 1;) {
+        std::vector<Proposal> fewer = parts;
+        fewer.erase(fewer.begin() + static_cast<std::ptrdiff_t>(i));
+        const Runs run = first_run(joint(fewer));
+        if (!run.empty() && has_gain(run) && !is_clearly_less(whole, run)) parts = std::move(fewer);
+      }
+      try_once({joint(parts)});
+      if (helps && total_of(whole) * 100 <= total_of(before(1)) * kEqualPercent) return;
+    }
+  }
+
+  // An operator who needs time comes first, because that is the realistic case.
+  void add_actions_at_once(std::vector<Candidate*>& best) {
+    const std::size_t known = candidates_.size();
+    try_once(trouble_proposals_at_once(symptom_));
+    std::vector<Candidate*> fresh = with_result(Result::unconfirmed);
+    std::erase_if(fresh, [&](const Candidate* one) { return one->number < known; });
+    for (Candidate* one : ranked(fresh)) {
+      if (model::has_any(best, [&](const Candidate* other) { return share_name(other->proposal, one->proposal); }))
+        continue;
+      confirm(*one);
+      if (one->result == Result::helps) best.push_back(one);
+    }
   }
 
   // Whom a client asks for metadata is a matter of chance, so one run without a gain does not rule these out.
@@ -312,7 +345,8 @@ class RemedySearch {
     std::vector<Proposal> pairs;
     for (const Candidate* other : all) {
       if (pairs.size() < kMostPartners && !share_name(best.proposal, other->proposal) &&
-          can_combine(best.proposal, other->proposal))
+          can_combine(best.proposal, other->proposal) &&
+          !(takes_out_server(best.proposal) && takes_out_server(other->proposal)))
         pairs.push_back(pair_of(symptom_, best.proposal, other->proposal));
     }
     try_once(pairs);

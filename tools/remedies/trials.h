@@ -45,9 +45,10 @@ struct AdviceRequest {
 };
 
 // Tries each proposal once, and then the best together with some others. The best results are confirmed at eight
-// moments, and in a run without faults. If none helps, short timeouts of the clients are tried at all moments. An
-// upgrade goes to the first release that helps. At most kMostRecommended trials are recommended, and none contradicts
-// another. What an operator can do at once comes before a change that needs more brokers.
+// moments, and in a run without faults. If no operator's action helps, those for a bad link or disk are tried without
+// a delay. If nothing helps, short timeouts of the clients are tried at all moments. An upgrade goes to the first
+// release that helps. At most kMostRecommended trials are recommended, and none contradicts another. What an operator
+// can do at once comes before a change that needs more brokers.
 Advice find_remedies(const Symptom& symptom, const AdviceRequest& request);
 
 }  // namespace remedies
