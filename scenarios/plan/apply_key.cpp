@@ -367,6 +367,19 @@ std::optional<std::string> last_value_in(const std::vector<std::string>& setting
   return last;
 }
 
+std::optional<std::string> last_producer_value(std::span<const std::string> settings, model::Library library,
+                                               std::string_view key) {
+  std::optional<std::string> last;
+  for (const std::string_view setting : settings) {
+    const std::size_t equals = setting.find('=');
+    const ScopedKey scoped = scoped_key_of(setting.substr(0, equals));
+    if (equals != std::string_view::npos && scoped.reaches(KeyOwner::producer) &&
+        client_key_of(library, scoped.key) == client_key_of(library, key))
+      last = setting.substr(equals + 1);
+  }
+  return last;
+}
+
 std::string advice_on_broker_key(std::string_view key) { return hint_for_unknown<BrokerSettings>(key); }
 
 Complaint apply_key(std::string_view version, std::string_view key, std::string_view text, NodeSettings settings) {

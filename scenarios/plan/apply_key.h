@@ -2,6 +2,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,6 +27,10 @@ std::string advice_on_broker_key(std::string_view key);
 
 // Returns the value that the last of these "key=value" settings gives to the key.
 std::optional<std::string> last_value_in(const std::vector<std::string>& settings, std::string_view key);
+
+// The same for a producer of that library. The key may have any of its spellings, and the prefix "producer.".
+std::optional<std::string> last_producer_value(std::span<const std::string> settings, model::Library library,
+                                               std::string_view key);
 
 // As the Kafka of `version` reads it; empty: it has all keys. With a complaint the settings are as they were.
 Complaint apply_key(std::string_view version, std::string_view key, std::string_view text, NodeSettings settings);

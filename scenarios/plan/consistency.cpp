@@ -5,6 +5,7 @@
 
 #include "model/client/libraries.h"
 #include "model/rules/changes.h"
+#include "scenarios/plan/apply_key.h"
 #include "scenarios/plan/client_spelling.h"
 
 namespace scenarios {
@@ -100,6 +101,16 @@ SettledProducer settle_producer(model::ProducerConfig& producer, const ExplicitK
     producer.delivery_timeout = least;
   }
   return settled;
+}
+
+void settle_with_settings(model::ProducerConfig& producer, ExplicitKeys keys, const std::vector<std::string>& settings,
+                          std::string_view version) {
+  for (const std::string_view key : {"acks", "delivery.timeout.ms", "enable.idempotence", "linger.ms",
+                                     "max.in.flight.requests.per.connection", "request.timeout.ms", "retries"}) {
+    const std::optional<std::string> value = last_producer_value(settings, producer.library, key);
+    if (value && apply_key(version, key, *value, producer).message.empty()) keys.push_back(key);
+  }
+  settle_producer(producer, keys, version);
 }
 
 }  // namespace scenarios

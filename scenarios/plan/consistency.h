@@ -24,6 +24,10 @@ struct SettledProducer {
 // that version do (ProducerConfig.postProcessAndValidateIdempotenceConfigs, KafkaProducer.configureInflightRequests and
 // configureDeliveryTimeout).
 SettledProducer settle_producer(model::ProducerConfig& producer, const ExplicitKeys& keys, std::string_view version);
+// Gives a producer that is not settled yet the last of the `settings` ("key=value") for each key that
+// settle_producer() reads, and settles it. A value that --set replaces thus leaves no trace in the other keys.
+void settle_with_settings(model::ProducerConfig& producer, ExplicitKeys keys, const std::vector<std::string>& settings,
+                          std::string_view version);
 // Returns why the real consumer would not start, or an empty text. The model runs such a consumer.
 std::string consumer_refusal(const model::ConsumerConfig& consumer);
 

@@ -318,7 +318,9 @@ void read_producer_props(const ProducerParts& parts, const ClusterParts& cluster
   if (parts.acks != nullptr && std::exchange(producer.acks, own) != own)
     problems.warning("conflict", *parts.acks, "the producer's config has another acks, which is ignored",
                      "keep one of the two");
-  const SettledProducer settled = settle_producer(producer, set, version);
+  ProducerConfig as_written = producer;
+  const SettledProducer settled = settle_producer(as_written, set, version);
+  settle_with_settings(producer, set, cluster.asked_settings, version);
   if (!settled.conflict.empty() && parts.props != nullptr) problems.error("conflict", *parts.props, settled.conflict);
   if (settled.refusal.empty() || parts.props == nullptr) return;
   const Value* place = parts.props->find(settled.key);

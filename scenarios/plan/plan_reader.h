@@ -23,8 +23,8 @@ struct LoadOptions {
   std::vector<std::string> without = {};  // changes of Kafka that are put back, by id
   // load_scenario() ignores "exposes", "lesson", and all of "expect" except the named invariants.
   bool without_expectations = false;
-  // The "key=value" of each `--set`. The loader takes only the feature level from them, because the rules and the
-  // defaults depend on it. The caller gives all of them to apply_setting() afterwards, which reports their mistakes.
+  // The "key=value" of each `--set`. The loader takes only those on which rules or defaults depend, such as the
+  // feature level. The caller gives all of them to apply_settings() afterwards, which reports their mistakes.
   std::vector<std::string> settings = {};
   ScenarioEdits edits = {};                // load_scenario() applies them
   bool takes_session = false;              // the caller runs the plan as it is, so the file may be a saved session

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <optional>
 #include <set>
+#include <span>
 #include <utility>
 
 #include "model/rules/rules.h"
@@ -23,6 +24,9 @@ using model::ConsumerConfig;
 using model::ProducerConfig;
 using model::QuorumSettings;
 using model::TopicConfig;
+
+// The settings that follow the one that is applied.
+using LaterSettings = std::span<const std::string>;
 
 Problem option_problem(const Complaint& complaint) {
   Problem problem;
@@ -66,13 +70,14 @@ Complaint apply_to_producer(const std::string& version, ProducerConfig& producer
 }
 
 // Idempotence is decided anew: fewer acks than all have turned off what the version's producers have by default.
-Complaint apply_acks(sim::Plan& plan, model::ClusterConfig& config, std::string_view text) {
+Complaint apply_acks(sim::Plan& plan, model::ClusterConfig& config, std::string_view text, LaterSettings later) {
   const std::optional<model::Acks> acks = acks_of(text);
   if (!acks) {
     return {false, false, "bad-value", "acks is 0, 1 or all, not \"" + std::string(text) + "\"", advice_on_text(text)};
   }
   for (std::size_t i = 0; i < config.producers.size(); ++i) {
     ProducerConfig& producer = config.producers[i];
+    if (last_producer_value(later, producer.library, "acks")) continue;
     const model::Profile* profile = model::nearest_profile(sim::version_of(plan, config.producer_id(i)));
     const bool is_usual =
         profile != nullptr ? profile->producer.enable_idempotence : ProducerConfig{}.enable_idempotence;
@@ -128,7 +133,7 @@ struct OwnerReply {
 };
 
 std::vector<OwnerReply> apply_to_owners(const sim::Plan& plan, model::ClusterConfig& config, const ScopedKey& scoped,
-                                        std::string_view text) {
+                                        std::string_view text, LaterSettings later) {
   const std::string_view key = scoped.key;
   std::vector<OwnerReply> replies;
   if (scoped.reaches(KeyOwner::cluster) && is_key_of(KeyOwner::cluster, key))
@@ -137,7 +142,7 @@ std::vector<OwnerReply> apply_to_owners(const sim::Plan& plan, model::ClusterCon
     replies.push_back({"the topics", apply_to_topics(config, key, text)});
   for (std::size_t i = 0; scoped.reaches(KeyOwner::producer) && i < config.producers.size(); ++i) {
     ProducerConfig& producer = config.producers[i];
-    if (!is_modelled_for(producer, key)) continue;
+    if (!is_modelled_for(producer, key) || last_producer_value(later, producer.library, key)) continue;
     replies.push_back(
         {producer.name, apply_to_producer(sim::version_of(plan, config.producer_id(i)), producer, key, text)});
   }
@@ -172,7 +177,7 @@ Complaint merge_replies(const std::vector<OwnerReply>& replies) {
 }
 
 Complaint apply_to_cluster(const sim::Plan& plan, model::ClusterConfig& config, const ScopedKey& scoped,
-                           std::string_view text) {
+                           std::string_view text, LaterSettings later) {
   const std::string_view key = scoped.key;
   if (key.find(':') != std::string_view::npos) return apply_to_one_topic(config, key, text);
   // A plan does not record which topics have inherited their value.
@@ -180,7 +185,7 @@ Complaint apply_to_cluster(const sim::Plan& plan, model::ClusterConfig& config, 
     return {false, true, "conflict", "the brokers' " + std::string(key) + " is only the default of the topics",
             R"(leave out "broker." to change every topic, or set the default in the "config" of the cluster)"};
   }
-  const std::vector<OwnerReply> replies = apply_to_owners(plan, config, scoped, text);
+  const std::vector<OwnerReply> replies = apply_to_owners(plan, config, scoped, text, later);
   if (!replies.empty()) return merge_replies(replies);
   if (scoped.only == KeyOwner::producer) return check_client_key(plan, config.producers, key, text);
   // A client's key that has an effect goes before one that has none: producers have a client.rack too.
@@ -201,9 +206,17 @@ Complaint warning_of_unknown_rack(std::string_view rack, const model::ClusterCon
           racks.empty() ? "give the brokers racks, as --racks does" : did_you_mean_or_list(rack, racks, "racks")};
 }
 
-}  // namespace
+// Whether a later setting gives the key a value for all owners that this one reaches.
+bool is_replaced(std::string_view assignment, LaterSettings later) {
+  const auto key_of = [](std::string_view setting) { return scoped_key_of(setting.substr(0, setting.find('='))); };
+  const ScopedKey own = key_of(assignment);
+  return assignment.find('=') != std::string_view::npos && std::ranges::any_of(later, [&](std::string_view setting) {
+           const ScopedKey other = key_of(setting);
+           return other.key == own.key && (!other.only || other.only == own.only);
+         });
+}
 
-std::vector<Problem> apply_setting(sim::Plan& plan, std::string_view assignment) {
+std::vector<Problem> apply_before(sim::Plan& plan, std::string_view assignment, LaterSettings later) {
   const std::size_t equals = assignment.find('=');
   Complaint complaint;
   if (equals == std::string_view::npos || equals == 0) {
@@ -213,7 +226,7 @@ std::vector<Problem> apply_setting(sim::Plan& plan, std::string_view assignment)
     const ScopedKey scoped = scoped_key_of(assignment.substr(0, equals));
     const std::string_view text = assignment.substr(equals + 1);
     const bool is_acks = scoped.key == "acks" && scoped.reaches(KeyOwner::producer);
-    complaint = is_acks ? apply_acks(plan, config, text) : apply_to_cluster(plan, config, scoped, text);
+    complaint = is_acks ? apply_acks(plan, config, text, later) : apply_to_cluster(plan, config, scoped, text, later);
     if (!assign_client_partitions(config))
       complaint = {true, true, "no-effect", "group.id has no effect without the topic __consumer_offsets",
                    "add that topic to the cluster"};
@@ -233,6 +246,12 @@ std::vector<Problem> apply_setting(sim::Plan& plan, std::string_view assignment)
   return {option_problem(complaint)};
 }
 
+}  // namespace
+
+std::vector<Problem> apply_setting(sim::Plan& plan, std::string_view assignment) {
+  return apply_before(plan, assignment, {});
+}
+
 bool try_setting(sim::Plan& plan, std::string_view assignment) {
   return std::ranges::none_of(apply_setting(plan, assignment), [](const Problem& problem) {
     return problem.severity == Problem::Severity::error || problem.code == "conflict";
@@ -244,7 +263,9 @@ std::vector<std::vector<Problem>> apply_settings(sim::Plan& plan, const std::vec
     std::vector<std::vector<Problem>> problems;
     for (const std::string& assignment : assignments) {
       const bool is_carried = !plan.notes.carried_key.empty() && assignment.starts_with(plan.notes.carried_key + "=");
-      problems.push_back(is_carried ? std::vector<Problem>() : apply_setting(plan, assignment));
+      const LaterSettings later = LaterSettings(assignments).subspan(problems.size() + 1);
+      problems.push_back(is_carried || is_replaced(assignment, later) ? std::vector<Problem>()
+                                                                      : apply_before(plan, assignment, later));
     }
     return problems;
   };

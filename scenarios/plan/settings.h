@@ -122,6 +122,7 @@ std::vector<Problem> apply_setting(sim::Plan& plan, std::string_view assignment)
 // The same, but returns only whether Kafka accepts the setting.
 bool try_setting(sim::Plan& plan, std::string_view assignment);
 // Applies all of them, and returns the problems of each. A setting may rely on a later one to resolve its conflict.
+// A setting does not reach an owner for which a later one replaces it.
 std::vector<std::vector<Problem>> apply_settings(sim::Plan& plan, const std::vector<std::string>& assignments);
 
 }  // namespace scenarios

@@ -5,8 +5,10 @@
 #include <algorithm>
 #include <array>
 
+#include "scenarios/json/json_edits.h"
 #include "scenarios/json/quantities.h"
 #include "scenarios/loader.h"
+#include "scenarios/plan/apply_key.h"
 #include "scenarios/plan/client_spelling.h"
 #include "scenarios/plan/kafka_clients.h"
 #include "scenarios/plan/own_invariants.h"
@@ -208,6 +210,28 @@ void write_changed_settings(const sim::Plan& plan, Value& scenario) {
   }
 }
 
+// A producer derives these keys from its other keys. A written value would stay when a later --set changes its cause.
+void erase_implied_settings(const Value& unchanged, const std::vector<std::string>& typed, Value& scenario) {
+  const std::vector<Value>& clients = part_or_null(unchanged, "clients").items;
+  for (const std::string_view key : {"enable.idempotence", "delivery.timeout.ms"}) {
+    if (last_producer_value(typed, model::Library::librdkafka, key)) continue;  // that library knows every spelling
+    Value shorter = scenario;
+    bool is_erased = false;
+    for (std::size_t i = 0; i < clients.size(); ++i) {
+      Value& client = member_in(shorter, "clients").items[i];
+      if (part_or_null(client, "config").find(key) == nullptr ||
+          part_or_null(clients[i], "config").find(key) != nullptr)
+        continue;
+      erase_member(member_in(client, "config"), key);
+      if (client.find("config")->members.empty()) erase_member(client, "config");
+      is_erased = true;
+    }
+    if (!is_erased) continue;
+    const std::optional<sim::Plan> with = plan_of_tree(scenario), without = plan_of_tree(shorter);
+    if (with && without && with->config == without->config) scenario = std::move(shorter);
+  }
+}
+
 }  // namespace
 
 void set_members(Value& object, const Value& members) {
@@ -296,7 +320,9 @@ void write_options(const sim::Plan& plan, const LoadOptions& options, Value& sce
   if (options.settings.empty()) return;
   spell_out_topics(plan.config, member_in(scenario, "cluster"));
   for (const std::string& setting : options.settings) add_unmodelled_setting(plan.config, setting, scenario);
+  const Value unchanged = scenario;
   write_changed_settings(plan, scenario);
+  erase_implied_settings(unchanged, options.settings, scenario);
 }
 
 std::string file_text(Value scenario, const std::string& title, const std::string& story) {
