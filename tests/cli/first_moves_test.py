@@ -81,7 +81,6 @@ def test_troubled_controller() -> None:
     same((first["name"], first["after"]), ("stopping a troubled controller", 0))
 
 
-@tap.long
 def test_flapping() -> None:
     """A broker that flaps stays down, however it fails and however that is written"""
     starts = " ".join(f"--fault 'crash b1 at {at}s' --fault 'start b1 at {at + 25}s'" for at in (10, 50, 90))

@@ -24,7 +24,7 @@ split_calls += ['exhaustive', 'harms', 'history', 'impact', 'incidents', 'json_d
 split_calls += ['moments', 'new_cluster', 'one_input', 'outcome', 'own_invariants']
 split_calls += ['protocol', 'random_clusters', 'rehearse_client', 'rehearse_script', 'rehearse']
 split_calls += ['saved_files', 'saved_findings', 'workloads', 'wrapper']
-split_calls += ['expert_remedies', 'explanations', 'fair_lessons', 'first_moves', 'kafka_search']
+split_calls += ['expert_remedies', 'explanations', 'fair_lessons', 'kafka_search']
 foreach area : called + installing
   cases = area in slow_areas ? {'slow': 'all'} : {'unit': 'all'}
   if area in split_calls
