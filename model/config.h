@@ -145,6 +145,8 @@ enum class Library : std::uint8_t { java, librdkafka };
 enum class KeyHash : std::uint8_t { murmur2_random, consistent_random, fnv1a_random, murmur2, consistent, fnv1a };
 // What a client does when it can reach none of the brokers that it knows (KIP-899).
 enum class RecoveryStrategy : std::uint8_t { none, rebootstrap };
+// The node.id of each broker in a client's bootstrap.servers. An empty list reaches every broker.
+using BootstrapIds = std::vector<std::int32_t>;
 
 struct ProducerConfig {
   std::string name;
@@ -184,11 +186,12 @@ struct ProducerConfig {
   Duration api_version_request_timeout = seconds(10);  // only librdkafka has one
   RecoveryStrategy metadata_recovery_strategy = RecoveryStrategy::none;
   std::int32_t max_request_size = 1 << 20;  // bytes; message.max.bytes of librdkafka
+  BootstrapIds bootstrap_servers{};
   FIELDS(name, topic, acks, interval, count, enable_idempotence, retries, max_in_flight, batch_records, linger,
          request_timeout, delivery_timeout, retry_backoff, retry_backoff_max, reconnect_backoff, reconnect_backoff_max,
          metadata_max_age, buffer_memory, max_block, record_bytes, burst, partitions, keys, extra_records, library,
          key_hash, ack_timeout, buffer_records, socket_connection_setup_timeout, socket_connection_setup_timeout_max,
-         api_version_request_timeout, metadata_recovery_strategy, max_request_size);
+         api_version_request_timeout, metadata_recovery_strategy, max_request_size, bootstrap_servers);
   bool operator==(const ProducerConfig&) const = default;
 
   // From the start of the process until the application sends that record.
@@ -246,12 +249,13 @@ struct ConsumerConfig {
   GroupId group{};  // only subscribing consumers share a group
   std::string group_instance_id{};
   Duration session_timeout = seconds(45), heartbeat_interval = seconds(3), max_poll_interval = seconds(300);
+  BootstrapIds bootstrap_servers{};
   FIELDS(name, topic, auto_offset_reset, fetch_max_wait, fetch_min_bytes, max_partition_fetch_bytes, request_timeout,
          retry_backoff, retry_backoff_max, reconnect_backoff, reconnect_backoff_max, metadata_max_age, client_rack,
          seek, first_metadata_max, group_join, group_offsets, group_id, enable_auto_commit, auto_commit_interval,
          library, fetch_error_backoff, socket_connection_setup_timeout, socket_connection_setup_timeout_max,
          api_version_request_timeout, metadata_recovery_strategy, subscribes, group, group_instance_id, session_timeout,
-         heartbeat_interval, max_poll_interval);
+         heartbeat_interval, max_poll_interval, bootstrap_servers);
   bool operator==(const ConsumerConfig&) const = default;
 
   // A group without an id comes from a recording or from pins. Its consumer commits after each poll.
@@ -449,6 +453,12 @@ struct ClusterConfig {
     const std::vector<std::int32_t>& ids = is_server ? controller_ids : broker_ids;
     const std::size_t rank = static_cast<std::size_t>(id) - (is_server ? brokers.size() + modelled_producers() : 0);
     return ids.empty() ? static_cast<std::int32_t>(rank) : ids[rank - 1];
+  }
+  bool is_listed(const BootstrapIds& list, NodeId broker) const {
+    return list.empty() || std::find(list.begin(), list.end(), kafka_id(broker)) != list.end();
+  }
+  const BootstrapIds& bootstrap_of(NodeId client) const {
+    return is_producer(client) ? producer(client).bootstrap_servers : consumer(client).bootstrap_servers;
   }
   std::string name_of(NodeId id) const {  // "zookeeper", "b1", "p1", "c1"; "none" for kNoNode
     if (id == kZooKeeper) return "zookeeper";

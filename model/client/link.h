@@ -44,6 +44,7 @@ struct Network {
   std::uint32_t& connections;  // counts the connections to all brokers, so that no number is used twice
   const LibraryRules& library;
   Duration setup_timeout, setup_timeout_max, api_versions_timeout;
+  const BootstrapIds& bootstrap_servers;
 };
 // `Client` is a producer or a consumer, with its context, config and memory.
 template <typename Client>
@@ -59,7 +60,8 @@ Network network_of(Client& client) {
           client.library(),
           config.socket_connection_setup_timeout,
           config.socket_connection_setup_timeout_max,
-          config.api_version_request_timeout};
+          config.api_version_request_timeout,
+          config.bootstrap_servers};
 }
 
 inline Limit request_limit(const Network& network) {
@@ -217,18 +219,22 @@ void note_lost(const Network& network, Link& link) {
   network.context.disarm(timer_of(TimerKind::client_connect_timeout, link));
 }
 
-// Whether the client has a connection or may open one. `alive` as below.
+// `alive`: the brokers in the last metadata; empty: the client knows only its bootstrap list.
+inline bool knows_address(const Network& network, const Brokers& alive, NodeId broker) {
+  return alive.empty() ? network.context.config.is_listed(network.bootstrap_servers, broker) : alive.contains(broker);
+}
+
+// Whether the client has a connection or may open one.
 template <typename Links>
-bool can_use_any(const Links& links, const Brokers& alive) {
+bool can_use_any(const Network& network, const Links& links, const Brokers& alive) {
   return std::any_of(links.begin(), links.end(), [&](const auto& link) {
-    return (alive.empty() || alive.contains(link.broker)) && link.state != LinkState::backing_off;
+    return knows_address(network, alive, link.broker) && link.state != LinkState::backing_off;
   });
 }
 
 // NetworkClient.leastLoadedNode: of the open connections with room, the one with the fewest requests. If none is open,
 // returns nullptr, and begins to connect unless an attempt or a back-off is under way. Since KIP-601, that attempt goes
-// to the broker that was tried least recently. `alive`: the brokers in the last metadata; empty: the client only knows
-// the bootstrap list.
+// to the broker that was tried least recently.
 template <typename Links, typename HasRoom>
 auto least_loaded(const Network& network, Links& links, const Brokers& alive, HasRoom has_room)
     -> decltype(links.begin()) {
@@ -239,7 +245,7 @@ auto least_loaded(const Network& network, Links& links, const Brokers& alive, Ha
   SmallVec<Link*, 8> best, closed;
   bool connecting = false;
   for (Link& link : links) {
-    if (!alive.empty() && !alive.contains(link.broker)) continue;
+    if (!knows_address(network, alive, link.broker)) continue;
     connecting |= is_preparing(link);
     if (link.state == LinkState::closed) {
       if (!closed.empty() && last_attempt(link) < last_attempt(*closed.front())) closed.clear();

@@ -26,14 +26,30 @@ void note_metadata_age(Client& client) {
   client.memory.equal_metadata = 0;
 }
 
+// Metadata.rebootstrap drops the addresses of the leaders too. That matters only if the bootstrap list lacks a broker.
+template <typename Client>
+void forget_leaders(Client& client) {
+  std::int32_t number = 0;
+  for (auto& partition : client.memory.partitions) {
+    const PartitionId id = client.context.config.partition_of(client.config.topic, number++);
+    if (std::exchange(partition.leader, kNoNode) != kNoNode) report(client.context, LeaderKnown{id, kNoNode});
+  }
+}
+
 // Called before a request for metadata. If the client cannot reach any broker that it knows, it returns to the
 // bootstrap list (NetworkClient.DefaultMetadataUpdater.maybeUpdate).
 template <typename Client>
 void maybe_bootstrap_anew(Client& client) {
   auto& memory = client.memory;
-  if (can_use_any(memory.links, memory.brokers)) return;
-  if (client.config.metadata_recovery_strategy == RecoveryStrategy::rebootstrap) return memory.brokers.clear();
-  enters_gap(client.context, gap_of(GapId::no_rebootstrap));
+  if (can_use_any(network_of(client), memory.links, memory.brokers)) return;
+  const bool lacks_brokers = !client.config.bootstrap_servers.empty();
+  const bool has_tried_list = lacks_brokers && memory.brokers.empty();
+  if (has_tried_list || client.config.metadata_recovery_strategy != RecoveryStrategy::rebootstrap) {
+    enters_gap(client.context, gap_of(GapId::no_rebootstrap));
+    return;
+  }
+  memory.brokers.clear();
+  if (lacks_brokers) forget_leaders(client);
 }
 
 // Arms the back-off before the next request for metadata. It grows with each answer that brings nothing new (KIP-580,

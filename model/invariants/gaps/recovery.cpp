@@ -254,7 +254,13 @@ bool knows_running_broker(const View& view, NodeId client) {
   const Node& node = view.nodes[static_cast<std::size_t>(client)];
   const Brokers& known = view.config.is_producer(client) ? std::get<Producer>(node).memory.brokers
                                                          : std::get<Consumer>(node).memory.brokers;
-  return known.empty() || has_any(known, [&](NodeId broker) { return is_alive(view, broker); });
+  if (!known.empty()) return has_any(known, [&](NodeId broker) { return is_alive(view, broker); });
+  const BootstrapIds& list = view.config.bootstrap_of(client);
+  if (list.empty()) return true;
+  for (std::size_t id = 1; id <= view.config.brokers.size(); ++id) {
+    if (view.config.is_listed(list, node_id(id)) && is_alive(view, node_id(id))) return true;
+  }
+  return false;
 }
 
 bool knows_live_brokers(const View& view, NodeId broker) {
