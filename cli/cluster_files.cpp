@@ -89,6 +89,7 @@ std::optional<bool> eligible_leader_replicas_in(const std::vector<std::string>& 
 
 void choose_release(const RunArguments& run, scenarios::ClusterFiles& files) {
   files.version = run.version;
+  files.client_version = run.edits.client_version;
   files.changes = scenarios::cluster_changes_of(run.edits, run.settings);
   files.mode = run.mode;
   files.has_eligible_leader_replicas = eligible_leader_replicas_in(run.settings);

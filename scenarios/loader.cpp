@@ -8,6 +8,7 @@
 #include "scenarios/lab/lesson.h"
 #include "scenarios/plan/apply_key.h"
 #include "scenarios/plan/fault_windows.h"
+#include "scenarios/plan/file_clients.h"
 #include "scenarios/plan/ignored_settings.h"
 #include "scenarios/plan/mode_change.h"
 #include "scenarios/plan/own_invariants.h"
@@ -109,6 +110,8 @@ Result<sim::Plan> load_scenario(std::string_view file_name, std::string_view tex
       if (moves_schedule) move_to_moment(options.edits.moment, plan, problems);
       mark_vacuous_expectations(plan);
       read_ignored_settings(*root, plan);
+      for (std::string& note : notes_on_client_files(*root, options.is_for_kafka))
+        plan.notes.sentences.push_back(std::move(note));
     }
     if (root->find("lesson") != nullptr && !problems.has_errors()) check_lesson(*root, plan.file, problems);
   }

@@ -43,6 +43,7 @@ scenarios_sources = with_rules + files(
   'plan/fault_actions.cpp',
   'plan/fault_windows.cpp',
   'plan/faults.cpp',
+  'plan/file_clients.cpp',
   'plan/harm_expectations.cpp',
   'plan/ignored_settings.cpp',
   'plan/kafka_acts.cpp',

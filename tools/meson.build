@@ -11,8 +11,8 @@ with_rules = files(
   'cluster_files/from_cluster.cpp',
   'cluster_files/merging/cluster_settings.cpp',
   'cluster_files/merging/plausible_releases.cpp',
+  'cluster_files/readers/client_file.cpp',
   'cluster_files/readers/node_file.cpp',
-  'cluster_files/readers/producer_file.cpp',
   'cluster_files/stories/cluster_sketch.cpp',
 )
 tools_sources = with_rules + files(
@@ -56,6 +56,7 @@ tools_sources = with_rules + files(
   'cluster_files/deployments/strimzi_zones.cpp',
   'cluster_files/folder_clusters.cpp',
   'cluster_files/merging/assumptions.cpp',
+  'cluster_files/merging/cluster_clients.cpp',
   'cluster_files/merging/cluster_nodes.cpp',
   'cluster_files/merging/cluster_state.cpp',
   'cluster_files/merging/cluster_topics.cpp',
@@ -64,6 +65,7 @@ tools_sources = with_rules + files(
   'cluster_files/merging/topic_merge.cpp',
   'cluster_files/merging/unmodelled_settings.cpp',
   'cluster_files/merging/value_origins.cpp',
+  'cluster_files/readers/client_keys.cpp',
   'cluster_files/readers/cluster_input.cpp',
   'cluster_files/readers/cluster_reading.cpp',
   'cluster_files/readers/environment_file.cpp',
@@ -82,6 +84,7 @@ tools_sources = with_rules + files(
   'cluster_files/stories/cluster_maintenance.cpp',
   'cluster_files/stories/cluster_outage.cpp',
   'cluster_files/stories/sketch_state.cpp',
+  'cluster_files/stories/story_clients.cpp',
   'cluster_files/what_if.cpp',
   'cluster_files/yaml/yaml_documents.cpp',
   'rehearse/compare/rehearsal.cpp',

@@ -181,11 +181,13 @@ Wrong read_audit(const Texts& texts, AuditArguments& audit) {
   std::erase(run.files, "");
   if (auto wrong = read_collect(audit.collect)) return wrong;
   const bool has_cluster = run.has_cluster_files() || !audit.collect.bootstrap_server.empty();
-  const scenarios::ScenarioEdits layout{
-      .brokers = run.edits.brokers, .replicas = run.edits.replicas, .racks = run.edits.racks};
+  const scenarios::ScenarioEdits layout{.brokers = run.edits.brokers,
+                                        .replicas = run.edits.replicas,
+                                        .racks = run.edits.racks,
+                                        .client_version = run.edits.client_version};
   if (has_cluster && run.edits != layout)
-    return "only --brokers, --replicas, --racks and --set change an audited cluster; save other changes with new, and "
-           "audit that file";
+    return "only --brokers, --replicas, --racks, --client-version and --set change an audited cluster; save other "
+           "changes with new, and audit that file";
   if (run.files.empty() && !has_cluster && run.edits.any()) run.files.emplace_back();
   if (run.files.empty() != has_cluster) return "give either a scenario or --from, --topics or --bootstrap-server";
   std::optional<model::Duration> repair;

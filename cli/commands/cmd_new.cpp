@@ -188,7 +188,7 @@ The scenario options are saved too, so the file gives the same run as `fencepost
 
 The command can also describe your own cluster. Give --from files or a folder, in any order. Each
 file is recognised by its content: server.properties, a Compose file, Strimzi resources, a server
-log, a producer's properties, or the output of kcat -L or of Kafka's tools (kafka-topics.sh,
+log, a client's properties, or the output of kcat -L or of Kafka's tools (kafka-topics.sh,
 kafka-configs.sh and others). Broker 101 is then called b101. The command prints what it had to
 assume. The scenario lists the settings that the model ignores, and never contains a password.
 

@@ -10,6 +10,7 @@
 #include "scenarios/plan/key_tables.h"
 #include "scenarios/write/typed_settings.h"
 #include "scenarios/write/writer.h"
+#include "sim/kernel/unknown_value.h"
 #include "sim/run/blind_spots.h"
 
 namespace scenarios {
@@ -35,8 +36,10 @@ bool is_compression(const FileSetting& setting) {
 void give_to_owners(const FileSetting& setting, const model::ClusterConfig& config, Value& scenario) {
   using enum FileSetting::Owner;
   const std::string& key = setting.key;
-  if (setting.owner == producers)
-    return add_unmodelled_setting(config, "producer." + key + "=" + setting.value, scenario);
+  if (setting.is_of_clients()) {
+    const std::string scope = setting.owner == producers ? "producer." : "consumer.";
+    return add_unmodelled_setting(config, scope + key + "=" + setting.value, scenario, setting.names);
+  }
   const Value value = string_value(setting.value);
   const std::set<std::string> names(setting.names.begin(), setting.names.end());
   Value& cluster = member_in(scenario, "cluster");
@@ -76,6 +79,7 @@ void add_file_settings(const sim::Plan& plan, PlayJudge judge, Value& scenario) 
   sim::Plan probe = with_recovery(plan);
   for (const FileSetting& setting : settings) {
     if (!is_played_key(setting.key) || setting.value.find(kUnsavedValue) != std::string::npos) continue;
+    if (setting.value == sim::kUnknownValue) continue;
     if (setting.key == kTransactionalId || (is_compression(setting) && !has_only_application(plan))) continue;
     probe.origins.ignored = ignored_settings_of(setting);
     if (judge == PlayJudge::checks || sim::features_that_hide_records(probe).empty())

@@ -52,6 +52,14 @@ void refuse_in_cluster(const sim::Plan& plan, const Value& cluster, RefusalList&
   }
   if (model::has_any(plan.config.producers, [](const auto& producer) { return !producer.extra_records.empty(); }))
     refusals.add("also_at", "send single records at given times");
+  const auto lists_no_broker = [&](const auto& client) {
+    for (std::size_t id = 1; id <= plan.config.brokers.size(); ++id) {
+      if (plan.config.is_listed(client.bootstrap_servers, model::node_id(id))) return false;
+    }
+    return true;
+  };
+  if (model::has_any(plan.config.producers, lists_no_broker) || model::has_any(plan.config.consumers, lists_no_broker))
+    refusals.add("bootstrap.servers", "start a client whose list has no broker of the cluster");
   if (plan.config.startup.log_recovery.us > 0)
     refusals.add("log_recovery", "make the recovery of a log take a given time");
   if (plan.config.other_partitions.count > 0) refusals.add("other_partitions", "add partitions that are only a count");

@@ -17,6 +17,7 @@
 #include "scenarios/json/text_parts.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/on_kafka/clients.h"
+#include "scenarios/plan/client_spelling.h"
 #include "scenarios/plan/ignored_settings.h"
 #include "scenarios/plan/kafka_clients.h"
 #include "scenarios/plan/kafka_only.h"
@@ -261,8 +262,16 @@ class ScriptWriter {
         member_in(row, "seek") = seek ? integer_value(*seek) : Value{};
         if (config_.consumer(node).subscribes) member_in(row, "subscribes") = truth_value(true);
       }
-      copy_config(written.find("config"), row);
+      copy_client_config(part_or_null(written, "config"), node, row);
     }
+  }
+
+  // The player turns the names of a bootstrap list into addresses.
+  void copy_client_config(Value settings, model::NodeId client, Value& row) {
+    if (bootstrap_ids_of(part_or_null(settings, kBootstrapServers).text)) erase_member(settings, kBootstrapServers);
+    copy_config(&settings, row);
+    const std::string names = bootstrap_text_of(config_.bootstrap_of(client));
+    if (!names.empty()) member_in(member_in(row, "config"), kBootstrapServers) = string_value(names);
   }
 
   void write_copiers(Value& script) {

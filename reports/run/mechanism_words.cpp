@@ -119,6 +119,15 @@ std::string last_replica_sentence(const model::ClusterConfig& config, const sim:
   return fmt::format("{} waited for its last {}, {}, which was {}.", partition, role, names.front(), state);
 }
 
+std::string dead_brokers_sentence(const model::ClusterConfig& config, const sim::EpisodeReason& reason) {
+  std::vector<std::string> names;
+  for (const std::int32_t id : config.bootstrap_of(reason.node)) names.push_back("b" + std::to_string(id));
+  const std::string cause = names.empty() ? "does not return to its bootstrap servers"
+                                          : "its bootstrap.servers has only " + first_few(names, "brokers");
+  return fmt::format("{} knows only dead brokers, and {} ({}).", config.name_of(reason.node), cause,
+                     model::name_of(reason.gap));
+}
+
 }  // namespace
 
 std::vector<Wait> waits_of(const sim::Plan& plan, const std::vector<sim::Phase>& phases) {
@@ -191,8 +200,7 @@ std::string reason_sentence(const model::ClusterConfig& config, const sim::Episo
     case sim::ReasonKind::replica_copying:
       return fmt::format("{} was still copying {}, and was not yet back in its ISR.", node, partition);
     case sim::ReasonKind::only_dead_brokers:
-      return fmt::format("{} knows only dead brokers, and does not return to its bootstrap servers ({}).", node,
-                         model::name_of(reason.gap));
+      return dead_brokers_sentence(config, reason);
     case sim::ReasonKind::unreachable_replica:
       return fmt::format("The leader of {} sent the consumer to the replica on {}, which it cannot reach.", partition,
                          node);

@@ -338,6 +338,15 @@ std::optional<Complaint> of_other_protocol(KeyOwner owner, std::string_view key,
 template <typename Client>
 Complaint apply_to_client(std::string_view version, std::string_view written, std::string_view text, Client& client) {
   const std::string_view key = client_key_of(client.library, written);
+  if (key == kBootstrapServers) {
+    std::optional<model::BootstrapIds> ids = bootstrap_ids_of(text);
+    if (!ids) {
+      return {true, true, "not-modelled", R"("bootstrap.servers" has no effect in the model with real addresses)",
+              R"(name the brokers, as in "b1,b2")"};
+    }
+    client.bootstrap_servers = *std::move(ids);
+    return {};
+  }
   const Setting<Client>* row = find_in(keys_of(&client).modelled, key);
   if (row == nullptr && client.library == model::Library::librdkafka) {
     if (std::string advice = advice_on_librdkafka_value(key, text); !advice.empty())

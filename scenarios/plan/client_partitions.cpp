@@ -61,6 +61,14 @@ bool enforces_offsets_replicas(const sim::Plan& plan) {
   return release && model::has(*release, change) && std::ranges::count(plan.without, change.id) == 0;
 }
 
+// A bootstrap list with every broker must give the same run as no list.
+void drop_complete_list(const model::ClusterConfig& config, model::BootstrapIds& list) {
+  for (std::size_t id = 1; !list.empty() && id <= config.brokers.size(); ++id) {
+    if (!config.is_listed(list, model::node_id(id))) return;
+  }
+  list.clear();
+}
+
 }  // namespace
 
 void read_topics_with_offsets(const ClusterParts& parts, const model::BrokerSettings& usual, sim::Plan& plan,
@@ -117,7 +125,9 @@ void read_subscription(const ConsumerParts& parts, const ClusterParts& cluster, 
 }
 
 bool assign_client_partitions(model::ClusterConfig& config) {
+  for (model::ConsumerConfig& consumer : config.consumers) drop_complete_list(config, consumer.bootstrap_servers);
   for (model::ProducerConfig& producer : config.producers) {
+    drop_complete_list(config, producer.bootstrap_servers);
     if (producer.keys.empty()) continue;
     const auto count = static_cast<std::int32_t>(config.topics[index(producer.topic)].assignment.size());
     producer.partitions.clear();

@@ -44,4 +44,21 @@ std::string client_value_of(model::Library library, std::string_view key, Settin
   return whole && fraction ? std::to_string(std::int64_t{*whole} + (*fraction > 0 ? 1 : 0)) : std::string(text);
 }
 
+std::optional<model::BootstrapIds> bootstrap_ids_of(std::string_view text) {
+  model::BootstrapIds ids;
+  for (const std::string& item : comma_separated(text)) {
+    const std::string_view name = trimmed(item);
+    const auto id = name.starts_with('b') ? whole_number<std::int32_t>(name.substr(1)) : std::nullopt;
+    if (!id || *id < 0) return std::nullopt;
+    ids.push_back(*id);
+  }
+  return ids;
+}
+
+std::string bootstrap_text_of(const model::BootstrapIds& ids) {
+  std::string text;
+  for (const std::int32_t id : ids) text += (text.empty() ? "b" : ",b") + std::to_string(id);
+  return text;
+}
+
 }  // namespace scenarios

@@ -1,8 +1,9 @@
 // The spellings that client libraries accept for a key or a value (ConfigDef.parseType; rd_kafka_conf_set). apply_key
-// uses them for scenarios, for --set and for the producer files of an audit.
+// uses them for scenarios, for --set and for the files of a cluster's clients.
 #pragma once
 
 #include <array>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -36,5 +37,11 @@ std::string_view client_key_of(model::Library library, std::string_view key);
 // is the largest value of the table's row.
 std::string client_value_of(model::Library library, std::string_view key, SettingKind kind, std::int64_t max,
                             std::string_view text);
+
+inline constexpr std::string_view kBootstrapServers = "bootstrap.servers";
+// Reads a bootstrap list that names brokers, such as "b1,b2". Returns nullopt for real addresses, which the model
+// lacks.
+std::optional<model::BootstrapIds> bootstrap_ids_of(std::string_view text);
+std::string bootstrap_text_of(const model::BootstrapIds& ids);
 
 }  // namespace scenarios

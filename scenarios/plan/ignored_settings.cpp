@@ -7,14 +7,18 @@
 #include <set>
 
 #include "scenarios/json/json_edits.h"
+#include "scenarios/plan/client_spelling.h"
+#include "scenarios/plan/file_clients.h"
 #include "scenarios/plan/key_tables.h"
 #include "scenarios/plan/spoken_parts.h"
+#include "sim/kernel/unknown_value.h"
 
 namespace scenarios {
 namespace {
 
 // In the order of FileSetting::Owner.
-constexpr auto kOwnerWords = std::to_array<std::string_view>({"", "servers", "brokers", "topics", "producers"});
+constexpr auto kOwnerWords =
+    std::to_array<std::string_view>({"", "servers", "brokers", "topics", "producers", "consumers"});
 
 // A key is not played if it has one of these parts, or is one of the whole keys below.
 constexpr auto kUnplayedParts = std::to_array<std::string_view>(
@@ -34,6 +38,10 @@ bool is_ignored_key(std::string_view key) {
   return is_unmodelled<model::BrokerSettings>(key) || is_unmodelled<model::TopicConfig>(key) ||
          is_unmodelled<model::ProducerConfig>(key) || is_unmodelled<model::ConsumerConfig>(key) ||
          std::ranges::binary_search(librdkafka_keys(), key) || key == kAutoCreate;
+}
+
+bool names_brokers(std::string_view key, std::string_view value) {
+  return key == kBootstrapServers && bootstrap_ids_of(value).has_value();
 }
 
 FileSetting setting_of_entry(std::string_view entry) {
@@ -80,8 +88,9 @@ std::vector<FileSetting> file_settings_of(const Value& root) {
   std::vector<FileSetting> settings;
   for (const Value& entry : entries) {
     FileSetting setting = setting_of_entry(entry.text);
-    const auto overrides_as_producer = [&](const Value& client) {
-      return client.find("producer") != nullptr && has_config_key(client, setting.key);
+    const auto overrides_as_client = [&](const Value& client) {
+      return client.find(setting.owner == producers ? "producer" : "consumer") != nullptr &&
+             is_of_files(client, setting.names) && has_config_key(client, setting.key);
     };
     const auto overrides = [&](const std::string& name) {
       if (setting.owner == topics)
@@ -89,7 +98,7 @@ std::vector<FileSetting> file_settings_of(const Value& root) {
       return part_or_null(part_or_null(cluster, "per_broker"), name).find(setting.key) != nullptr;
     };
     if ((setting.owner == servers || setting.owner == brokers) && has_config_key(cluster, setting.key)) continue;
-    if (setting.owner == producers && std::ranges::any_of(part_or_null(root, "clients").items, overrides_as_producer))
+    if (setting.is_of_clients() && std::ranges::any_of(part_or_null(root, "clients").items, overrides_as_client))
       continue;
     if (std::erase_if(setting.names, overrides) == 0 || !setting.names.empty()) settings.push_back(std::move(setting));
   }
@@ -97,6 +106,9 @@ std::vector<FileSetting> file_settings_of(const Value& root) {
 }
 
 std::vector<sim::IgnoredSetting> ignored_settings_of(const FileSetting& setting) {
+  if (setting.is_of_clients() && setting.value == sim::kUnknownValue)
+    return {
+        {(setting.owner == FileSetting::Owner::producers ? "producer." : "consumer.") + setting.key, setting.value}};
   if (setting.owner != FileSetting::Owner::topics) return {{setting.key, setting.value}};
   std::set<sim::IgnoredSetting> settings;
   for (const std::string& name : setting.names)
@@ -110,7 +122,7 @@ std::vector<sim::IgnoredSetting> written_ignored_settings(const Value& root) {
     for (const Member& member : config.members) {
       const Value& value = member.value;
       const std::string flag = value.boolean ? "true" : "false";
-      if (is_ignored_key(member.key))
+      if (is_ignored_key(member.key) && !names_brokers(member.key, value.text))
         ignored.push_back({member.key, value.kind == Value::Kind::boolean ? flag : value.text, topic});
     }
   };
@@ -146,8 +158,16 @@ void set_ignored_setting(std::string_view key, std::string_view value, sim::Plan
       }
     }
   }
-  kept.push_back({std::string(key), std::string(value), topic});
+  if (!names_brokers(key, value)) kept.push_back({std::string(key), std::string(value), topic});
   plan.origins.ignored = std::move(kept);
+}
+
+void settle_unknown_value(const ScopedKey& scoped, sim::Plan& plan) {
+  std::erase_if(plan.origins.ignored, [&](const sim::IgnoredSetting& setting) {
+    if (setting.value != sim::kUnknownValue) return false;
+    const ScopedKey unknown = scoped_key_of(setting.key);
+    return unknown.only && scoped.reaches(*unknown.only) && unknown.key == scoped.key;
+  });
 }
 
 bool is_played_key(std::string_view key) {

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "scenarios/json/json_value.h"
+#include "scenarios/plan/key_tables.h"
 #include "sim/kernel/plan.h"
 
 namespace scenarios {
@@ -17,10 +18,12 @@ inline constexpr std::string_view kUnsavedValue = "...";
 // A setting of a real cluster's files. It is saved in the list "ignored_settings" of "origins" instead of a "config",
 // where it would cause a warning in every run of the model.
 struct FileSetting {
-  enum class Owner : std::uint8_t { nobody, servers, brokers, topics, producers };
+  enum class Owner : std::uint8_t { nobody, servers, brokers, topics, producers, consumers };
   Owner owner{};
-  std::vector<std::string> names;  // of the brokers or topics
+  std::vector<std::string> names;  // of the brokers, the topics or the clients' files; empty: all clients
   std::string key, value;
+
+  bool is_of_clients() const { return owner == Owner::producers || owner == Owner::consumers; }
 };
 // Returns entries such as "servers: num.io.threads=8" or "topics orders payments: segment.ms=60000". A long list of
 // names takes several entries. An entry without an owner is "key=value".
@@ -38,6 +41,9 @@ void read_ignored_settings(const Value& root, sim::Plan& plan);
 // Takes a setting of `--set`, which replaces all earlier values of the key, or with "TOPIC:KEY" those of one topic. A
 // modelled key changes nothing.
 void set_ignored_setting(std::string_view key, std::string_view value, sim::Plan& plan);
+
+// Takes a setting of `--set` that gives a value to a key whose value was unknown (sim::kUnknownValue).
+void settle_unknown_value(const ScopedKey& scoped, sim::Plan& plan);
 
 // Whether a real process of a play gets this key. It gets none about addresses, folders, ids, roles, security, plug-ins
 // or feature levels. These keys would not fit the throwaway cluster, or would reach beyond it.

@@ -42,6 +42,7 @@ constexpr auto kProducerKeys = std::to_array<std::string_view>({
     "also_at",
     "config",
     "count",
+    "file",
     "keys",
     "library",
     "note",
@@ -58,8 +59,9 @@ constexpr auto kProducerKeys = std::to_array<std::string_view>({
 });
 constexpr auto kTopicKeys =
     std::to_array<std::string_view>({"config", "holds", "isr", "note", "partitions", "record_size", "replicas"});
-constexpr auto kConsumerKeys = std::to_array<std::string_view>(
-    {"config", "consumer", "library", "note", "props", "rack", "seek", "start", "subscribe", "topic", "version"});
+constexpr auto kConsumerKeys =
+    std::to_array<std::string_view>({"config", "consumer", "file", "library", "note", "props", "rack", "seek", "start",
+                                     "subscribe", "topic", "version"});
 
 bool is_in(std::span<const std::string_view> keys, std::string_view key) {
   return std::find(keys.begin(), keys.end(), key) != keys.end();
@@ -243,6 +245,7 @@ void read_client(const Value& client, ClusterParts& parts, Problems& problems) {
     return;
   }
   if (is_copier(client)) return parts.copiers.push_back(&client);
+  if (const Value* file = client.find("file")) read_text(*file, "\"file\"", problems);
   if (client.find("consumer") != nullptr) {
     for (const Member& member : client.members) {
       if (is_in(kConsumerKeys, member.key) || !is_in(kProducerKeys, member.key)) continue;

@@ -3,11 +3,13 @@
 #include <fmt/format.h>
 #include <algorithm>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include "scenarios/json/decode.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/json/value_tree.h"
+#include "scenarios/plan/file_clients.h"
 #include "scenarios/plan/kafka_clients.h"
 #include "scenarios/plan/kafka_only.h"
 #include "scenarios/plan/layout_edits.h"
@@ -164,32 +166,50 @@ void edit_client_version(const std::string& version, Value& root, Problems& prob
                    "--client-version needs a simulated Java client, and the scenario has none");
 }
 
-// The consumer app becomes app1, app2, ... The other subscribers of its group are replaced too.
-void edit_consumers(const std::string& text, Value& root, Problems& problems) {
-  const auto count = read_integer(typed_value(text), "--consumers", 1, kConsumersMax, problems);
-  std::vector<Value>& clients = list_in(root, "clients").items;
-  const auto first = std::ranges::find_if(clients, [](const Value& one) { return one.find("consumer") != nullptr; });
-  Value member =
-      first != clients.end()
-          ? *first
-          : without_place(tree_of_json(R"({"consumer": "app", "config": {"auto.offset.reset": "earliest"}})"));
-  if (!count) return;
-  if (first != clients.end()) clients.erase(first);
+// The consumer app becomes app1, app2, ...
+void add_members(Value member, std::int64_t count, std::vector<Value>& clients) {
   std::string stem = member.find("consumer")->text;
   stem.resize(stem.find_last_not_of("0123456789") + 1);
   member_in(member, "subscribe") = without_place(tree_of_json("true"));
   Value& config = member_in(member, "config");
   if (config.find("group.id") == nullptr) member_in(config, "group.id") = typed_value(stem);
   std::erase_if(clients, [&](const Value& other) {
-    const Value *own = other.find("config"), *group = own == nullptr ? nullptr : own->find("group.id");
-    return other.find("subscribe") != nullptr && group != nullptr && group->text == member_in(config, "group.id").text;
+    const Value* group = part_or_null(other, "config").find("group.id");
+    return other.find("subscribe") != nullptr && other.find(kClientFile) == nullptr && group != nullptr &&
+           group->text == member_in(config, "group.id").text;
   });
-  for (std::int64_t i = 1; i <= *count; ++i) {
+  for (std::int64_t i = 1; i <= count; ++i) {
     const Value name = typed_value(stem + std::to_string(i));
     member_in(member, "consumer") = name;
     if (config.find("group.instance.id") != nullptr) member_in(config, "group.instance.id") = name;
     clients.push_back(member);
   }
+}
+
+// Each consumer's file gets the members on each of its topics. Without such files, the members replace the first
+// consumer and the other subscribers of its group.
+void edit_consumers(const std::string& text, Value& root, Problems& problems) {
+  const auto count = read_integer(typed_value(text), "--consumers", 1, kConsumersMax, problems);
+  if (!count) return;
+  std::vector<Value>& clients = list_in(root, "clients").items;
+  const auto is_consumer = [](const Value& one) { return one.find("consumer") != nullptr; };
+  const auto has_file = [&](const Value& one) { return is_consumer(one) && one.find(kClientFile) != nullptr; };
+  std::vector<Value> originals;
+  std::set<std::pair<std::string, std::string>> seen;
+  for (const Value& client : clients) {
+    if (has_file(client) && seen.emplace(client.find(kClientFile)->text, part_or_null(client, "topic").text).second)
+      originals.push_back(client);
+  }
+  std::erase_if(clients, has_file);
+  const auto first = std::ranges::find_if(clients, is_consumer);
+  if (originals.empty() && first != clients.end()) {
+    originals.push_back(*first);
+    clients.erase(first);
+  } else if (originals.empty()) {
+    originals.push_back(
+        without_place(tree_of_json(R"({"consumer": "app", "config": {"auto.offset.reset": "earliest"}})")));
+  }
+  for (Value& original : originals) add_members(std::move(original), *count, clients);
 }
 
 void declare_topic(const std::string& words, const ScenarioEdits& edits, bool is_default, std::int64_t usual_replicas,

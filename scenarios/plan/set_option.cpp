@@ -9,6 +9,7 @@
 #include "scenarios/json/suggest.h"
 #include "scenarios/plan/apply_key.h"
 #include "scenarios/plan/client_partitions.h"
+#include "scenarios/plan/client_spelling.h"
 #include "scenarios/plan/consistency.h"
 #include "scenarios/plan/ignored_settings.h"
 #include "scenarios/plan/key_tables.h"
@@ -38,7 +39,7 @@ Complaint conflict(std::string message) { return {false, true, "conflict", std::
 
 template <typename Client>
 bool is_modelled_for(const Client& client, std::string_view key) {
-  return find_in(keys_of(&client).modelled, key) != nullptr;
+  return key == kBootstrapServers || find_in(keys_of(&client).modelled, key) != nullptr;
 }
 
 // Checks a key that has no effect on any of these clients. A mistake is reported even if there are no clients.
@@ -222,6 +223,7 @@ std::vector<Problem> apply_setting(sim::Plan& plan, std::string_view assignment)
     if (changes_servers) sim::fit_boot(plan);
     if (complaint.message.empty() || (complaint.is_warning && complaint.code != "no-effect"))
       set_ignored_setting(scoped.key, text, plan);
+    if (complaint.message.empty() || complaint.is_applied) settle_unknown_value(scoped, plan);
     sim::note_data(plan);
     if (complaint.message.empty()) {
       complaint = {true, true, "no-effect", why_without_effect(scoped.key, plan), {}};

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "scenarios/plan/file_clients.h"
 #include "scenarios/plan/kafka_clients.h"
 #include "scenarios/plan/key_tables.h"
 #include "scenarios/write/writer.h"
@@ -12,7 +13,7 @@ namespace {
 
 template <typename Client>
 void set_in_clients(Value& scenario, std::string_view kind, const std::vector<Client>& configs, std::string_view key,
-                    const Value& value) {
+                    const Value& value, const std::vector<std::string>& files) {
   if (scenario.find("clients") == nullptr) return;
   std::size_t next = 0;
   for (Value& client : member_in(scenario, "clients").items) {
@@ -22,7 +23,8 @@ void set_in_clients(Value& scenario, std::string_view kind, const std::vector<Cl
     const KeyTable<Client> table = keys_of(&config);
     const bool has_key = is_key_of(table.owner, key) &&
                          (config.library == model::Library::java || std::ranges::binary_search(table.unmodelled, key));
-    if (has_key && find_in(table.modelled, key) == nullptr) member_in(config_of_client(client), key) = value;
+    if (has_key && find_in(table.modelled, key) == nullptr && is_of_files(client, files))
+      member_in(config_of_client(client), key) = value;
   }
 }
 
@@ -47,7 +49,8 @@ void set_in_copiers(const ScopedKey& scoped, const Value& value, Value& scenario
 
 Value& config_of_client(Value& client) { return member_in(client, "config"); }
 
-void add_unmodelled_setting(const model::ClusterConfig& config, const std::string& setting, Value& scenario) {
+void add_unmodelled_setting(const model::ClusterConfig& config, const std::string& setting, Value& scenario,
+                            const std::vector<std::string>& files) {
   const std::size_t equals = setting.find('=');
   const ScopedKey scoped = scoped_key_of(std::string_view(setting).substr(0, equals));
   const std::string_view key = scoped.key;
@@ -62,8 +65,8 @@ void add_unmodelled_setting(const model::ClusterConfig& config, const std::strin
   // Only brokers and topics have these values of compression.type, and only producers have "none".
   const bool is_for_logs = key == "compression.type" && (value.text == "producer" || value.text == "uncompressed");
   if (scoped.reaches(KeyOwner::producer) && !is_for_logs)
-    set_in_clients(scenario, "producer", config.producers, key, value);
-  if (scoped.reaches(KeyOwner::consumer)) set_in_clients(scenario, "consumer", config.consumers, key, value);
+    set_in_clients(scenario, "producer", config.producers, key, value, files);
+  if (scoped.reaches(KeyOwner::consumer)) set_in_clients(scenario, "consumer", config.consumers, key, value, files);
   if (!is_for_logs) set_in_copiers(scoped, value, scenario);
   if (key == "compression.type" && value.text == "none") return;
   Value& cluster = member_in(scenario, "cluster");

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "model/config.h"
 #include "scenarios/json/json_value.h"
@@ -12,6 +13,8 @@ Value& config_of_client(Value& client);
 
 // Gives a feature level, or a key without effect in the model, to each owner in a real cluster. Other keys change
 // nothing. `setting` is a valid "key=value", and the scenario's topics are objects.
-void add_unmodelled_setting(const model::ClusterConfig& config, const std::string& setting, Value& scenario);
+// `files` limits a client's setting to the clients of those files.
+void add_unmodelled_setting(const model::ClusterConfig& config, const std::string& setting, Value& scenario,
+                            const std::vector<std::string>& files = {});
 
 }  // namespace scenarios

@@ -140,6 +140,13 @@ void write_servers(const model::ClusterConfig& wanted, const model::ClusterConfi
   }
 }
 
+void write_bootstrap_list(const model::BootstrapIds& wanted, const model::BootstrapIds& read, Value& client) {
+  if (wanted == read) return;
+  Value& config = member_in(client, "config");
+  if (wanted.empty()) return erase_member(config, kBootstrapServers);
+  member_in(config, kBootstrapServers) = string_value(bootstrap_text_of(wanted));
+}
+
 void write_clients(const model::ClusterConfig& wanted, const model::ClusterConfig& read, Value& clients) {
   std::size_t producers = 0, consumers = 0;
   for (Value& client : clients.items) {
@@ -148,6 +155,8 @@ void write_clients(const model::ClusterConfig& wanted, const model::ClusterConfi
     if (client.find("consumer") != nullptr) {
       write_settings(consumer_settings(wanted.consumers[consumers].library), wanted.consumers[consumers],
                      read.consumers[consumers], config);
+      write_bootstrap_list(wanted.consumers[consumers].bootstrap_servers, read.consumers[consumers].bootstrap_servers,
+                           client);
       ++consumers;
       continue;
     }
@@ -162,6 +171,7 @@ void write_clients(const model::ClusterConfig& wanted, const model::ClusterConfi
           producer.acks == model::Acks::all ? string_value("all") : integer_value(static_cast<int>(producer.acks));
     }
     write_settings(producer_settings(producer.library), producer, was, config);
+    write_bootstrap_list(producer.bootstrap_servers, was.bootstrap_servers, client);
   }
 }
 

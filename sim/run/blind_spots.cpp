@@ -11,6 +11,7 @@
 #include "model/base/lower_case.h"
 #include "model/data/sizes.h"
 #include "sim/kernel/number_words.h"
+#include "sim/kernel/unknown_value.h"
 #include "sim/run/harm_sets.h"
 #include "sim/run/record_guards.h"
 
@@ -65,6 +66,7 @@ bool compacts(const SettingInUse& setting) { return setting.value.find("compact"
 bool is_given(const SettingInUse& setting) { return !setting.value.empty(); }
 
 bool is_switched_on(const SettingInUse& setting) { return setting.value != "false"; }
+bool is_switched_off(const SettingInUse& setting) { return setting.value != "true"; }
 // Each of the other nodes may hold a connection for its requests, and one for its fetches.
 bool limits_connections(const SettingInUse& setting) {
   return setting.is_below(2 * static_cast<std::int64_t>(setting.plan.config.node_count()));
@@ -107,6 +109,8 @@ constexpr auto kHidingSettings = std::to_array<HidingSetting>({
     {"group.protocol", "the new group protocol", is_other_protocol, kAllReads, InPlay::obeyed},
     {"partition.assignment.strategy", "this assignor", is_other_assignor, kAllReads, InPlay::obeyed},
     {"transactional.id", "transactions", is_given, kAllTraffic, InPlay::hides_records},
+    {"enable.gapless.guarantee", "librdkafka's fatal errors for gaps", is_switched_on, kAllTraffic, InPlay::left_out},
+    {"enable.auto.offset.store", "offsets that the application stores", is_switched_off, kPositions, InPlay::left_out},
     {"remote.storage.enable", "tiered storage", is_switched_on, kAllReads | kCatchUp, InPlay::left_out},
     {"log.dirs", "several log directories", survives_disk, kDelays, InPlay::left_out},
     {"quota.producer.default", "the producers' quota", fills_in_run, kDelays& kAllTraffic, InPlay::obeyed},
@@ -150,6 +154,102 @@ std::vector<FeatureInUse> ignored_features(const Plan& plan, bool counts_unread_
     if (!example.empty()) features.push_back({row, fmt::format("{} ({})", row.feature, example)});
   }
   return features;
+}
+
+// --- clients' settings without a usable value ----------------------------------------------------
+
+void add_unknown_values(const Plan& plan, std::vector<BlindSpot>& spots) {
+  for (const IgnoredSetting& setting : plan.origins.ignored) {
+    const bool is_of_consumer = setting.key.starts_with("consumer.");
+    if (setting.value != kUnknownValue || (!is_of_consumer && !setting.key.starts_with("producer."))) continue;
+    spots.push_back({"a client's file has no usable value of " + setting.key.substr(setting.key.find('.') + 1),
+                     "correct the file, or give --set " + setting.key + "=VALUE",
+                     is_of_consumer ? kAllReads : kAllTraffic});
+  }
+}
+
+bool keeps_from_connecting(Impairment::Kind kind) {
+  using enum Impairment::Kind;
+  return model::is_among(std::array{down, stopping, paused, no_power, cut, delayed, lossy, recovering}, kind);
+}
+
+// A play on Kafka's code reports only its faults. A fault without a length counts to the end, or to a "start".
+std::vector<ImpairmentSpan> spans_of_faults(const Plan& plan, const std::vector<RecordedFault>& faults) {
+  using enum FaultKind;
+  std::vector<ImpairmentSpan> spans;
+  for (const RecordedFault& fault : faults) {
+    const AppliedFault& applied = fault.applied;
+    const Fault& row = plan.faults[applied.row];
+    for (ImpairmentSpan& span : spans) {
+      if (row.kind == start && !span.what.is_of_link() && model::is_among(applied.who, span.what.node))
+        span.until = std::min(span.until, applied.at);
+    }
+    if (applied.undo || !is_disturbance(row.kind)) continue;
+    const Time until = row.lasts ? applied.at + *row.lasts : kNoEnd;
+    if (model::is_among(std::array{crash, power_loss, stop, wipe, fail_disk, pause}, row.kind)) {
+      const Impairment::Kind kind = row.kind == pause ? Impairment::Kind::paused : Impairment::Kind::down;
+      for (const model::NodeId node : applied.who) spans.push_back({{node, model::kNoNode, kind}, applied.at, until});
+    }
+    for (const model::NodeId node : applied.from) {
+      for (const model::NodeId peer : applied.to)
+        spans.push_back({{node, peer, Impairment::Kind::cut}, applied.at, until});
+    }
+  }
+  return spans;
+}
+
+// Returns how many brokers were out of the client's reach at some time between `from` and `until`.
+std::size_t brokers_out_of_reach(const Plan& plan, const std::vector<ImpairmentSpan>& spans, model::NodeId client,
+                                 Time from, Time until) {
+  std::set<model::NodeId> brokers;
+  for (const ImpairmentSpan& span : spans) {
+    const Impairment& what = span.what;
+    if (span.from > until || span.until <= from || !keeps_from_connecting(what.kind)) continue;
+    const model::NodeId other = what.node == client ? what.peer : what.node;
+    if (plan.config.is_broker(other) && what.separates(client, other)) brokers.insert(other);
+  }
+  return brokers.size();
+}
+
+// A client needs its bootstrap list when it starts, and with rebootstrap also after it has lost every broker.
+bool may_miss_its_list(const Plan& plan, const std::vector<ImpairmentSpan>& spans, const Start& start,
+                       std::size_t addresses) {
+  const model::ClusterConfig& config = plan.config;
+  const model::NodeId client = start.node;
+  if (config.is_real(client) || (!config.is_producer(client) && !config.is_consumer(client))) return false;
+  const auto unreached_at = [&](Time at) {
+    return brokers_out_of_reach(plan, spans, client, at, at + model::milliseconds(100));
+  };
+  // The brokers that are down from the start did not keep the real client from starting earlier.
+  if (const std::size_t count = unreached_at(start.at); count >= addresses && count > plan.down.size()) return true;
+  for (const ImpairmentSpan& span : spans) {
+    const bool restarts = span.what.node == client && span.what.kind == Impairment::Kind::down && span.until != kNoEnd;
+    if (restarts && unreached_at(span.until) >= addresses) return true;
+  }
+  const model::RecoveryStrategy strategy = config.is_producer(client)
+                                               ? config.producer(client).metadata_recovery_strategy
+                                               : config.consumer(client).metadata_recovery_strategy;
+  return strategy == model::RecoveryStrategy::rebootstrap && model::has_any(spans, [&](const ImpairmentSpan& span) {
+           return span.from >= start.at && unreached_at(span.from) == config.brokers.size();
+         });
+}
+
+void add_unknown_bootstrap_list(const Plan& plan, const Outcome& outcome, std::vector<BlindSpot>& spots) {
+  std::size_t addresses = plan.config.brokers.size();
+  for (const IgnoredSetting& setting : plan.origins.ignored) {
+    if (setting.key == "bootstrap.servers")
+      addresses = std::min(addresses, 1 + static_cast<std::size_t>(std::ranges::count(setting.value, ',')));
+  }
+  if (addresses == plan.config.brokers.size()) return;
+  const std::vector<ImpairmentSpan> spans =
+      outcome.impairments.empty() ? spans_of_faults(plan, outcome.faults) : spans_of(outcome.impairments);
+  for (const Start& start : plan.starts) {
+    if (!may_miss_its_list(plan, spans, start, addresses)) continue;
+    spots.push_back({plan.config.name_of(start.node) +
+                         " needed bootstrap.servers during a fault, and the brokers behind that list are unknown",
+                     "name those brokers, as in --set bootstrap.servers=b1,b2", kDelays & kAllTraffic});
+    return;
+  }
 }
 
 // --- faults on empty brokers ---------------------------------------------------------------------
@@ -222,6 +322,8 @@ Doubt doubt_of_missing_client(const Plan& plan, const Expectation& row) {
 std::vector<BlindSpot> blind_spots(const Plan& plan, const Outcome& outcome) {
   std::vector<BlindSpot> spots;
   add_empty_brokers(plan, outcome, spots);
+  add_unknown_values(plan, spots);
+  add_unknown_bootstrap_list(plan, outcome, spots);
   for (const auto& [row, words] : ignored_features(plan, false)) {
     const char* cure = row.in_play != InPlay::left_out ? "remove the setting, or use test --on-kafka"
                                                        : "remove the setting, or test this limit on a real cluster";

@@ -15,7 +15,8 @@ struct BlindSpot {
   std::bitset<kHarmMeasures.size()> harms;
 };
 // Returns a spot if all faults of --fault hit only brokers without a replica or another role, and a spot for each
-// ignored setting that matters in this plan.
+// ignored setting that matters in this plan. A bootstrap list of real addresses matters if a client needed it while as
+// many brokers were out of reach as the list has addresses.
 std::vector<BlindSpot> blind_spots(const Plan& plan, const Outcome& outcome);
 
 // Returns the ignored settings with which Kafka would delete or withhold a client's records before the plan's end, as

@@ -81,17 +81,17 @@ def test_folder_of_outputs():
 def test_glob():
     """Files that lie beside a broker's file are named in one line"""
     beside = [
-        write("consumer.properties", "bootstrap.servers=b:1\ngroup.id=g\n"),
+        write("admin.properties", "security.protocol=SSL\n"),
         write("log4j.properties", "".join(f"log4j.logger.l{i}=INFO\n" for i in range(300))),
     ]
     broker = write("server.properties", BROKER)
-    line = "configure other programs, and do not affect the result: consumer.properties, log4j.properties\n"
+    line = "configure other programs, and do not affect the result: admin.properties, log4j.properties\n"
     made = run("new", "globbed", "--from", *beside, broker, *STORY)
     same((made.returncode, made.err), (0, "fencepost: these files " + line))
     has(run("audit", "--from", *beside, broker, "--pairs", "1").err, line)
     alone = run("new", "alone", "--from", *beside)
     same((alone.returncode, len(alone.err.splitlines())), (65, 1))
-    has(alone.err, "this is a consumer's configuration")
+    has(alone.err, "this is a client's connection settings")
 
 
 def test_foreign_file():

@@ -7,11 +7,14 @@
 #include <set>
 #include <string_view>
 
+#include "model/rules/rules.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/loader.h"
 #include "scenarios/plan/plan_builder.h"
+#include "scenarios/plan/release.h"
 #include "tools/cluster_files/broker_racks.h"
 #include "tools/cluster_files/merging/assumptions.h"
+#include "tools/cluster_files/merging/cluster_clients.h"
 #include "tools/cluster_files/merging/cluster_nodes.h"
 #include "tools/cluster_files/merging/cluster_settings.h"
 #include "tools/cluster_files/merging/cluster_state.h"
@@ -22,8 +25,8 @@
 #include "tools/cluster_files/merging/unmodelled_settings.h"
 #include "tools/cluster_files/merging/value_origins.h"
 #include "tools/cluster_files/readers/cluster_input.h"
-#include "tools/cluster_files/readers/producer_file.h"
 #include "tools/cluster_files/stories/cluster_story.h"
+#include "tools/cluster_files/stories/story_clients.h"
 
 namespace scenarios {
 namespace {
@@ -68,7 +71,7 @@ class Builder {
     use_release(*decision);
     for (NodeFile& node : nodes_) read_settings(decision->profile, sketch_.is_kraft, node);
     change_defaults(files_.changes, nodes_);
-    const std::optional<SketchProducer> producer = read_producer(decision->profile, input_);
+    std::vector<FileClient> clients = clients_of(decision->profile);
     if (input_.has_errors()) return;
     const std::vector<std::int32_t> assumed = decide_nodes(nodes_, std::move(listed), sketch_, input_);
     std::vector<DescribedTopic> topics = merge_topics(input_);
@@ -79,6 +82,7 @@ class Builder {
     tell_missing_settings(nodes_, sketch_, assumed, topics, input_);
     add_assumptions(of_settings);
     note_origins(nodes_, sketch_, topics, input_);
+    settle_clients(nodes_, sketch_, clients, input_);
     note_unmodelled_settings(nodes_, sketch_, topics, input_);
     assume_topics(nodes_, topics, input_);
     // Kafka places replicas by racks only if the brokers have broker.rack. --broker-racks describes the brokers before
@@ -96,9 +100,16 @@ class Builder {
     tell_keys();
     std::optional<ClusterStory> story = story_of(files_.wanted);
     if (!story) return;
-    if (producer) use_producer(*producer, *story);
-    cluster_.has_producer = producer.has_value();
+    use_clients(clients, *story);
+    cluster_.has_producer = std::ranges::count(clients, KeyOwner::producer, &FileClient::role) > 0;
     cluster_.scenario = text_of(sketch_, *story);
+  }
+
+  // The loader reports an unknown release.
+  std::vector<FileClient> clients_of(const model::Profile& of_cluster) {
+    const model::Profile* given =
+        files_.client_version.empty() ? nullptr : model::nearest_profile(kafka_version_of(files_.client_version));
+    return read_clients(given != nullptr ? *given : of_cluster, given != nullptr, input_);
   }
 
   void take_broker_racks() {

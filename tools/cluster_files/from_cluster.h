@@ -54,6 +54,7 @@ struct ClusterFiles {
   std::string understood_command{};   // the user's command without the unread files; empty: there is none
   ClusterChanges changes{};
   bool has_source_code = false;  // a folder holds an application, which is not examined
+  std::string client_version{};  // of the Java clients; empty: they have the cluster's
 };
 
 // A kind of Kafka that a cluster may run.
@@ -64,7 +65,7 @@ struct KafkaRelease {
 };
 
 struct DescribedCluster {
-  // The text of a scenario that loads. If the files hold a producer's settings, its first client has them.
+  // The text of a scenario that loads. Each client's file is a client, and the producer with the weakest acks is first.
   std::string scenario;
   // Of that scenario: the newest plausible one, without eligible leader replicas if possible. If plausible, ZooKeeper
   // mode is preferred for a file with broker.id, and the version of inter.broker.protocol.version in that mode.

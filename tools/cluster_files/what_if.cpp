@@ -7,19 +7,22 @@
 #include <set>
 #include <tuple>
 
+#include "scenarios/json/text_parts.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/loader.h"
 #include "scenarios/plan/placement.h"
+#include "scenarios/plan/plan_builder.h"
 #include "scenarios/write/cuts.h"
 #include "scenarios/write/writer.h"
 #include "sim/kernel/number_words.h"
 #include "sim/run/impact/client_reach.h"
 #include "tools/audit/findings/probes.h"
+#include "tools/cluster_files/stories/story_clients.h"
 
 namespace scenarios {
 namespace {
 
-constexpr std::size_t kTopicsWithClients = 4, kSampledProducersMax = 100;
+constexpr std::size_t kTopicsWithClients = 4, kSamplesMax = 100;
 constexpr std::size_t kPartitionsOfProducerMax = 100;  // so that each gets a record about every second
 
 std::vector<std::string> topics_for_clients(const model::ClusterConfig& config) {
@@ -76,8 +79,13 @@ std::string added_partitions(const model::ClusterConfig& real, const model::Clus
 
 class SampledClients {
  public:
-  SampledClients(const model::ClusterConfig& config, Value producer, bool has_group)
-      : config_(config), producer_(std::move(producer)), has_group_(has_group), written_(config.partitions.size()) {}
+  // `members` is the value of --consumers.
+  SampledClients(const model::ClusterConfig& config, const std::vector<Value>& originals, const std::string& members)
+      : config_(config), has_group_(!members.empty()), written_(config.partitions.size()) {
+    for (const Value& client : originals) (client.find("producer") != nullptr ? writers_ : readers_).push_back(client);
+    const std::size_t readers = readers_.size() * whole_number<std::uint16_t>(members).value_or(1);
+    most_ = std::min({kSamplesMax, kProducersMax / writers_.size(), kConsumersMax / std::max<std::size_t>(readers, 1)});
+  }
 
   const std::vector<Value>& clients() const { return clients_; }
   std::size_t topics() const { return topics_.size(); }
@@ -85,17 +93,21 @@ class SampledClients {
   // Without a number, the producer writes to the whole topic.
   void add(const model::TopicConfig& topic, std::optional<std::int32_t> number) {
     const std::string name = json_string(topic.name);
-    const std::size_t id = ++producers_;
-    merge_patch(producer_, tree_of_json(fmt::format(R"({{"producer": "p{}", "topic": {}, "rate": "100/s", "keys": {},)"
-                                                    R"( "partition": {}, "count": null, "note": null}})",
-                                                    id, name, number ? "null" : "1000",
-                                                    number ? std::to_string(*number) : "null")));
-    clients_.push_back(producer_);
+    if (is_full()) return;
+    const std::size_t id = ++samples_;
+    for (Value& writer : writers_) {
+      merge_patch(writer, tree_of_json(fmt::format(R"({{"producer": "p{}", "topic": {}, "rate": "100/s", "keys": {},)"
+                                                   R"( "partition": {}, "count": null, "note": null}})",
+                                                   ++producers_, name, number ? "null" : "1000",
+                                                   number ? std::to_string(*number) : "null")));
+      clients_.push_back(writer);
+    }
     const auto first = written_.begin() + topic.first_partition;
     if (number) first[*number] = true;
     if (topic.assignment.size() <= kPartitionsOfProducerMax) std::fill_n(first, topic.assignment.size(), true);
     if (topics_.contains(topic.name)) return;
     topics_.insert(topic.name);
+    if (!readers_.empty()) return add_readers(topic);
     // --consumers turns app into app1, app2 and so on.
     const std::string consumer = id == 1 ? "app" : fmt::format("{}{}", has_group_ ? "reader" : "app", id);
     clients_.push_back(tree_of_json(fmt::format(R"({{"consumer": "{}", "topic": {}}})", consumer, name)));
@@ -108,20 +120,35 @@ class SampledClients {
   void cover(const std::vector<model::PartitionId>& group) {
     const auto open = std::ranges::find_if(group, [&](model::PartitionId id) { return lacks(id); });
     const auto is_written = [&](model::PartitionId id) { return index(id) < written_.size() && written_[index(id)]; };
-    if (open == group.end() || producers_ == kSampledProducersMax || model::has_any(group, is_written)) return;
+    if (open == group.end() || is_full() || model::has_any(group, is_written)) return;
     const model::TopicConfig& topic = config_.topic_of(*open);
     const bool is_wide = topic.assignment.size() > kPartitionsOfProducerMax;
     add(topic, is_wide ? std::optional(config_.partitions[index(*open)].number) : std::nullopt);
   }
 
  private:
+  bool is_full() const { return samples_ > 0 && samples_ >= most_; }
+
+  void add_readers(const model::TopicConfig& topic) {
+    for (Value reader : readers_) {
+      const std::string name = consumer_name(consumers_++);
+      member_in(reader, "consumer") = string_value(name);
+      member_in(reader, "topic") = string_value(topic.name);
+      // The copies for several topics are members of one group, and equal ids would fence each other.
+      Value& settings = member_in(reader, "config");
+      if (topics_.size() > 1 && settings.find("group.instance.id") != nullptr)
+        member_in(settings, "group.instance.id").text += "-" + name;
+      clients_.push_back(std::move(reader));
+    }
+  }
+
   const model::ClusterConfig& config_;
-  Value producer_;
+  std::vector<Value> writers_, readers_;
   bool has_group_;
   std::vector<bool> written_;
   std::vector<Value> clients_;
   std::set<std::string> topics_;
-  std::size_t producers_ = 0;
+  std::size_t most_ = 0, samples_ = 0, producers_ = 0, consumers_ = 0;
 };
 
 // Only a run shows whom a role such as leader(orders-0) stands for. The caller reports the mistakes of the options.
@@ -157,7 +184,7 @@ std::string what_if_scenario(const WhatIfCluster& cluster, const ScenarioEdits& 
     scenario = std::move(spread);
   }
   const model::ClusterConfig& config = plan.config;
-  SampledClients sampled(config, member_in(scenario, "clients").items.front(), !edits.consumers.empty());
+  SampledClients sampled(config, member_in(scenario, "clients").items, edits.consumers);
   for (const std::string& name : topics_for_clients(config))
     sampled.add(*std::ranges::find(config.topics, name, &model::TopicConfig::name), std::nullopt);
   for (const PartitionClass& one : classes_of(plan)) sampled.cover(one.partitions);

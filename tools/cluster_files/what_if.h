@@ -14,7 +14,7 @@ struct WhatIfCluster {
   std::vector<std::string> ignored_settings{};
 };
 
-// Up to 100 producers like the story's, each with a consumer, cover the audit's classes of partitions and the groups
+// Up to 100 copies of the story's clients, each with a consumer, cover the audit's classes of partitions and the groups
 // that the faults of `edits` hit (sim/run/impact/client_reach.h). One topic of each kind whose placement is unknown
 // gets partitions on all brokers. The end of the run fits the faults.
 std::string what_if_scenario(const WhatIfCluster& cluster, const ScenarioEdits& edits);

@@ -18,6 +18,20 @@ Phase pending_request_timeout(const model::ClusterConfig& config, model::NodeId 
   return {PhaseKind::request_timeout, {}, kNoEnd, client, limit.setting, limit.value};
 }
 
+// Returns no broker if the client's list reaches all of them, or if the client does not return to its list.
+model::Brokers bootstrap_brokers(const model::ClusterConfig& config, model::NodeId client, bool has_metadata) {
+  model::Brokers brokers;
+  if (config.is_real(client) || config.bootstrap_of(client).empty()) return brokers;
+  const model::RecoveryStrategy strategy = config.is_producer(client)
+                                               ? config.producer(client).metadata_recovery_strategy
+                                               : config.consumer(client).metadata_recovery_strategy;
+  if (has_metadata && strategy == model::RecoveryStrategy::none) return brokers;
+  for (std::size_t id = 1; id <= config.brokers.size(); ++id) {
+    if (config.is_listed(config.bootstrap_of(client), model::node_id(id))) brokers.push_back(model::node_id(id));
+  }
+  return brokers;
+}
+
 Phase metadata_age_phase(model::NodeId client, model::Limit age, Time until) {
   return {PhaseKind::metadata_age, {}, until, client, age.setting, age.value, false, true};
 }
@@ -136,8 +150,13 @@ std::optional<Phase> Diagnosis::until_metadata(const Moment& now) const {
   };
   Time answer = kNoEnd;
   value_at(own.brokers, now.at, answer);
-  if (known != nullptr && !known->empty() && answer > now.at + kLate &&
-      gap_at(model::GapId::no_rebootstrap, now.harmed) && std::ranges::all_of(*known, is_dead)) {
+  const auto are_dead = [&](const model::Brokers& brokers) {
+    dead.clear();
+    return !brokers.empty() && std::ranges::all_of(brokers, is_dead);
+  };
+  const bool has_known = known != nullptr && !known->empty();
+  if (answer > now.at + kLate && gap_at(model::GapId::no_rebootstrap, now.harmed) &&
+      ((has_known && are_dead(*known)) || are_dead(bootstrap_brokers(config_, client, has_known)))) {
     blame(dead, now.causes);
     return Phase{PhaseKind::bootstrap, {}, kNoEnd, client};
   }

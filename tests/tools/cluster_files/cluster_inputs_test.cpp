@@ -219,17 +219,16 @@ TEST_CASE("a producer's file sets the first client, with the defaults of its lib
         model::Acks::none);
   CHECK(load_cluster(given({safe, tool_output("topics.out")}, "0.10.2")).described.has_producer);
   CHECK_FALSE(load_cluster(given({broker(1)})).described.has_producer);
-  CHECK(
-      mentions(refusal_of(given({java})), "a producer's configuration, which does not describe a cluster; also give"));
+  CHECK(mentions(refusal_of(given({java})), "a client's configuration, which does not describe a cluster; also give"));
   CHECK(mentions(refusal_of(given({{"p", "acks=1\nenable.idempotence=true\n"}, broker(1)})), "needs acks"));
 }
 
 TEST_CASE("a file of another program is one error that names its kind") {
   const std::vector<std::pair<std::string, std::string>> files{
-      {"bootstrap.servers=b:1\ngroup.id=g\nsasl.jaas.config=swordfish\n", "a consumer's configuration"},
+      {"bootstrap.servers=b:1\ngroup.id=g\nsasl.jaas.config=swordfish\n", "a client's configuration"},
       {"group.id=c\nkey.converter=x\nlisteners=http://:8083\n", "Kafka Connect"},
       {"dataDir=/data\nclientPort=2181\n", "ZooKeeper's configuration"},
-      {"bootstrap.servers=b:1\nrequest.timeout.ms=5\n", "a client's connection settings"},
+      {"security.protocol=SSL\nssl.key.password=swordfish\n", "a client's connection settings"},
       {"node.id=1\nshop.name=swordfish\nshop.port=1\nshop.theme=dark\n", "neither a broker's configuration"},
       {"\n", "an empty file"}};
   for (const auto& [text, kind] : files) CHECK(mentions(refusal_of(given({{"f", text}})), kind));

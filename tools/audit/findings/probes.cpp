@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "scenarios/json/json_edits.h"
 #include "scenarios/write/cuts.h"
 #include "scenarios/write/writer.h"
 #include "sim/search/failures.h"
@@ -127,9 +128,14 @@ AuditedCluster audited_cluster(sim::Plan plan, Value scenario, bool keeps_produc
   if (keeps_producer && plan.config.producers.front().library == model::Library::librdkafka) {
     for (Value& client : clients.items) member_in(client, "library") = string_value("librdkafka");
   }
-  const Value* settings = keeps_producer ? scenario.find("clients")->items.front().find("config") : nullptr;
-  for (std::size_t i = 0; settings != nullptr && i < clients.items.size(); ++i) {
-    Value& own = member_in(clients.items[i], "config") = *settings;
+  const std::vector<Value>& written = part_or_null(scenario, "clients").items;
+  if (const Value* version = written.empty() ? nullptr : written.front().find("version")) {
+    for (Value& client : clients.items) member_in(client, "version") = *version;
+  }
+  Value settings = keeps_producer ? part_or_null(written.front(), "config") : Value{};
+  erase_member(settings, "bootstrap.servers");  // a probe has only some of the brokers
+  for (std::size_t i = 0; !settings.members.empty() && i < clients.items.size(); ++i) {
+    Value& own = member_in(clients.items[i], "config") = settings;
     std::erase_if(own.members, [](const Member& setting) { return setting.key.ends_with("acks"); });
     // Failures come within seconds, and only records that have been sent can be lost.
     if (plan.config.producers.front().linger > model::milliseconds(500))

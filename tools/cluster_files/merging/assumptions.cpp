@@ -53,7 +53,8 @@ bool assume_internal_topic(const std::string& name, const std::string& key, std:
   const auto is_listing = [](const TopicList& list) { return list.source != TopicSource::deployment; };
   const std::int32_t replicas = factor.value_or(kInternalReplicas);
   const auto known = std::ranges::find(topics, name, &DescribedTopic::name);
-  if (std::ranges::any_of(input.topic_lists, is_listing)) {
+  const bool is_needed = known == topics.end() && name == sim::kConsumerOffsets && input.has_consumer;
+  if (std::ranges::any_of(input.topic_lists, is_listing) && !is_needed) {
     if (known != topics.end() || replicas >= kInternalReplicas) return false;
     const std::string sentence = "No file lists " + name + ", so it is not tried, although " + key + " is only " +
                                  std::to_string(replicas) + ".";

@@ -29,7 +29,9 @@ constexpr auto kTranslatedKeys = std::to_array<std::string_view>(
 bool is_listed_key(std::string_view key) {
   return key == kAutoCreate || std::ranges::binary_search(unmodelled_broker_keys(), key) ||
          std::ranges::binary_search(unmodelled_topic_keys(), key) ||
-         std::ranges::binary_search(unmodelled_producer_keys(), key);
+         std::ranges::binary_search(unmodelled_producer_keys(), key) ||
+         std::ranges::binary_search(unmodelled_consumer_keys(), key) ||
+         std::ranges::binary_search(librdkafka_keys(), key);
 }
 
 // A number may also be a ratio such as 0.5, or a message format such as 2.8-IV1.
@@ -40,7 +42,11 @@ bool is_harmless_word(std::string_view word) {
        "streams",    "true",          "uncompressed", "uniform",  "use_all_dns_ips", "zstd"});
   const bool is_number = word.find_first_of("-0123456789") == 0 && word.size() <= 24 &&
                          word.find_first_not_of("0123456789.-EIV") == std::string_view::npos;
-  return is_number || model::is_among(kWords, word);
+  constexpr auto kWordsOfConsumers = std::to_array<std::string_view>(
+      {"cooperative-sticky", "read_committed", "read_uncommitted", "roundrobin",
+       "org.apache.kafka.clients.consumer.CooperativeStickyAssignor", "org.apache.kafka.clients.consumer.RangeAssignor",
+       "org.apache.kafka.clients.consumer.RoundRobinAssignor", "org.apache.kafka.clients.consumer.StickyAssignor"});
+  return is_number || model::is_among(kWords, word) || model::is_among(kWordsOfConsumers, word);
 }
 
 bool decides_verdict(std::string_view key) { return key == kTieredBrokers || sim::can_hide_harm(key); }
@@ -174,10 +180,7 @@ void note_unmodelled_settings(const std::vector<NodeFile>& nodes, const ClusterS
     for (const auto& [key, value] : unmodelled_values(input.unmodelled_defaults, input))
       note_setting({SettingOwner::servers, {}, key, value}, input);
   }
-  for (const Property& setting : input.producer_settings) {
-    if (!has_no_value(setting.value))
-      note_setting({SettingOwner::producers, {}, setting.key, value_to_save(setting.key, setting.value)}, input);
-  }
+  for (const FileSetting& setting : input.client_settings) note_setting(setting, input);
   for (const auto& [key, value] : input.deployed_settings) note_setting({SettingOwner::servers, {}, key, value}, input);
   note_keys_of_topics(topics, input);
   note_unknown_tiering(topics, input);

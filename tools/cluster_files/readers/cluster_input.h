@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "scenarios/json/source.h"
+#include "scenarios/plan/ignored_settings.h"
 #include "tools/cluster_files/from_cluster.h"
 #include "tools/cluster_files/readers/properties.h"
 #include "tools/cluster_files/readers/topic_description.h"
@@ -61,6 +62,7 @@ struct ProcessPart {
   SettingOrigin origin = SettingOrigin::file;
   std::vector<StatedSetting> settings{};  // each key once
   std::optional<std::int32_t> id{};       // if the file names the process outside of its settings
+  std::string host{};                     // the name of its service or pod
   std::string logged_at{};                // the start of the log line, which sorts by time
   bool has_open_id = false;               // its id is a placeholder
   bool has_open_rack = false;             // its rack is a placeholder
@@ -113,8 +115,9 @@ struct ClusterInput {
   std::vector<ReleaseClue> clues;
   std::optional<std::int32_t> metadata_version;  // finalized, as an index into model::release_lines()
   std::optional<std::int32_t> kraft_version;
-  std::vector<ProcessPart> producers;
-  std::vector<Property> producer_settings;  // those of the tested producer that the model lacks, without a prefix
+  std::vector<ProcessPart> clients;
+  bool has_consumer = false;
+  std::vector<FileSetting> client_settings;              // those that the scenario does not use, as they may be saved
   std::map<std::string, std::string> deployed_settings;  // Deployment::other_settings
   std::vector<std::string> assumptions;
   bool assumes_placement = false;          // the files may hide a broker, or the real id or rack of a broker

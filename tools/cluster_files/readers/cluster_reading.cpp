@@ -8,7 +8,6 @@
 #include "tools/cluster_files/readers/file_kinds.h"
 #include "tools/cluster_files/readers/joined_values.h"
 #include "tools/cluster_files/readers/node_file.h"
-#include "tools/cluster_files/readers/producer_file.h"
 #include "tools/cluster_files/readers/release_clues.h"
 #include "tools/cluster_files/readers/setting_sources.h"
 #include "tools/cluster_files/readers/tool_output.h"
@@ -44,7 +43,7 @@ ProcessPart part_of_properties(std::vector<Property> properties, Reading& file, 
     }
     part.has_open_id = part.has_open_id || key == "broker.id" || key == "node.id";
     part.has_open_rack = part.has_open_rack || key == "broker.rack";
-    if (key == "acks" || (key != "broker.rack" && may_decide_replication(key))) {
+    if (key != "broker.rack" && may_decide_replication(key)) {
       input.assumes_settings = true;
       input.knowledge.not_understood.push_back(key + " has a placeholder; write its value.");
     }
@@ -93,6 +92,7 @@ void read_deployment_files(const std::vector<ClusterFile>& files, ClusterInput& 
   }
   for (DeployedProcess& process : deployment.processes) {
     ProcessPart part = part_of_properties(std::move(process.properties), *readings[process.file], shows_value, input);
+    part.host = process.name;
     part.is_deployed = true;
     part.is_ephemeral = process.is_ephemeral;
     input.processes.push_back(std::move(part));
@@ -150,9 +150,11 @@ void read_given_file(const GivenFile& given, InputKind kind, std::vector<Cluster
       input.processes.push_back(read_settings_file(settings(), shows_value, input));
       if (is_alone) input.processes.back().editable_text = file.text;
       break;
-    case InputKind::producer:
-      input.producers.push_back(read_settings_file(settings(), is_used_producer_key, input));
-      if (is_alone) input.producers.back().editable_text = file.text;
+    case InputKind::client:
+      // read_clients() decides what a placeholder means.
+      input.clients.push_back(read_settings_file(
+          settings(), [](std::string_view) { return false; }, input));
+      if (is_alone) input.clients.back().editable_text = file.text;
       break;
     case InputKind::deployment:
       deployments.push_back(file);
@@ -200,12 +202,12 @@ void read_cluster_input(const ClusterFiles& files, ClusterInput& input) {
   const bool has_cluster = !input.processes.empty() || !input.topic_lists.empty() || !input.voters.empty() ||
                            !input.topic_settings.empty() || !input.cluster_defaults.empty();
   if (has_cluster || input.has_errors()) return;
-  const bool is_producer = !input.producers.empty();
+  const bool is_client = !input.clients.empty();
   if (input.readings.empty()) input.readings.emplace_back("--from", "");
-  Reading& file = is_producer ? *input.producers.front().place.file : input.readings.front();
+  Reading& file = is_client ? *input.clients.front().place.file : input.readings.front();
   InputPlace{&file}.error("no-broker",
-                          is_producer ? "this is a producer's configuration, which does not describe a cluster"
-                                      : "this file names no broker and no topic",
+                          is_client ? "this is a client's configuration, which does not describe a cluster"
+                                    : "this file names no broker and no topic",
                           "also give a broker's server.properties, or the output of kafka-topics.sh --describe");
 }
 

@@ -16,8 +16,9 @@
 #include "model/base/small_vec.h"
 #include "scenarios/plan/settings.h"
 #include "tools/cluster_files/deployments/deployment.h"
+#include "tools/cluster_files/readers/client_keys.h"
 #include "tools/cluster_files/readers/environment_file.h"
-#include "tools/cluster_files/readers/producer_file.h"
+#include "tools/cluster_files/readers/setting_sources.h"
 #include "tools/cluster_files/readers/text_lines.h"
 
 namespace scenarios {
@@ -200,9 +201,14 @@ RecognisedFile recognise_settings(std::string_view text) {
   const bool is_client = has({"bootstrap.servers", "metadata.broker.list"});
   const bool is_producer = count(is_producer_key) > 0 || (is_client && has({"compression."}));
   if (is_producer && is_mostly_keys && count(is_producer_key) + (is_client ? 1 : 0) >= own) {
-    return {{InputKind::producer}};
+    return {{InputKind::client}};
   }
-  if (has({"group.id", "auto.offset.reset", "key.deserializer"})) return unusable_file("a consumer's configuration");
+  // The variables of a container often hold nothing but the address of the cluster.
+  const bool connects = (is_client && !is_environment(text)) ||
+                        (count(is_used_client_key) > 0 && (is_client || has({"security.protocol"})));
+  const std::size_t of_client = count(is_consumer_key) + (connects ? 1 : 0);
+  const bool sets_replication = count([](const std::string& key) { return model::is_among(kPatchedKeys, key); }) > 0;
+  if (of_client > 0 && of_client >= own && is_mostly_keys && !sets_replication) return {{InputKind::client}};
   if ((is_mostly_broker || (is_broker && telling > 1)) && !is_client) return {{InputKind::process}};
   if (is_client || has({"security.protocol"})) return unusable_file("a client's connection settings");
   RecognisedFile unknown =

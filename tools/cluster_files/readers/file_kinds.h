@@ -13,7 +13,7 @@ namespace scenarios {
 
 enum class InputKind : std::uint8_t {
   process,     // the properties or environment variables of a broker or a controller
-  producer,    // a producer's properties
+  client,      // the properties of a producer, a consumer or both
   deployment,  // see deployment.h
   server_log,
   description,  // kafka-topics.sh --describe

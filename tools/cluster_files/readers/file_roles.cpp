@@ -7,8 +7,8 @@
 #include "model/base/small_vec.h"
 #include "tools/cluster_files/deployments/compose_services.h"
 #include "tools/cluster_files/deployments/strimzi.h"
+#include "tools/cluster_files/readers/client_keys.h"
 #include "tools/cluster_files/readers/cluster_input.h"
-#include "tools/cluster_files/readers/producer_file.h"
 #include "tools/cluster_files/readers/setting_sources.h"
 #include "tools/cluster_files/readers/suspect_text.h"
 #include "tools/cluster_files/readers/text_lines.h"
@@ -200,12 +200,12 @@ std::vector<UnreadPart> unread_parts(std::string_view text, const std::vector<In
   std::vector<UnreadPart> unread;
   if (kinds == std::vector{InputKind::deployment}) {
     add_unread_documents(yaml_documents_in(text), true, "has a document that is no known resource", unread);
-  } else if (kinds == std::vector{InputKind::process} || kinds == std::vector{InputKind::producer}) {
+  } else if (kinds == std::vector{InputKind::process} || kinds == std::vector{InputKind::client}) {
     add_unread(suspicion_of(text, Suspected::commands), "", unread);
     if (!text.starts_with("#!") && !has_only_settings(text)) unread.push_back({"has a line that is no setting"});
     for (const Property& entry : split_settings(text).entries) {
-      if (kinds.front() == InputKind::producer && !is_used_producer_key(entry.key) && entry.key.ends_with(".acks"))
-        add_unread(suspicion_of("acks=" + entry.value, Suspected::acks), "", unread);
+      if (kinds.front() == InputKind::client && !is_used_client_key(entry.key))
+        add_unread(suspicion_of(entry.key + "=" + entry.value, Suspected::acks), "", unread);
     }
   } else if (!model::is_among(kinds, InputKind::server_log) &&
              contains_any(text, {"Error while executing", "] ERROR "})) {

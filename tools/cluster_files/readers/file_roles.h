@@ -30,7 +30,7 @@ std::vector<UnreadPart> unread_parts(std::string_view text, const std::vector<In
 bool has_harmless_type(std::string_view path);
 // Whether the text has settings, and nothing else but comments.
 bool has_only_settings(std::string_view text);
-// Whether the text holds the well-formed properties of a client, Connect, ZooKeeper or log4j, and nothing suspect.
+// Whether the text holds the well-formed properties of a tool, Connect, ZooKeeper or log4j, and nothing suspect.
 bool configures_other_program(std::string_view text);
 
 }  // namespace scenarios

@@ -4,8 +4,8 @@
 #include "scenarios/json/lookalikes.h"
 #include "scenarios/plan/key_tables.h"
 #include "tools/cluster_files/deployments/deployment_draft.h"
+#include "tools/cluster_files/readers/client_keys.h"
 #include "tools/cluster_files/readers/node_file.h"
-#include "tools/cluster_files/readers/producer_file.h"
 #include "tools/cluster_files/readers/text_lines.h"
 
 namespace scenarios {
@@ -60,7 +60,7 @@ bool holds_other_setting(std::string_view value) {
 
 void refuse_joined_values(ClusterInput& input) {
   for (ProcessPart& part : input.processes) refuse_joined(part.settings, shows_value);
-  for (ProcessPart& part : input.producers) refuse_joined(part.settings, is_used_producer_key);
+  for (ProcessPart& part : input.clients) refuse_joined(part.settings, is_used_client_key);
   refuse_joined(input.cluster_defaults, shows_value);
   for (TopicList& list : input.topic_lists) refuse_joined(list.topics);
   refuse_joined(input.topic_settings);

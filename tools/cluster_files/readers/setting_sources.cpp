@@ -3,8 +3,9 @@
 #include <algorithm>
 
 #include "model/base/small_vec.h"
+#include "scenarios/json/lookalikes.h"
+#include "tools/cluster_files/readers/client_keys.h"
 #include "tools/cluster_files/readers/node_file.h"
-#include "tools/cluster_files/readers/producer_file.h"
 #include "tools/cluster_files/readers/text_lines.h"
 
 namespace scenarios {
@@ -15,25 +16,10 @@ std::string line_break_of(std::string_view text) {
   return has_text(text.substr(0, text.find('\n')), "\r") ? "\r\n" : "\n";
 }
 
-// New lines go before a known setting, because the last line may lack its line break or end in a backslash.
 void note_unset_keys(const ProcessPart& part, std::vector<SettingSource>& sources) {
-  const Source file(part.place.file->name, part.editable_text.empty() ? part.place.file->text : part.editable_text);
-  const Property& last = std::ranges::max_element(part.settings, {}, [](const StatedSetting& one) {
-                           return std::pair(shows_value(one.property.key), one.property.key_begin);
-                         })->property;
-  const std::string_view written = file.text().substr(last.key_begin);
-  const std::size_t begin = start_of_line(file.text(), last.key_begin);
   for (const std::string_view key : kPatchedKeys) {
-    if (model::has_any(part.settings, [&](const StatedSetting& one) { return one.property.key == key; })) continue;
-    std::string spelling(key);
-    if (written.starts_with("KAFKA_"))
-      spelling = variable_of_key(written.starts_with("KAFKA_CFG_") ? "KAFKA_CFG_" : "KAFKA_", key);
-    SettingSource source{
-        "", std::string(key), "", {std::string(file.name()), file.position(begin).line, spelling, false}};
-    if (!part.editable_text.empty())
-      source.edit = {begin, begin, (file.text().substr(begin).starts_with("export ") ? "export " : "") + spelling + "=",
-                     line_break_of(file.text())};
-    sources.push_back(std::move(source));
+    if (!model::has_any(part.settings, [&](const StatedSetting& one) { return one.property.key == key; }))
+      sources.push_back(source_of_unset_key(part, key));
   }
 }
 
@@ -41,7 +27,8 @@ void note_settings(const std::vector<StatedSetting>& settings, std::string_view 
                    std::vector<SettingSource>& sources) {
   for (const StatedSetting& setting : settings) {
     Property property = setting.property;
-    if (property.key.ends_with("acks") && is_used_producer_key(property.key)) property.key = "acks";
+    if (client_key_in(property.key).name == "acks" && is_producer_key(property.key)) property.key = "acks";
+    if (property.key == "acks" && !placeholder_in(property.value).empty()) continue;
     if (!is_source_key(property.key) || setting.is_unset) continue;
     if (editable_text.empty()) {
       sources.emplace_back(source_of_value(setting.file->source, property, property.key)).edit.reset();
@@ -104,6 +91,25 @@ SettingSource source_of_value(const Source& file, const Property& property, cons
   return source;
 }
 
+// New lines go before a known setting, because the last line may lack its line break or end in a backslash.
+SettingSource source_of_unset_key(const ProcessPart& part, std::string_view key, std::string_view prefix) {
+  const Source file(part.place.file->name, part.editable_text.empty() ? part.place.file->text : part.editable_text);
+  const Property& last = std::ranges::max_element(part.settings, {}, [](const StatedSetting& one) {
+                           return std::pair(shows_value(one.property.key), one.property.key_begin);
+                         })->property;
+  const std::string_view written = file.text().substr(last.key_begin);
+  const std::size_t begin = start_of_line(file.text(), last.key_begin);
+  std::string spelling = std::string(prefix).append(key);
+  if (written.starts_with("KAFKA_"))
+    spelling = variable_of_key(written.starts_with("KAFKA_CFG_") ? "KAFKA_CFG_" : "KAFKA_", spelling);
+  SettingSource source{
+      "", std::string(key), "", {std::string(file.name()), file.position(begin).line, spelling, false}};
+  if (!part.editable_text.empty())
+    source.edit = {begin, begin, (file.text().substr(begin).starts_with("export ") ? "export " : "") + spelling + "=",
+                   line_break_of(file.text())};
+  return source;
+}
+
 SettingSource source_before(const Source& file, std::size_t sibling, std::string_view key, const std::string& spelling,
                             const std::string& parent) {
   const std::string_view text = file.text();
@@ -131,7 +137,7 @@ void note_sources(ClusterInput& input) {
     note_settings(part.settings, part.editable_text, sources);
     if (part.origin == SettingOrigin::file) note_unset_keys(part, sources);
   }
-  for (const ProcessPart& part : input.producers) note_settings(part.settings, part.editable_text, sources);
+  for (const ProcessPart& part : input.clients) note_settings(part.settings, part.editable_text, sources);
   note_settings(input.cluster_defaults, {}, sources);
   for (const DescribedTopic& topic : input.topic_settings) note_listed_topic(topic, sources);
   for (const TopicList& list : input.topic_lists) {

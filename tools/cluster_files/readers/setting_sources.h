@@ -21,6 +21,8 @@ std::string variable_of_key(std::string_view prefix, std::string_view key);  // 
 
 // The result has an edit only if the line holds nothing but the key and its value, because a patch repeats the line.
 SettingSource source_of_value(const Source& file, const Property& property, const std::string& spelling);
+// For a key that a file of properties or variables lacks. `prefix` goes before the key in a new line.
+SettingSource source_of_unset_key(const ProcessPart& part, std::string_view key, std::string_view prefix = {});
 // For a key that a YAML map, or a list of NAME=VALUE, lacks. `sibling` is the offset of another entry's key. The new
 // entry goes before that one, in a new map if `parent` is not empty.
 SettingSource source_before(const Source& file, std::size_t sibling, std::string_view key, const std::string& spelling,

@@ -46,8 +46,10 @@ def absolute_path(folder: Path) -> str:
     return str((_CWD_LINK if _CWD_LINK.exists() else Path.cwd()) / folder)
 
 
-def bootstrap_servers(script: Script, addresses: Mapping[str, str]) -> str:
-    return ",".join(f"{addresses[each.name]}:{BROKER_PORT}" for each in script.servers if each.is_broker)
+def bootstrap_servers(script: Script, addresses: Mapping[str, str], listed: str = "") -> str:
+    """Returns the addresses of the brokers in `listed`, such as "b1,b2". An empty list stands for all brokers."""
+    names = [each.name for each in script.servers if each.is_broker and (not listed or each.name in listed.split(","))]
+    return ",".join(f"{addresses[name]}:{BROKER_PORT}" for name in names)
 
 
 def zookeeper_settings(script: Script) -> dict[str, object]:

@@ -76,10 +76,10 @@ class Clients:
         self._stopped: set[str] = set()  # the hosts whose present process has got SIGTERM
         self._starts: dict[str, Callable[[Path], Process]] = {}
         self._outputs = [output_of(logs, client.name) for client in script.clients]
-        brokers = bootstrap_servers(script, machine.network.addresses)
         workloads = workloads_of(script)
         for client, output in zip(script.clients, self._outputs):
             name = f"client-{client.name}"
+            brokers = bootstrap_servers(script, machine.network.addresses, client.config.get("bootstrap.servers", ""))
             settings = {**client.config, "bootstrap.servers": brokers, "client.id": client.name}
             task = {
                 "topic": client.topic,
