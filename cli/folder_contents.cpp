@@ -6,6 +6,7 @@
 #include <set>
 
 #include <fnmatch.h>
+#include "cli/own_files.h"
 #include "cli/standard_input.h"
 #include "model/base/lower_case.h"
 #include "model/base/small_vec.h"
@@ -30,6 +31,7 @@ bool holds_no_input(const fs::path& folder) {
   std::error_code error;
   const auto has = [&](const char* name) { return fs::exists(folder / name, error); };
   const bool is_of_audit =
+      !input_keys_of(folder.string()).empty() ||
       regular_file_text(folder / reports::kWholeAuditFile).value_or("").find("Not tried:") != std::string::npos;
   const bool is_of_rehearsal =
       regular_file_text(folder / "script.json").value_or("").find("\"zookeeper_tick_ms\"") != std::string::npos;
@@ -74,10 +76,15 @@ struct TreeSearch {
     const fs::directory_iterator opened(folder, error);
     if (error) tree.unread[folder.string()] = "cannot be opened";
     for (const fs::directory_entry& entry : opened) entries.emplace(entry.is_directory(error), entry.path());
+    const OwnFiles of_drill("drill", (folder / "").string());
+    const auto is_result = [&](const fs::path& path) {
+      const std::string name = path.filename().string();
+      return is_bookkeeping_file(name) || path.extension() == ".campaign" || of_drill.is_replaceable(name);
+    };
     for (const auto& [is_folder, path] : entries) {
       bytes_left -= kCostOfEntry;
       if (bytes_left < 0) return;
-      if (matches_any(ignored, path.string())) continue;
+      if (matches_any(ignored, path.string()) || is_result(path)) continue;
       const bool is_first = is_new(path);
       if (is_first && !is_folder) take_file(path.generic_string());
       if (is_first && is_folder && !holds_no_input(path)) look_into(path);

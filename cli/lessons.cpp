@@ -108,12 +108,6 @@ std::string scenario_text(const LoadedSheet& loaded, const scenarios::JudgedRun&
 
 }  // namespace
 
-bool is_of_check(std::string_view text) {
-  // A comment was its first line once; now a note is its second.
-  const std::size_t second_line = text.find('\n') + 1;
-  return text.substr(0, text.find('\n', second_line)).find(kWriter) != std::string_view::npos;
-}
-
 std::vector<std::string> lesson_files() {
   const std::string folder = lessons_folder();
   std::vector<std::string> files = folder.empty() ? std::vector<std::string>() : find_scenarios({folder}).files;

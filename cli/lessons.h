@@ -51,8 +51,6 @@ struct RunName {
   std::string scenario;  // text of the file that has to be written there; empty: none
 };
 RunName name_run(const LoadedSheet& loaded, const scenarios::JudgedRun& run);
-// Was the file with this text written there by an earlier check?
-bool is_of_check(std::string_view text);
 
 int check_sheets(const LabArguments& arguments);
 int grade_sheets(const LabArguments& arguments);

@@ -2,7 +2,9 @@
 
 #include <filesystem>
 
+#include "cli/load.h"
 #include "cli/output.h"
+#include "cli/own_files.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/text_file.h"
 #include "scenarios/schema.h"
@@ -30,19 +32,27 @@ std::string put_schema_beside(std::string_view command, const std::string& path,
   const std::string file = (fs::path(path).parent_path() / scenarios::kSchemaFile).generic_string();
   const std::string what = file + ": with it editors complete and check scenarios\n";
   std::error_code error;
-  if (!fs::exists(file, error)) return create_file(command, file, scenarios::schema_text()) ? "wrote " + what : "";
+  if (!fs::exists(fs::symlink_status(file, error)))
+    return put_lasting_file(command, file, scenarios::schema_text()) ? "wrote " + what : "";
   const auto there = scenarios::read_file(file, scenarios::kTextBytesMax).value;
   switch (there ? scenarios::age_of_schema(*there) : scenarios::SchemaAge::foreign) {
     case scenarios::SchemaAge::same:
     case scenarios::SchemaAge::newer:
       return "";
     case scenarios::SchemaAge::older:
-      return replace_file(file, scenarios::schema_text()) ? "renewed " + what : "";
+      // People commit this file, so no record can say whether they have changed it.
+      return file + " is older or was changed; to renew it: fencepost schema > " + shell_word(file) + "\n";
     case scenarios::SchemaAge::foreign:
       print_error("fencepost " + std::string(command) + ": " + file +
                   " is not the schema of scenarios and stays as it is; editors go by it\n");
   }
   return "";
+}
+
+void put_missing_schema(std::string_view command, const std::string& path, const std::string& scenario) {
+  std::error_code error;
+  if (!fs::exists(fs::symlink_status(fs::path(path).parent_path() / scenarios::kSchemaFile, error)))
+    put_schema_beside(command, path, scenario);
 }
 
 bool is_schema_file(const std::string& path) {

@@ -106,19 +106,24 @@ bool create_file(std::string_view command, const std::string& path, std::string_
   return false;
 }
 
-OutputFile::OutputFile(const std::string& path, bool always_replaces) {
+OutputFile::OutputFile(const std::string& path, OldFile old_file) : old_file_(old_file) {
   namespace fs = std::filesystem;
-  if (!always_replaces && !is_replaceable(path)) {
+  if (old_file == OldFile::replaced_or_overwritten && !is_replaceable(path)) {
     stream_ = path == "-" ? stdout : std::fopen(path.c_str(), "wb");
     return;
   }
   std::error_code error;
   const fs::file_status old = fs::status(path, error);
   target_ = fs::exists(old) ? fs::canonical(path, error).string() : path;  // a link stays a link
-  beside_ = target_ + ".new" + std::to_string(getpid());                   // shards of a search share a folder
+  // Containers that share a folder can have the same process id.
+  for (std::int64_t number = getpid(); stream_ == nullptr; ++number) {
+    const std::string beside = target_ + ".new" + std::to_string(number);
+    stream_ = std::fopen(beside.c_str(), "wbx");
+    if (stream_ == nullptr && errno != EEXIST) return;
+    if (stream_ != nullptr) beside_ = beside;
+  }
   note_unfinished(this, beside_);
-  stream_ = std::fopen(beside_.c_str(), "wb");
-  if (stream_ != nullptr && fs::exists(old)) fs::permissions(beside_, old.permissions(), error);
+  if (fs::exists(old)) fs::permissions(beside_, old.permissions(), error);
 }
 
 OutputFile::~OutputFile() {
@@ -137,6 +142,11 @@ bool OutputFile::close(bool is_complete) {
   std::FILE* stream = std::exchange(stream_, nullptr);
   const bool is_closed = stream != nullptr && (stream == stdout ? std::fflush(stream) : std::fclose(stream)) == 0;
   if (!is_closed || !is_complete) return false;
+  if (old_file_ == OldFile::kept) {
+    // Unlike rename(), link() fails if the name is taken. Some file systems have no links.
+    return link(beside_.c_str(), target_.c_str()) == 0 ||
+           (errno != EEXIST && std::rename(beside_.c_str(), target_.c_str()) == 0);
+  }
   const bool is_in_place = beside_.empty() || std::rename(beside_.c_str(), target_.c_str()) == 0;
   // A file that is mounted into a container, or that another user owns in /tmp, cannot be renamed over.
   if (is_in_place || (errno != EBUSY && errno != EPERM)) return is_in_place;
@@ -146,7 +156,7 @@ bool OutputFile::close(bool is_complete) {
 }
 
 bool replace_file(const std::string& path, std::string_view text) {
-  OutputFile file(path, true);
+  OutputFile file(path, OldFile::replaced);
   const bool is_replaced =
       file.close(file.stream() != nullptr && std::fwrite(text.data(), 1, text.size(), file.stream()) == text.size());
   if (!is_replaced) print_error("fencepost: cannot write to " + path + ": " + std::strerror(errno) + "\n");

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstddef>
+#include <cstdint>
 #include <cstdio>
 #include <string>
 #include <string_view>
@@ -25,10 +26,13 @@ bool create_file(std::string_view command, const std::string& path, std::string_
 // In the place of one that exists, whole or not at all.
 bool replace_file(const std::string& path, std::string_view text);
 
+// What becomes of a file that has the name already. With `kept`, close() then fails with EEXIST.
+enum class OldFile : std::uint8_t { replaced_or_overwritten, replaced, kept };
+
 // A file that is written in parts. Like write_file(), it replaces an old file only when all of it has been written.
 class OutputFile {
  public:
-  explicit OutputFile(const std::string& path, bool always_replaces = false);
+  explicit OutputFile(const std::string& path, OldFile old_file = OldFile::replaced_or_overwritten);
   ~OutputFile();
   OutputFile(const OutputFile&) = delete;
   OutputFile& operator=(const OutputFile&) = delete;
@@ -39,6 +43,7 @@ class OutputFile {
 
  private:
   std::string target_, beside_;  // empty: the file is written in place
+  OldFile old_file_;
   std::FILE* stream_ = nullptr;
 };
 

@@ -157,29 +157,6 @@ void print_tool_failure(const KafkaTool& tool, const CollectArguments& collect, 
   print_error(text + "\n");
 }
 
-// `texts` has one entry for each tool; an empty text gets no file. All old files go before the first new file is
-// written, so that a full disk cannot leave a mixture of two collections.
-std::optional<std::vector<std::string>> save_collected(const std::vector<std::string>& texts,
-                                                       const std::string& folder) {
-  std::error_code error;
-  std::filesystem::create_directories(folder, error);
-  for (const KafkaTool& tool : kKafkaTools) {
-    if (!error) std::filesystem::remove(folder + std::string(tool.file), error);
-  }
-  if (error) {
-    print_error("fencepost audit: cannot save in " + folder + ": " + error.message() +
-                "; --out names another folder\n");
-    return std::nullopt;
-  }
-  std::vector<std::string> paths;
-  for (std::size_t i = 0; i < texts.size(); ++i) {
-    if (texts[i].empty()) continue;
-    paths.push_back(folder + std::string(kKafkaTools[i].file));
-    if (!replace_file(paths.back(), texts[i])) return std::nullopt;
-  }
-  return paths;
-}
-
 }  // namespace
 
 void add_collect_options(Options& options, CollectArguments& collect) {
@@ -225,8 +202,7 @@ reports::KafkaConnection connection_of(const CollectArguments& collect) {
           collect.kafka_home.empty() ? "" : tool.substr(0, tool.rfind('/') + 1), tool.ends_with(".sh") ? ".sh" : ""};
 }
 
-std::optional<std::vector<std::string>> collect_cluster(const CollectArguments& collect, const std::string& folder,
-                                                        int& exit) {
+std::optional<std::vector<CollectedFile>> collect_cluster(const CollectArguments& collect, int& exit) {
   for (const KafkaTool& tool : kKafkaTools) {
     if (!tool.is_required || !tool_path(tool, collect.kafka_home).empty()) continue;
     print_error("fencepost audit: " + missing_tool(tool, collect.kafka_home) +
@@ -234,14 +210,14 @@ std::optional<std::vector<std::string>> collect_cluster(const CollectArguments& 
     exit = kUsage;
     return std::nullopt;
   }
-  std::vector<std::string> texts;
+  std::vector<CollectedFile> files;
   for (const KafkaTool& tool : kKafkaTools) {
     std::variant<std::string, ToolFailure> answer = ask_tool(tool, collect);
     const ToolFailure* failure = std::get_if<ToolFailure>(&answer);
-    texts.push_back(failure == nullptr ? std::move(std::get<std::string>(answer)) : "");
+    files.push_back({std::string(tool.file), failure == nullptr ? std::move(std::get<std::string>(answer)) : ""});
     if (failure == nullptr) continue;
     // Tenants of a shared cluster may describe their topics, but not the brokers.
-    const bool has_topics = !texts.front().empty();
+    const bool has_topics = !files.front().text.empty();
     if (tool.is_required && !(has_topics && failure->is_denial)) {
       print_tool_failure(tool, collect, *failure);
       exit = kBadScenario;
@@ -249,13 +225,7 @@ std::optional<std::vector<std::string>> collect_cluster(const CollectArguments& 
     }
     print_error("fencepost audit: continuing without " + std::string(tool.name) + ": " + failure->cause + "\n");
   }
-  std::optional<std::vector<std::string>> paths = save_collected(texts, folder);
-  if (paths) {
-    print_error("To repeat this audit offline: fencepost audit --from " + shell_word(path_as_argument(folder)) + "\n");
-  } else {
-    exit = kUsage;
-  }
-  return paths;
+  return files;
 }
 
 }  // namespace cli

@@ -1,4 +1,4 @@
-// `audit --bootstrap-server`: describes a running cluster with Kafka's own read-only tools, and saves their output in
+// `audit --bootstrap-server`: describes a running cluster with Kafka's own read-only tools, whose output becomes
 // files that --from reads. docs/reference/audit.md is the manual.
 #pragma once
 
@@ -23,12 +23,12 @@ void add_collect_options(Options& options, CollectArguments& collect);
 // Checks the options and sets `timeout`. The other three options need --bootstrap-server.
 Wrong read_collect(CollectArguments& collect);
 
-// Runs the tools, saves their output without secrets in `folder`, and returns the paths of the saved files. `folder`
-// ends with a slash and need not exist. The files of an earlier collection are removed, but only after the required
-// tools have succeeded. Progress goes to standard error. Call this before the program starts a thread.
-// nullopt: one message on standard error names the cause, and `exit` is set.
-std::optional<std::vector<std::string>> collect_cluster(const CollectArguments& collect, const std::string& folder,
-                                                        int& exit);
+struct CollectedFile {
+  std::string name, text;  // the text is empty if the tool gave nothing
+};
+// Runs the tools, and returns the output of each without secrets. Progress goes to standard error. Call this before the
+// program starts a thread. nullopt: one message on standard error names the cause, and `exit` is set.
+std::optional<std::vector<CollectedFile>> collect_cluster(const CollectArguments& collect, int& exit);
 
 // Returns how the commands of a fix reach the cluster.
 reports::KafkaConnection connection_of(const CollectArguments& collect);

@@ -9,6 +9,7 @@
 
 #include "cli/commands/commands.h"
 #include "cli/output.h"
+#include "cli/own_files.h"
 #include "cli/process/process.h"
 #include "scenarios/write/triage.h"
 #include "scenarios/write/writer.h"
@@ -55,12 +56,13 @@ bool Baseline::has_within(std::uint64_t count, const sim::Hit& hit, const scenar
   scenarios::Value scenario = scenarios::scenario_of(hit.plan, origin);
   erase_member(scenario, "defects");
   const std::lock_guard lock(turn_);
-  if (!write_file(path_, scenarios::json_of(scenario))) return false;
+  const std::optional<std::string> path = put_lasting_file("find", path_, scenarios::json_of(scenario));
+  if (!path) return false;
   const std::string seeds = fmt::format("{}:{}", hit.plan.seed, hit.plan.seed + count - 1);
   const ProcessResult run =
-      run_tool({.words = {program_, "test", path_, "--seeds", seeds, "--format", "json"}}, kBaselineTimeout);
+      run_tool({.words = {program_, "test", *path, "--seeds", seeds, "--format", "json"}}, kBaselineTimeout);
   std::error_code error;
-  std::filesystem::remove(path_, error);
+  std::filesystem::remove(*path, error);
   const bool has_exited = run.end == ProcessEnd::failed && run.start_error == 0 && run.fatal_signal == 0;
   const bool has_verdict =
       run.end == ProcessEnd::succeeded || (has_exited && run.exit_code >= kRefuted && run.exit_code <= kVacuous);

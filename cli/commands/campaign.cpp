@@ -10,6 +10,7 @@
 #include "cli/commands/commands.h"
 #include "cli/load.h"
 #include "cli/output.h"
+#include "cli/own_files.h"
 #include "cli/progress.h"
 #include "cli/scenario_file.h"
 #include "reports/run/check_words.h"
@@ -63,7 +64,7 @@ bool take_hit(const sim::Hit& hit, const Campaign& campaign, const std::string& 
     found.faults = scenarios::fault_lines(small->plan);
     found.scenario = scenarios::file_text(*small);
     found.file = scenarios::file_name_for(found.cause, found.scenario);
-    if (!put_scenario("find", folder + found.file, found.scenario)) return false;
+    if (!put_finding("find", folder, found.file, found.scenario)) return false;
   }
   sim::add_discovery(record, std::move(found));
   return true;
@@ -286,7 +287,8 @@ bool continue_search(const SearchArguments& arguments, const Campaign& campaign,
     }
     all.nearest = std::max(all.nearest, block.nearest);
     progress.add(block.runs, best_so_far(record, campaign.goal, all.nearest));
-    return is_written = is_written && (path.empty() || replace_file(path, reports::json_of_search(record, folder)));
+    return is_written =
+               is_written && (path.empty() || replace_in_folder(path, reports::json_of_search(record, folder)));
   });
   progress.clear();
   if (arguments.run.verbose && all.events > 0) {

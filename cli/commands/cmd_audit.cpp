@@ -1,20 +1,12 @@
-#include <filesystem>
-#include <set>
-
 #include "cli/arguments/shared_options.h"
+#include "cli/commands/audit_folder.h"
 #include "cli/commands/audit_input.h"
-#include "cli/commands/audit_patch.h"
 #include "cli/commands/commands.h"
-#include "cli/commands/searching.h"
 #include "cli/load.h"
 #include "cli/output.h"
 #include "cli/progress.h"
-#include "cli/standard_input.h"
-#include "scenarios/json/text_file.h"
-#include "scenarios/json/value_tree.h"
 #include "tools/audit/report/audit_report.h"
 #include "tools/audit/report/finding_words.h"
-#include "tools/audit/report/fix_commands.h"
 
 namespace cli {
 namespace {
@@ -22,73 +14,6 @@ namespace {
 const std::vector<std::string>& audit_formats() {
   static const std::vector<std::string> formats{"text", "json", "markdown"};
   return formats;
-}
-
-std::string audit_folder(const SearchArguments& search) {
-  if (!search.out.empty()) return search.out;
-  if (search.run.files.empty()) return "cluster-audit";
-  return stem_for_results(search.run.files.front()) + "-audit";
-}
-
-// Nobody must apply a reassignment that an earlier audit wrote for another state of the cluster.
-void remove_old_fixes(const std::string& folder) {
-  std::error_code error;
-  std::vector<std::filesystem::path> old;
-  for (const std::filesystem::directory_entry& entry : std::filesystem::directory_iterator(folder, error)) {
-    if (reports::is_fix_file(entry.path().filename().string())) old.push_back(entry.path());
-  }
-  for (const std::filesystem::path& path : old) std::filesystem::remove(path, error);
-}
-
-// The page of `report` opens on this member.
-std::string with_finding(std::string scenario, const sim::Plan::Finding& finding) {
-  const auto quoted = [](const std::string& text) {
-    // A cut at a space leaves every UTF-8 character whole.
-    const bool fits = text.size() <= scenarios::kStringBytesMax;
-    return scenarios::json_string(fits ? text : text.substr(0, text.rfind(' ', scenarios::kStringBytesMax)));
-  };
-  const std::size_t place = scenario.find("\n  \"cluster\":");
-  if (place == std::string::npos) return scenario;
-  return scenario.insert(place, "\n  \"finding\": {\n    \"title\": " + quoted(finding.title) + ",\n    \"cause\": " +
-                                    quoted(finding.cause) + ",\n    \"fix\": " + quoted(finding.fix) + "\n  },");
-}
-
-// A file is named after its scenario, so an earlier audit can have written it with the words of another finding.
-bool put_evidence(const std::string& path, const std::string& scenario, const sim::Plan::Finding& finding) {
-  std::string there = scenarios::read_file(path, scenarios::kTextBytesMax).value.value_or("");
-  const std::size_t from = there.find("\n  \"finding\":"), to = there.find("\n  \"cluster\":");
-  if (from < to) there.erase(from, to - from);
-  const std::string text = with_finding(scenario, finding);
-  return there == scenario ? replace_file(path, text) : put_scenario("audit", path, text);
-}
-
-bool write_audit_files(const sim::Audit& audit, const reports::AuditContext& context) {
-  std::set<std::string> written{""};
-  const auto put = [&](const auto& evidence, const sim::Plan::Finding& words) {
-    return !written.insert(evidence.file).second ||
-           put_evidence(context.folder + evidence.file, evidence.scenario, words);
-  };
-  for (const std::vector<sim::AuditFinding>* findings : {&audit.findings, &audit.accepted, &audit.advice}) {
-    for (const sim::AuditFinding& finding : *findings) {
-      const sim::Plan::Finding words{reports::heading_of(finding) + ": " + reports::subject_of(finding, audit),
-                                     reports::cause_of(finding),
-                                     finding.fix ? reports::summary_of(*finding.fix) : "None found."};
-      if (!put(finding, words)) return false;
-    }
-  }
-  for (const sim::TopicKind& kind : audit.kinds) {
-    for (const sim::AuditColumn& column : kind.columns) {
-      for (const sim::AuditCell& cell : column.cells.each) {
-        if (!put(cell, {"A case from the table of an audit", "", ""})) return false;
-      }
-    }
-  }
-  remove_old_fixes(context.folder);
-  for (const reports::FixFile& file : reports::fix_files_of(audit, context)) {
-    if (!replace_file(context.folder + file.name, file.text)) return false;
-  }
-  return replace_file(context.folder + reports::kWholeAuditFile,
-                      reports::whole_text_of_audit(audit, context, columns()));
 }
 
 std::string audit_output(const sim::Audit& audit, const reports::AuditContext& context, const RunArguments& run) {
@@ -105,36 +30,22 @@ void print_preview(const sim::Audit& preview) {
 
 int audit_command(const AuditArguments& arguments) {
   const RunArguments& run = arguments.search.run;
-  const std::string out = audit_folder(arguments.search);
   int exit = kGood;
-  std::vector<std::string> files = run.from;
-  if (!arguments.collect.bootstrap_server.empty()) {
-    const auto collected =
-        collect_cluster(arguments.collect, out + (out.ends_with('/') ? "" : "/") + "collected/", exit);
-    if (!collected) return exit;
-    files.insert(files.end(), collected->begin(), collected->end());
-  }
-  const std::optional<scenarios::AuditInput> input = load_audit_input(arguments, files, exit);
+  AuditFolder folder(arguments);
+  const std::optional<std::vector<std::string>> files = folder.gather_files(exit);
+  if (!files) return exit;
+  const std::optional<scenarios::AuditInput> input = load_audit_input(arguments, *files, exit);
   if (!input) return exit;
-  const std::optional<std::string> folder = made_folder(out);
-  if (!folder) return kUsage;
+  if (!folder.claim(*input)) return kUsage;
   Progress progress(0);
   const sim::WorstOptions options{
       .repair = arguments.repair, .pairs = static_cast<std::size_t>(arguments.pairs), .jobs = run.jobs};
   if (shows_wall_clock(false) && input->knowledge.not_understood.empty())
     print_preview(scenarios::preview_audit(*input, options));
-  const sim::Audit audit = scenarios::audit(*input, options, [&](std::size_t runs) { progress.add(runs, ""); });
+  sim::Audit audit = scenarios::audit(*input, options, [&](std::size_t runs) { progress.add(runs, ""); });
   progress.clear();
-  const AuditPatch patch = patch_of(audit.patch, *folder + reports::kPatchFile);
-  // A command would take a folder that begins with a dash for an option.
-  const reports::AuditContext context{run.program,
-                                      folder->starts_with('-') ? "./" + *folder : *folder,
-                                      connection_of(arguments.collect),
-                                      shell_word,
-                                      arguments.tolerate,
-                                      patch.command};
-  if (!write_audit_files(audit, context)) return kUsage;
-  if (!patch.text.empty() && !replace_file(*folder + reports::kPatchFile, patch.text)) return kUsage;
+  reports::AuditContext context{run.program, "", connection_of(arguments.collect), shell_word, arguments.tolerate};
+  if (!folder.save(audit, context)) return kUsage;
   if (!print(audit_output(audit, context, run))) return kUsage;
   const sim::Tolerance tolerance = sim::tolerance_of(audit, arguments.tolerate);
   if (arguments.tolerate == 0 || tolerance == sim::Tolerance::yes) return kGood;

@@ -113,7 +113,7 @@ bool write_replay(const std::string& path, const sim::RecordingSetup& setup, con
     complain("fencepost conform: no scenario can hold this run: " + scenarios::sentences_of(read.errors));
     return false;
   }
-  if (!put_scenario("conform", path, text)) return false;
+  if (!put_named_scenario("conform", path, text)) return false;
   print_error("wrote " + path + "\n");
   return true;
 }

@@ -10,6 +10,7 @@
 #include "cli/kafka/kafka_options.h"
 #include "cli/kafka/kafka_search.h"
 #include "cli/output.h"
+#include "cli/own_files.h"
 #include "cli/standard_input.h"
 #include "reports/search/coverage.h"
 #include "reports/search/search_report.h"
@@ -48,8 +49,8 @@ Campaign campaign_on_kafka(const PreparedSearch& prepared) {
 
 int continue_plays(const PreparedSearch& prepared, const std::string& folder, const std::string& path,
                    sim::SearchRecord& record) {
-  const auto put = [](const std::string& file, const std::string& text) { return put_scenario("find", file, text); };
-  const auto save = [&] { return replace_file(path, reports::json_of_search(record, folder)); };
+  const auto put = [&](std::string& name, const std::string& text) { return put_finding("find", folder, name, text); };
+  const auto save = [&] { return replace_in_folder(path, reports::json_of_search(record, folder)); };
   const int exit = continue_on_kafka(prepared, {folder, put, save}, record);
   if (exit == kGood && prepared.search.run.verbose) print_error(reports::table_of_coverage(record.coverage));
   return exit;
@@ -65,7 +66,8 @@ int find_command(const FindCall& find) {
                                            : find.has_file() ? campaign_of_file(find, exit)
                                                              : campaign_of_random_clusters(arguments, exit);
   if (!campaign) return exit;
-  const auto folder = made_folder(arguments.out.empty() ? campaign->name + "-found" : arguments.out);
+  const std::optional<std::string> folder =
+      arguments.out.empty() ? campaign->name + "-found/" : made_folder(arguments.out);
   if (!folder) return kUsage;
   if (!print_remark(arguments, campaign->opening)) return kUsage;
 
@@ -73,9 +75,12 @@ int find_command(const FindCall& find) {
   const std::string path =
       fmt::format("{}{}-{}-of-{}{}", *folder, record->campaign, arguments.shard, arguments.shards, kRecordExtension);
   std::error_code error;
+  const bool had_folder = std::filesystem::exists(*folder, error);
+  bool keeps_record = arguments.keeps_record;
   if (std::filesystem::exists(path, error)) {
     record = load_record(path);
     if (!record) return kBadScenario;
+    keeps_record = keeps_record || !record->shards_done.empty();  // it is the result of --shard 1/1
     print_error(fmt::format("fencepost find: continuing after {} of {}\n",
                             reports::counted(record->runs, on_kafka ? "play" : "run"), path));
     if (std::exchange(record->generator, campaign->record.generator) != campaign->record.generator)
@@ -88,12 +93,12 @@ int find_command(const FindCall& find) {
     return kUsage;
   }
   record->shards_done = record->shards_seen;
-  if (!replace_file(path, reports::json_of_search(*record, *folder))) return kUsage;
+  if (!replace_in_folder(path, reports::json_of_search(*record, *folder))) return kUsage;
   exit = report_search(arguments, *record, *folder);
   if (campaign->own_exit != kGood && record->discoveries.empty()) exit = campaign->own_exit;
   if (!print_remark(arguments, campaign->closing)) exit = kUsage;
-  if (!arguments.keeps_record) std::filesystem::remove(path, error);
-  if (arguments.out.empty()) std::filesystem::remove(*folder, error);  // only if it is empty
+  if (!keeps_record) std::filesystem::remove(path, error);
+  if (!had_folder) std::filesystem::remove(*folder, error);  // only if it is empty
   return exit;
 }
 

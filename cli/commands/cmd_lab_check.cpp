@@ -7,6 +7,7 @@
 #include "cli/lessons.h"
 #include "cli/load.h"
 #include "cli/output.h"
+#include "cli/own_files.h"
 #include "reports/lesson/evidence_words.h"
 #include "reports/lesson/lesson_check.h"
 #include "reports/text/words.h"
@@ -21,20 +22,20 @@ using scenarios::JudgedAnswer;
 using scenarios::Mark;
 
 // Stores the answers before any result is printed: an answer after the result is no prediction.
-bool store(const LoadedSheet& loaded, const std::vector<RunName>& names) {
+bool store(const LoadedSheet& loaded, std::vector<RunName>& names) {
   const auto checked = scenarios::checked_of(*loaded.now, loaded.sheet.checked.first, kVersion, reports::hex16);
   // A list of sheets comes from the playground, which has stored the first answers.
   const std::string text = loaded.text.empty() ? "" : scenarios::with_checked(loaded.text, loaded.sheet, checked);
   if (text != loaded.text && !replace_file(loaded.path, text)) return false;
-  for (const RunName& name : names) {
+  const std::string folder = loaded.path.substr(0, loaded.path.rfind('/') + 1);
+  OwnFiles own("lab", folder);
+  for (RunName& name : names) {
     if (name.scenario.empty()) continue;
-    const auto there = scenarios::read_file(name.path, scenarios::kTextBytesMax).value;
-    if (there && !is_of_check(*there)) {
-      print_error("fencepost lab: " + name.path + " exists already and stays as it is; move it away\n");
-      return false;
-    }
-    if (there != name.scenario && !write_file(name.path, name.scenario)) return false;
+    const std::optional<std::string> given = own.put(name.path.substr(name.path.rfind('/') + 1), name.scenario);
+    if (!given) return false;
+    name.path = folder + *given;
   }
+  own.print_kept();
   return true;
 }
 

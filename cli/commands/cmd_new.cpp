@@ -9,6 +9,7 @@
 #include "cli/load.h"
 #include "cli/new_scenario.h"
 #include "cli/output.h"
+#include "cli/own_files.h"
 #include "cli/paths.h"
 #include "cli/standard_input.h"
 #include "cli/templates.h"
@@ -143,15 +144,17 @@ int write_cluster(const NewArguments& arguments, const std::string& stem) {
     member_in(origins, "not_understood") = scenarios::strings_value(unread);
     loss = with_origins(loss, origins);
   }
-  const std::string path = stem + ".json", attack = stem + "-attack.json";
+  const std::string path = stem + ".json";
   const std::string scenario = with_schema_from(path, with_origins(*story, scenarios::tree_of_json(cluster->origins)));
   if (!create_file("new", path, scenario)) return kUsage;
-  if (!loss.empty() && !create_file("new", attack, with_schema_from(attack, loss))) {
+  std::optional<std::string> attack;
+  if (!loss.empty()) attack = put_lasting_file("new", stem + "-attack.json", with_schema_from(path, loss));
+  if (!loss.empty() && !attack) {
     std::remove(path.c_str());
     return kUsage;
   }
   std::string text = next_step(arguments, path, is_what_if ? "" : ": " + about_story(arguments.story));
-  if (!loss.empty()) text += next_step(arguments, attack, ": whether acknowledged records can be lost");
+  if (attack) text += next_step(arguments, *attack, ": whether acknowledged records can be lost");
   text += put_schema_beside("new", path, scenario);
   for (const std::string& sentence : unread) text += "Not understood: " + sentence + "\n";
   if (!unread.empty()) text += "Until that is settled, the expectations stay undecided.\n";

@@ -10,6 +10,7 @@
 #include "cli/lessons.h"
 #include "cli/load.h"
 #include "cli/output.h"
+#include "cli/own_files.h"
 #include "cli/paths.h"
 #include "cli/scenario_file.h"
 #include "cli/targets.h"
@@ -69,7 +70,7 @@ bool embed_lesson(const std::string& path, bool is_own, std::vector<playground::
 }
 
 int playground_command(const PlaygroundArguments& arguments) {
-  const std::string out = arguments.out.empty() ? "playground.html" : arguments.out;
+  OwnFiles own("playground", "");
   const std::string library = library_folder();
   const std::vector<std::string> lessons = lesson_files();
   if (library.empty() || lessons.empty()) {
@@ -89,7 +90,7 @@ int playground_command(const PlaygroundArguments& arguments) {
     contents.opening = load_to_embed(path.empty() ? "scenario" : path, true, changed);
     if (!contents.opening) return kBadScenario;
   }
-  if (!may_write("playground", out, arguments.run, inputs)) return kUsage;
+  if (!may_write("playground", arguments.out, arguments.run, inputs)) return kUsage;
   if (!embed_all(find_scenarios({library}).files, contents.library)) return kBadScenario;
   for (const bool is_own : {false, true}) {
     for (const std::string& path : is_own ? arguments.lessons : lessons) {
@@ -97,9 +98,10 @@ int playground_command(const PlaygroundArguments& arguments) {
     }
   }
   const std::string html = playground::playground_html(contents);
-  if (out == "-") return print(html) ? kGood : kUsage;
-  if (!write_file(out, html)) return kUsage;
-  return print(out + "  " + reports::grouped(html.size() / 1024) + " KB; open it in a browser\n") ? kGood : kUsage;
+  if (arguments.out == "-") return print(html) ? kGood : kUsage;
+  const std::optional<std::string> out = write_output(arguments.out, own, "playground.html", html);
+  if (!out) return kUsage;
+  return print(*out + "  " + reports::grouped(html.size() / 1024) + " KB; open it in a browser\n") ? kGood : kUsage;
 }
 
 constexpr const char* kPlaygroundHelp = R"(

@@ -4,6 +4,7 @@
 #include "cli/commands/commands.h"
 #include "cli/load.h"
 #include "cli/output.h"
+#include "cli/own_files.h"
 #include "cli/paths.h"
 #include "cli/question.h"
 #include "cli/standard_input.h"
@@ -32,8 +33,8 @@ int report_command(const ReportArguments& arguments) {
   const std::string name = one.path.empty()             ? "scenario"
                            : one.path == kStandardInput ? "standard-input"
                                                         : name_of(one.plan.file);
-  const std::string out = arguments.out.empty() ? name + ".html" : arguments.out;
-  if (!may_write("report", out, arguments.run)) return kUsage;
+  OwnFiles own("report", "");
+  if (!may_write("report", arguments.out, arguments.run)) return kUsage;
   std::string repeat = repeat_command(arguments.run, "run", one.path, one.plan.seed), range;
   if (!seeds_of(arguments.run, one.plan)) {
     Progress progress(0);
@@ -48,12 +49,13 @@ int report_command(const ReportArguments& arguments) {
   }
   print_notes(one.plan);
   const reports::Page page = reports::page_of(one.plan, repeat, arguments.has_curtain, range);
-  if (out == "-") return print(page.html) ? kGood : kUsage;
-  if (!write_file(out, page.html)) return kUsage;
+  if (arguments.out == "-") return print(page.html) ? kGood : kUsage;
+  const std::optional<std::string> out = write_output(arguments.out, own, name + ".html", page.html);
+  if (!out) return kUsage;
   const bool has_passed = page.outcome.verdict == sim::Verdict::passed;
   std::string word(reports::word_of(page.outcome));
   if (word == "PASS" && one.plan.expectations.empty()) word += fmt::format(" ({})", reports::kNoLimit);
-  return print(fmt::format("{}  {}  {} events, {} KB; open it in a browser\n", out,
+  return print(fmt::format("{}  {}  {} events, {} KB; open it in a browser\n", *out,
                            has_passed || page.outcome.failing_loss > 0
                                ? word
                                : "FAIL (" + std::string(sim::name_of(page.outcome.verdict)) + ")",

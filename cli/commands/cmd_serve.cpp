@@ -26,8 +26,6 @@
 namespace cli {
 namespace {
 
-constexpr const char* kSessionName = "session.json";
-
 struct ServeArguments {
   RunArguments run;
   LiveOptions live;

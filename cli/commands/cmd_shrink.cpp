@@ -45,8 +45,10 @@ int shrink_command(const SearchArguments& arguments) {
   }
   const std::string scenario = scenarios::file_text(*small);
   if (arguments.out == "-") return print(scenario) ? kGood : kUsage;
-  const std::string path = arguments.out.empty() ? searched->name + "-small.json" : arguments.out;
-  if (!put_scenario("shrink", path, scenario)) return kUsage;
+  std::string path = arguments.out.empty() ? searched->name + "-small.json" : arguments.out;
+  const bool is_saved =
+      arguments.out.empty() ? put_finding("shrink", "", path, scenario) : put_named_scenario("shrink", path, scenario);
+  if (!is_saved) return kUsage;
   std::string text = small->reached.sentence + "\n";
   for (const std::string& line : scenarios::fault_lines(small->plan)) text += "  " + line + "\n";
   text += fmt::format("before  {}\nafter   {}\nwrote {} after {}\nagain: {} run {}\n", size_words(plan),

@@ -78,9 +78,9 @@ class HitSorter {
 
   std::string save(const scenarios::Shrunk& hit) {
     const std::string text = scenarios::file_text(hit);
-    std::string path = kGateFolder + scenarios::file_name_for(hit.reached.cause, text);
-    is_written_ = put_scenario("test", path, text);
-    return path;
+    std::string name = scenarios::file_name_for(hit.reached.cause, text);
+    is_written_ = put_finding("test", kGateFolder, name, text);
+    return kGateFolder + name;
   }
 
   const FindArguments& find_;

@@ -115,8 +115,8 @@ struct GateStages {
                                          scenarios::FaultsAre::kept, 0, {}, scenarios::ShrinkEffort::fixed);
     if (!small) return "";
     const std::string text = scenarios::file_text(*small);
-    const std::string path = kGateFolder + scenarios::file_name_for(small->reached.cause, text);
-    return put_scenario("test", path, text) ? path : "";
+    std::string name = scenarios::file_name_for(small->reached.cause, text);
+    return put_finding("test", kGateFolder, name, text) ? kGateFolder + name : "";
   }
 
   bool fail_scenario(const std::string& stage, reports::TestedScenario failed) {
@@ -296,7 +296,8 @@ std::optional<GateResult> run_gate(RunArguments run, const GateOptions& options,
   run.files.clear();
   run.shared_defects = run.defects.size();  // a defect of one mode is no mistake in scenarios of the other
   if (!options.baseline.empty() && !Baseline(options.baseline, kGateFolder).works()) return std::nullopt;
-  if (!made_folder(kGateFolder)) return std::nullopt;
+  std::error_code error;
+  const bool had_folder = std::filesystem::exists(kGateFolder, error);
   // The scenarios that come with the program show what Kafka can do wrong, so the user's invariants do not apply there.
   RunArguments built_in = run;
   built_in.invariants.clear();
@@ -308,8 +309,7 @@ std::optional<GateResult> run_gate(RunArguments run, const GateOptions& options,
   goes_on = goes_on && (own_files.empty() || stages.scenarios_pass("your scenarios", own_files));
   for (const GateElection& election : kGateElections) goes_on = goes_on && stages.election_passes(election);
   goes_on = goes_on && stages.random_runs_pass() && stages.recordings_pass();
-  std::error_code error;
-  std::filesystem::remove(kGateFolder, error);  // only if it is empty
+  if (!had_folder) std::filesystem::remove(kGateFolder, error);  // only if it is empty
   if (!goes_on && !stages.has_failed) return std::nullopt;
   if (goes_on) stages.demand_own_invariants();
   if (goes_on) stages.result.text += unexercised_in(stages.result.scenarios);

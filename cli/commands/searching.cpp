@@ -8,6 +8,7 @@
 #include "cli/load.h"
 #include "cli/new_scenario.h"
 #include "cli/output.h"
+#include "cli/own_files.h"
 #include "cli/standard_input.h"
 #include "reports/search/search_report.h"
 #include "reports/text/escape.h"
@@ -207,20 +208,24 @@ std::optional<std::string> made_folder(const std::string& path) {
   return std::nullopt;
 }
 
-bool put_scenario(const char* command, const std::string& path, const std::string& text) {
-  const std::optional<std::string> there = scenarios::read_file(path, scenarios::kTextBytesMax).value;
-  if (there == text) return true;
-  // Whole or not at all: another shard may write the same file at this moment.
-  std::error_code error;
-  if (!(std::filesystem::exists(path, error) ? create_file(command, path, text) : replace_file(path, text)))
-    return false;
+bool put_named_scenario(const char* command, const std::string& path, const std::string& text) {
+  if (scenarios::read_file(path, scenarios::kTextBytesMax).value == text) return true;
+  if (!create_file(command, path, text)) return false;
   put_schema_beside(command, path, text);
   return true;
 }
 
-int report_search(const SearchArguments& arguments, const sim::SearchRecord& record, const std::string& folder) {
-  for (const sim::Discovery& found : record.discoveries) {
-    if (!put_scenario("find", folder + found.file, found.scenario)) return kUsage;
+bool put_finding(const char* command, const std::string& folder, std::string& name, const std::string& text) {
+  const std::optional<std::string> path = put_lasting_file(command, folder + name, text);
+  if (!path) return false;
+  put_missing_schema(command, *path, text);
+  name = path->substr(folder.size());
+  return true;
+}
+
+int report_search(const SearchArguments& arguments, sim::SearchRecord record, const std::string& folder) {
+  for (sim::Discovery& found : record.discoveries) {
+    if (!put_finding("find", folder, found.file, found.scenario)) return kUsage;
   }
   const auto call = [&](const char* command, const std::string& file) {
     return shell_word(arguments.run.program) + " " + command + " " + shell_word(folder + file) +

@@ -40,10 +40,12 @@ std::optional<sim::Goal> goal_for(const GoalArguments& arguments, const sim::Pla
 
 // Makes the folder, and returns it with a slash. nullopt: that failed, which is said.
 std::optional<std::string> made_folder(const std::string& path);
-// A file that has this text already is fine. One with another text stays as it is, and false is returned.
-bool put_scenario(const char* command, const std::string& path, const std::string& text);
+// Saves to a path that the user has given. A file with another text stays as it is, and false is returned.
+bool put_named_scenario(const char* command, const std::string& path, const std::string& text);
+// Saves with put_lasting_file(), and sets `name` to the name that the file got. False: an error has been printed.
+bool put_finding(const char* command, const std::string& folder, std::string& name, const std::string& text);
 // Writes the scenarios, prints the record, and returns the exit code.
-int report_search(const SearchArguments& arguments, const sim::SearchRecord& record, const std::string& folder);
+int report_search(const SearchArguments& arguments, sim::SearchRecord record, const std::string& folder);
 
 inline constexpr std::string_view kRecordExtension = ".campaign";  // no command takes it for a scenario
 // nullopt: it is wrong, which is said.

@@ -30,10 +30,14 @@ std::string release_in(const std::string& kafka_home) {
 
 std::optional<std::string> make_play_folder(const std::string& out, const std::string& name) {
   std::error_code error;
-  std::filesystem::create_directories(out, error);
-  for (int number = 1; !error || (number > 1 && error == std::errc::file_exists); ++number) {
+  for (int number = 1; !error || error == std::errc::file_exists; ++number) {
     const std::filesystem::path folder = std::filesystem::path(out) / (name + "-" + std::to_string(number));
     if (std::filesystem::create_directory(folder, error)) return folder.generic_string();
+    if (error != std::errc::no_such_file_or_directory) continue;
+    // A parallel command removes `out` while it is empty, so this can be needed more than once.
+    std::filesystem::create_directories(out, error);
+    if (error) break;
+    --number;
   }
   print_error("fencepost rehearse: cannot make a folder in " + out + ": " + error.message() + "\n");
   return std::nullopt;

@@ -104,7 +104,7 @@ class SearchOnKafka {
     }
     if (compare_with_release(found) == kInterrupted) return kInterrupted;
     stored = found;
-    return files_.put_scenario(files_.folder + found.file, found.scenario) && files_.save_record() ? kGood : kUsage;
+    return files_.put_scenario(stored.file, stored.scenario) && files_.save_record() ? kGood : kUsage;
   }
 
  private:
@@ -144,7 +144,7 @@ class SearchOnKafka {
     found.times = 1;
     set_scenario(scenario, found);
     found.faults_before = std::ssize(found.faults);
-    if (!files_.put_scenario(files_.folder + found.file, found.scenario)) return false;
+    if (!files_.put_scenario(found.file, found.scenario)) return false;
     print_error(fmt::format("  {}\n  the whole play is saved as {}{}\n", reports::one_line(found.sentence),
                             files_.folder, found.file));
     add_discovery(record_, std::move(found));
@@ -155,11 +155,10 @@ class SearchOnKafka {
   std::string save_aside(const std::string& subfolder, const std::string& name, const std::string& story,
                          const scenarios::Value& scenario) const {
     const std::string text = scenarios::file_text(scenario, name, story + ".");
-    const std::string path = files_.folder + subfolder + scenarios::file_name_for(name, text);
-    std::error_code error;
-    std::filesystem::create_directory(files_.folder + subfolder, error);
-    print_error(fmt::format("  {}\n  saved as {}\n", reports::one_line(story), path));
-    return files_.put_scenario(path, text) ? path : "";
+    std::string file = subfolder + scenarios::file_name_for(name, text);
+    if (!files_.put_scenario(file, text)) return "";
+    print_error(fmt::format("  {}\n  saved as {}{}\n", reports::one_line(story), files_.folder, file));
+    return files_.folder + file;
   }
 
   // Further jobs only play ahead. The first proposal that fails wins, and later plays do not count.

@@ -26,8 +26,8 @@ std::optional<PreparedSearch> prepare_search(const SearchArguments& search, cons
 
 // Both return false after they have printed an error.
 struct SearchFiles {
-  std::string folder;  // with its slash
-  std::function<bool(const std::string& path, const std::string& text)> put_scenario;
+  std::string folder;                                                            // with its slash
+  std::function<bool(std::string& name, const std::string& text)> put_scenario;  // may change the name
   std::function<bool()> save_record;
 };
 

@@ -2,18 +2,17 @@
 
 #include <fcntl.h>
 #include <fmt/format.h>
-#include <sys/file.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <array>
-#include <cerrno>
 #include <filesystem>
 #include <fstream>
 #include <map>
 
 #include "cli/load.h"
 #include "cli/output.h"
+#include "cli/own_files.h"
 #include "cli/process/process.h"
 #include "cli/progress.h"
 #include "cli/serve/session_file.h"
@@ -27,18 +26,14 @@ namespace {
 
 constexpr std::size_t kDrillFileBytesMax = std::size_t{64} << 20U;
 
-// A parallel drill has locked its folder, so this one takes FOLDER-2. The lock lasts as long as the process, and is on
-// a file because SessionFile locks the folder itself.
-std::string claim_folder(const std::string& asked) {
+// Returns the folder with its slash. If a parallel drill has claimed it, this one takes FOLDER-2.
+std::string claim_folder(const std::string& asked, std::optional<FolderClaim>& claim) {
   for (int number = 1;; ++number) {
     std::string folder =
-        asked.substr(0, asked.find_last_not_of('/') + 1) + (number == 1 ? "" : fmt::format("-{}", number));
+        asked.substr(0, asked.find_last_not_of('/') + 1) + (number == 1 ? "/" : fmt::format("-{}/", number));
     std::error_code error;
     std::filesystem::create_directories(folder, error);
-    const int descriptor = open((folder + "/.lock").c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0666);
-    const int status = flock(descriptor, LOCK_EX | LOCK_NB);
-    if (status == 0 || errno != EWOULDBLOCK) return folder;
-    close(descriptor);
+    if (!claim.emplace(folder).is_refused()) return folder;
   }
 }
 
@@ -77,17 +72,12 @@ class DrillSessions {
   DrillSessions(const DrillOptions& options, const RunArguments& arguments)
       : options_(options),
         arguments_(arguments),
-        folder_(claim_folder(options.folder)),
+        folder_(claim_folder(options.folder, claim_)),
+        files_("drill", folder_),
         settings_(options.settings),
         report_{.fault_duration = options.settings.fault_duration, .has_check = options.has_check} {}
 
   int run() {
-    for (const wire::DrillRow& row : wire::kDrillRows) {
-      const std::optional<std::string> obstacle = obstacle_in_folder(row);
-      if (!obstacle) continue;
-      print_error("fencepost serve: " + *obstacle + "\n");
-      return kUsage;
-    }
     if (S_ISREG(kind_of_input())) {
       input_ = input_folder_.emplace().path() + "/input";
       const bool is_copied = !input_folder_->path().empty() && copy_input(input_);
@@ -108,6 +98,8 @@ class DrillSessions {
       if (!obstacle.empty()) report_.left_out.emplace_back(row.name, obstacle);
     }
     run_rows(rows);
+    progress_.clear();
+    files_.print_kept();
     const int exit = exit_.value_or(sim::exit_code(verdict_of(report_)));
     const bool is_printed = print(arguments_.format == Format::json ? json_of_drill(report_, exit)
                                   : arguments_.format == Format::junit
@@ -117,33 +109,30 @@ class DrillSessions {
   }
 
  private:
-  std::string path_of(const wire::DrillRow& row, std::string_view extension) const {
-    return fmt::format("{}/{}.{}", folder_, row.name, extension);
+  // Empties the row's files, because an earlier drill's session must not be taken for this one.
+  bool make_files(reports::DrilledRow& row) {
+    const std::optional<std::string> session = files_.put(row.name + ".json", "");
+    const std::optional<std::string> log = session ? files_.put(row.name + ".log", "") : std::nullopt;
+    if (!session || !log) return false;
+    row.session = folder_ + *session;
+    row.log = folder_ + *log;
+    return true;
   }
 
-  std::optional<std::string> obstacle_in_folder(const wire::DrillRow& row) const {
-    std::error_code error;
-    if (std::filesystem::exists(path_of(row, "log"), error) && !std::filesystem::exists(path_of(row, "json"), error))
-      return reports::one_line(path_of(row, "log")) + " is not from a drill; choose another folder with --out";
-    return obstacle_to_saving(path_of(row, "json"));
-  }
-
-  ProcessOptions session_process(const wire::DrillRow& row) {
-    settings_.row = row;
-    const auto work = [this] {
-      // An earlier drill's session must not be taken for this one.
-      const bool is_cleared = write_file(path_of(settings_.row, "json"), "");
-      const int log =
-          open(path_of(settings_.row, "log").c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_APPEND | O_CLOEXEC, 0666);
-      if (!is_cleared || log < 0) return int{kUsage};
+  ProcessOptions session_process(const wire::DrillRow& drilled, const reports::DrilledRow& row) {
+    settings_.row = drilled;
+    const auto work = [this, &row] {
+      const int log = open(row.log.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC);
+      if (log < 0) return int{kUsage};
       dup2(log, STDOUT_FILENO);
       dup2(log, STDERR_FILENO);
-      return options_.serve(settings_, path_of(settings_.row, "json"), input_);
+      return options_.serve(settings_, row.session, input_);
     };
     return {.err = ProcessOutput::to_error, .grace = std::nullopt, .work = work};
   }
 
   void judge(const wire::DrillRow& drilled, const ProcessResult& result, reports::DrilledRow& row) {
+    for (const std::string& path : {row.session, row.log}) files_.record(path.substr(folder_.size()));
     const std::optional<std::string> text = scenarios::read_file(row.session, kDrillFileBytesMax).value;
     const std::optional<sim::Plan> plan = text ? load_session(row.session, *text).value : std::nullopt;
     if (!plan || result.start_error != 0 || result.fatal_signal != 0 || result.exit_code == kUsage) {
@@ -172,7 +161,8 @@ class DrillSessions {
   void run_rows(const std::vector<wire::DrillRow>& rows) {
     const std::size_t first = report_.rows.size();
     for (const wire::DrillRow& row : rows) {
-      report_.rows.push_back({std::string(row.name), std::string(row.title), path_of(row, "json"), path_of(row, "log"),
+      report_.rows.push_back({std::string(row.name), std::string(row.title),
+                              fmt::format("{}{}.json", folder_, row.name), fmt::format("{}{}.log", folder_, row.name),
                               command_for_row(arguments_, row.name), sim::Verdict::vacuous,
                               "the drill was interrupted"});
     }
@@ -194,8 +184,12 @@ class DrillSessions {
   void run_sessions(const std::vector<wire::DrillRow>& rows, std::size_t first, bool may_repeat) {
     std::map<std::size_t, Process> running;
     for (std::size_t next = 0; !running.empty() || (next < rows.size() && !exit_);) {
-      for (; next < rows.size() && std::ssize(running) < arguments_.jobs && !exit_; ++next)
-        running.try_emplace(next, session_process(rows[next]));
+      for (; next < rows.size() && std::ssize(running) < arguments_.jobs && !exit_; ++next) {
+        reports::DrilledRow& row = report_.rows[first + next];
+        if (!make_files(row)) exit_ = kUsage;
+        if (!exit_) running.try_emplace(next, session_process(rows[next], row));
+      }
+      if (running.empty()) return;
       const std::size_t oldest = first + running.begin()->first;
       while (shown_ < oldest && !(may_repeat && report_.rows[shown_].is_slow)) show_rows(shown_ + 1);
       progress_.tell(
@@ -213,7 +207,9 @@ class DrillSessions {
 
   const DrillOptions& options_;
   const RunArguments& arguments_;
+  std::optional<FolderClaim> claim_;
   std::string folder_, input_;
+  OwnFiles files_;
   std::optional<SessionFolder> input_folder_;
   wire::DrillSettings settings_;
   reports::DrillReport report_;

@@ -25,11 +25,29 @@ std::int64_t time_of_writing(const std::string& path) {
   return static_cast<std::int64_t>(std::filesystem::last_write_time(path, error).time_since_epoch().count());
 }
 
+// The Python module gives the default as an absolute path.
+bool is_default_session(const std::string& path) {
+  std::error_code error;
+  return path == kSessionName || path == (std::filesystem::current_path(error) / kSessionName).string();
+}
+
+std::string folder_of_session(const std::string& path) { return path.substr(0, path.rfind('/') + 1); }
+
 }  // namespace
 
-SessionFile::SessionFile(std::string path) : path_(std::move(path)), written_(time_of_writing(path_)) {}
+SessionFile::SessionFile(std::string path) : path_(std::move(path)), written_(time_of_writing(path_)) {
+  if (is_default_session(path_)) own_.emplace("serve", folder_of_session(path_));
+}
 
 bool SessionFile::save(std::string_view text) {
+  if (!own_) return save_to_named_file(text);
+  const std::optional<std::string> name = own_->put(kSessionName, text);
+  if (name) path_ = folder_of_session(path_) + *name;
+  own_->print_kept();
+  return name.has_value();
+}
+
+bool SessionFile::save_to_named_file(std::string_view text) {
   const std::filesystem::path asked = path_;
   // The lock is on the folder, because the file may not exist. A file system without locks still gets the file.
   const int folder = open((asked.parent_path() / ".").c_str(), O_RDONLY | O_CLOEXEC);
@@ -73,9 +91,10 @@ scenarios::Result<sim::Plan> load_session(const std::string& name, const std::st
 
 std::optional<std::string> obstacle_to_saving(const std::string& path) {
   if (path.empty() || path == "-") return "--out takes the name of a file";
+  std::error_code error;
+  if (is_default_session(path) && std::filesystem::exists(path, error)) return std::nullopt;
   if (const std::string obstacle = obstacle_to(path); !obstacle.empty())
     return fmt::format("cannot write {}: {}", reports::one_line(path), obstacle);
-  std::error_code error;
   if (std::filesystem::file_size(path, error) == 0 || error || holds_session(path)) return std::nullopt;
   return reports::one_line(path) + " exists and is not a saved session; choose another file with --out";
 }

@@ -5,24 +5,30 @@
 #include <optional>
 #include <string>
 
+#include "cli/own_files.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/loader.h"
 
 namespace cli {
+
+inline constexpr const char* kSessionName = "session.json";  // the default
 
 class SessionFile {
  public:
   // Notes the state of the file when the session starts.
   explicit SessionFile(std::string path);
 
-  // If a parallel session has saved to the file meanwhile, this takes the first free name of session-2.json,
-  // session-3.json and so on, and says so. Returns false after printing an error.
+  // If a parallel session has saved to the file meanwhile, or if somebody has changed the default file, this takes the
+  // first free name of session-2.json, session-3.json and so on, and says so. Returns false after printing an error.
   bool save(std::string_view text);
   const std::string& path() const { return path_; }
 
  private:
+  bool save_to_named_file(std::string_view text);
+
   std::string path_;
-  std::int64_t written_;  // in ticks of the file clock
+  std::optional<OwnFiles> own_;  // of the default file
+  std::int64_t written_;         // in ticks of the file clock
 };
 
 // A temporary folder with an empty folder "own" in it, where the command and the check can keep their state.
@@ -39,7 +45,7 @@ class SessionFolder {
   std::string path_;
 };
 
-// Returns why a session cannot be saved there. Many programs have a session.json, so only one of ours is replaced.
+// Returns why a session cannot be saved there. Of the files that the user names, only a session is replaced.
 std::optional<std::string> obstacle_to_saving(const std::string& path);
 scenarios::Result<sim::Plan> load_session(const std::string& name, const std::string& text);
 

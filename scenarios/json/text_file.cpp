@@ -217,11 +217,20 @@ bool is_binary_file(const std::string& path) {
   return start.find('\0') != std::string::npos && !is_utf16(start);
 }
 
+constexpr std::size_t kHashedBlockBytes = 65'536;
+
+std::uint64_t hash_of_bytes(std::string_view bytes) {
+  std::uint64_t hash = 0;
+  for (std::size_t start = 0; start < bytes.size(); start += kHashedBlockBytes)
+    hash = model::hash_of(std::to_string(hash).append(bytes.substr(start, kHashedBlockBytes)));
+  return hash;
+}
+
 std::uint64_t hash_of_file(const std::string& path) {
   std::FILE* file = std::fopen(path.c_str(), "rb");
   if (file == nullptr) return 0;
   std::uint64_t hash = 0;
-  std::string block(65'536, ' ');
+  std::string block(kHashedBlockBytes, ' ');
   while (const std::size_t size = std::fread(block.data(), 1, block.size(), file))
     hash = model::hash_of(std::to_string(hash) + block.substr(0, size));
   std::fclose(file);

@@ -46,16 +46,16 @@ def test_findings():
 
 
 def test_finding_in_scenario():
-    """A scenario carries its finding, which a later audit renews unless the user has changed the scenario"""
+    """A scenario carries its finding, and a later audit saves it beside a scenario that the user has changed"""
     path = found(AUDIT, "DATA LOSS after one failure")["scenario"]
     has(json.loads(PLACE.read(path))["finding"]["title"], "DATA LOSS after one failure")
     arguments = ["leader-crash", "--pairs", "1", "--repair", "2m", "--out", "renewed"]
     path = audit(PLACE, *arguments)["findings"][0]["scenario"]
     text = PLACE.read(path)
-    PLACE.write(path, text.replace('"fix": "', '"fix": "An older fix. '))
-    same((PLACE.run("audit", *arguments).returncode, PLACE.read(path)), (0, text))
-    PLACE.write(path, text.replace('"cluster":', '"cluster": '))
-    same(PLACE.run("audit", *arguments).returncode, 64)
+    edited = text.replace('"fix": "', '"fix": "My own fix. ')
+    PLACE.write(path, edited)
+    other = audit(PLACE, *arguments)["findings"][0]["scenario"]
+    same((PLACE.read(path), PLACE.read(other)), (edited, text))
 
 
 def test_largest_loss():

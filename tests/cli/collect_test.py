@@ -311,8 +311,7 @@ def test_interrupt():
 def test_optional_tools():
     """An optional tool that is missing or fails costs one line, and its earlier file is removed"""
     cluster = Cluster()
-    for name in SAVED:
-        cluster.place.write(f"out/collected/{name}", "stale\n")
+    cluster.audit()
     cluster.script("kafka-features").unlink()
     cluster.tool("kafka-metadata-quorum", err="errors.UnsupportedVersionException\n" + TRACE, then="exit 1")
     cluster.tool("kafka-log-dirs", out="Querying brokers for log directories information\n")
@@ -334,7 +333,7 @@ def test_optional_tools():
 def test_no_topics():
     """An empty list of topics is no failure, but the command says that ACLs can hide topics"""
     cluster = Cluster()
-    cluster.place.write("out/collected/topics.txt", SAVED["topics.txt"])
+    cluster.audit()
     cluster.tool("kafka-topics", out="[0.002s][warning][os] a message of the JVM\n")
     has(cluster.audit().err, "Kafka hides the topics that the user may not Describe")
     same(sorted(cluster.saved()), sorted(set(SAVED) - {"topics.txt"}))
@@ -343,8 +342,22 @@ def test_no_topics():
 def test_unwritable_folder():
     """A folder that cannot be made is reported"""
     cluster = Cluster()
-    cluster.place.write("out/collected", "a file\n")
-    refused(cluster, cluster.audit(), "cannot save in out/collected/", 64)
+    cluster.place.write("out", "a file\n")
+    result = cluster.audit()
+    same((result.returncode, result.out), (64, ""))
+    has(result.err, "cannot make the folder out")
+
+
+def test_edited_collection():
+    """An edited collection stays, the next one gets its own folder, and an offline audit keeps its input"""
+    cluster = Cluster()
+    cluster.audit()
+    same(cluster.place.run("audit", "--from", "out/collected", "--out", "out", *QUICK).err.count("kept"), 0)
+    same(cluster.saved(), SAVED)
+    cluster.place.write("out/collected/topics.txt", "my notes")
+    has(cluster.audit().err, "kept out/collected/topics.txt", "--from out/collected-2/")
+    same(cluster.saved(), {**SAVED, "topics.txt": "my notes"})
+    same({name: cluster.place.read(f"out/collected-2/{name}") for name in SAVED}, SAVED)
 
 
 def test_secrets():

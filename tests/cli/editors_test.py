@@ -84,14 +84,14 @@ def test_cluster():
 
 
 def test_one_schema():
-    """The schema is written once, renewed when it is older, and left alone when it is newer or somebody else's"""
+    """The schema is written once, and a file of that name is never replaced; an older one gets a hint"""
     path = "many/" + NAME
     os.makedirs(PLACE.path("many"))
     older = SCHEMA.replace('"Fencepost 0.', '"Fencepost 0.0.').replace('"zookeeper_tick_ms"', '"tick"')
     newer = SCHEMA.replace('"Fencepost 0.', '"Fencepost 10.').replace('"zookeeper_tick_ms"', '"tick"')
     laid_out = json.dumps(json.loads(SCHEMA), indent=4)
     for number, (before, after, words) in enumerate([
-            (None, SCHEMA, "wrote " + path), (SCHEMA, SCHEMA, ""), (older, SCHEMA, "renewed " + path), (newer, newer, ""),
+            (None, SCHEMA, "wrote " + path), (SCHEMA, SCHEMA, ""), (older, older, "schema > " + path), (newer, newer, ""),
             (laid_out, laid_out, ""), (SCHEMA.replace("\n", "\r\n"), SCHEMA.replace("\n", "\r\n"), "")]):
         if before is not None:
             write(path, before)

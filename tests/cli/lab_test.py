@@ -332,16 +332,16 @@ def test_own_files():
     fill(name, 9)
     write("own/nine-run-2.json", "precious")
     result = run("lab", "check", name)
-    same((result.returncode, read("own/nine-run-2.json")), (64, "precious"))
-    has(result.err, "own/nine-run-2.json exists already and stays as it is")
+    same((result.returncode, read("own/nine-run-2.json")), (0, "precious"))
+    has(result.err, "kept own/nine-run-2.json")
+    has(result.out, "run own/nine-run-2-2.json")
     os.remove(path_of("own/nine-run-2.json"))
     same(run("lab", "check", name).returncode, 0)
     same(run("validate", "own/nine-run-2.json").returncode, 0)
     written = read("own/nine-run-2.json")
     has(json.loads(written)["note"], "written by fencepost lab check")
-    # As earlier programs wrote it.
-    write("own/nine-run-2.json", '// Run 2 of lesson 9, written by "fencepost lab check", which writes it anew.\n{}\n')
-    same((run("lab", "check", name).returncode, read("own/nine-run-2.json")), (0, written))
+    write("own/nine-run-2.json", written + "// my notes\n")
+    same((run("lab", "check", name).returncode, read("own/nine-run-2.json")), (0, written + "// my notes\n"))
 
 
 def test_lessons_run():

@@ -228,8 +228,8 @@ def test_wrong_usage():
     same(new("taken", ZOOKEEPER).returncode, 64)
     same(read("taken.json"), "precious")
     write("half-attack.json", "precious")
-    same(new("half", ZOOKEEPER).returncode, 64)
-    same(PLACE.exists("half.json"), False)
+    has(new("half", ZOOKEEPER).out, "wrote half-attack-2.json")
+    same(read("half-attack.json"), "precious")
 
 
 def test_warnings():

@@ -186,8 +186,8 @@ class AuditText {
   std::string short_block(const FindingBlock& block) const {
     const std::string where = labelled("  where ", block.where);
     if (block.commands.empty()) return where + labelled("  fix   ", block.fix);
-    return where + labelled("  fix   ", advice_of(*block.finding->fix, false) + " See " + context_.folder +
-                                            command_file_of(*block.finding->fix, audit_));
+    return where + labelled("  fix   ", advice_of(*block.finding->fix, false) + " See " +
+                                            context_.path_of(command_file_of(*block.finding->fix, audit_)));
   }
 
   // A command stays on one line, so that it can be copied.
@@ -198,7 +198,7 @@ class AuditText {
     if (block.commands.size() > kCommandsShown) {
       // A part of a procedure must not invite anybody to run it.
       text += indent + "The commands and their waits are in " +
-              one_line(context_.folder + command_file_of(*block.finding->fix, audit_)) + "\n";
+              one_line(context_.path_of(command_file_of(*block.finding->fix, audit_))) + "\n";
     } else {
       for (const std::string& command : block.commands) text += indent + one_line(command) + "\n";
     }
@@ -246,7 +246,7 @@ std::string text_of_audit(const sim::Audit& audit, const AuditContext& context, 
   if (lacks_verdict(audit, context.tolerate))
     return layout.head() + (audit.runs > 0 ? layout.paragraph("-v shows the findings in the part that was read.") : "");
   const std::string last =
-      layout.paragraph("All details, and what was not tried: -v, or " + context.folder + kWholeAuditFile);
+      layout.paragraph("All details, and what was not tried: -v, or " + context.path_of(kWholeAuditFile));
   std::size_t whole = layout.block_count();
   std::size_t shown = whole;
   while (true) {
@@ -254,7 +254,7 @@ std::string text_of_audit(const sim::Audit& audit, const AuditContext& context, 
     if (std::cmp_less_equal(std::count(text.begin(), text.end(), '\n'), kAuditLinesMax)) return text;
     if (shown <= 1)
       return layout.with_blocks(whole, shown, false) +
-             layout.paragraph("The assumptions and all details: -v, or " + context.folder + kWholeAuditFile);
+             layout.paragraph("The assumptions and all details: -v, or " + context.path_of(kWholeAuditFile));
     --(whole > 1 ? whole : shown);
   }
 }
@@ -297,7 +297,7 @@ std::string markdown_of_audit(const sim::Audit& audit, const AuditContext& conte
     if (const std::size_t count = block.commands.size(); count > kCommandsMax) {
       block.commands.resize(kCommandsMax);
       block.commands.back() = fmt::format("# ... and {} more lines in {}", grouped(count - kCommandsMax + 1),
-                                          context.folder + command_file_of(*block.finding->fix, audit));
+                                          context.path_of(command_file_of(*block.finding->fix, audit)));
     }
     if (!block.commands.empty()) text += fenced_commands(block.commands);
     text += item("Cost:", block.cost) + "- **See:**\n" + fenced_commands({block.see});

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <functional>
+#include <map>
 #include <string>
 
 #include "tools/audit/search/audit.h"
@@ -24,6 +25,12 @@ struct AuditContext {
   std::function<std::string(const std::string&)> shell_word;
   std::int32_t tolerate = 0;    // the option
   std::string patch_command{};  // applies kPatchFile; empty: the audit has no patch
+  // A fix or the whole text gets another name if somebody else's file has the usual one.
+  std::map<std::string, std::string> given_names{};
+
+  std::string path_of(const std::string& usual_name) const {
+    return folder + (given_names.contains(usual_name) ? given_names.at(usual_name) : usual_name);
+  }
 };
 
 inline constexpr std::size_t kAuditLinesMax = 40;

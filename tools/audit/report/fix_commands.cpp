@@ -132,7 +132,7 @@ struct CommandWriter {
 }  // namespace
 
 std::vector<ShellStep> shell_steps_of(const sim::Fix& fix, const sim::Audit& audit, const AuditContext& context) {
-  return CommandWriter{context, audit.version, context.folder + reassignment_file_of(fix, audit)}.write(
+  return CommandWriter{context, audit.version, context.path_of(reassignment_file_of(fix, audit))}.write(
       fix.procedure.confirmed());
 }
 
