@@ -95,6 +95,7 @@ cli_sources = with_nodes + with_rules + files(
   'standard_input.cpp',
   'targets.cpp',
   'templates.cpp',
+  'typed_secrets.cpp',
 )
 # These come last, so that only one unity group reads the headers of Asio and of Kafka's messages.
 cli_sources += files(

@@ -12,6 +12,7 @@
 #include "cli/new_scenario.h"
 #include "cli/output.h"
 #include "cli/paths.h"
+#include "cli/typed_secrets.h"
 #include "cli/version.h"
 #include "model/base/small_vec.h"
 #include "model/base/value.h"
@@ -207,10 +208,12 @@ int run_command_line(std::span<const Command* const> commands, int argc, const c
     call.words.erase(call.words.begin());
     call.words.emplace_back("--help");
   }
+  const Wrong joined_setting = hide_secrets(call.words);
   for (const Command* command : commands) call.commands.emplace_back(command->help.name);
   for (const std::string& word : call.words) {
     for (const Command* command : commands) {
-      if (word == command->help.name) return command->start(command->help, call);
+      if (word != command->help.name) continue;
+      return joined_setting ? refuse_usage(word, *joined_setting) : command->start(command->help, call);
     }
   }
   if (wants_short_help(call)) return print(short_help(commands)) ? kGood : kUsage;

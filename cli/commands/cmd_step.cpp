@@ -13,6 +13,7 @@
 #include "cli/load.h"
 #include "cli/output.h"
 #include "cli/standard_input.h"
+#include "cli/typed_secrets.h"
 #include "sim/run/story_end.h"
 
 namespace cli {
@@ -48,11 +49,19 @@ void complain(const Script& script, const std::string& command) {
   print_error(fmt::format("fencepost step: {}:{}: \"{}\" ended the script\n", place, script.line, command));
 }
 
+std::string command_without_secrets(const std::string& command) {
+  constexpr std::string_view kFork = "fork ";
+  const std::size_t start = command.find(kFork);
+  if (start == std::string::npos) return command;
+  return command.substr(0, start + kFork.size()) + fault_without_secrets(command.substr(start + kFork.size()));
+}
+
 int walk(StepSession& session, LineReader& reader, Script script) {
   if (!print(session.opening())) return kUsage;
   while (const auto line = reader.next(session.prompt())) {
     ++script.line;
-    for (const std::string& command : commands_in(*line)) {
+    for (const std::string& typed : commands_in(*line)) {
+      const std::string command = command_without_secrets(typed);
       // A script's blank lines are for its readers.
       if (!script.is_terminal && command.find_first_not_of(" \t\r") == std::string::npos) continue;
       const std::string prompt = session.prompt();

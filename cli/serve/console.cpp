@@ -7,6 +7,7 @@
 #include <array>
 #include <cerrno>
 
+#include "cli/typed_secrets.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/write/writer.h"
 
@@ -65,7 +66,7 @@ std::optional<ConsoleReply> Console::carry_out(std::string_view line) {
     return ConsoleReply{};
   }
   if (verb != "show") {
-    const std::string obstacle = cluster_.add_spoken_fault(line);
+    const std::string obstacle = cluster_.add_spoken_fault(fault_without_secrets(std::string(line)));
     return obstacle.empty() ? ConsoleReply{} : wrong_line(obstacle);
   }
   const auto state = scenarios::watched_state(rest, cluster_.plan());

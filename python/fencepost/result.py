@@ -8,7 +8,7 @@ import operator
 import os
 import warnings
 from collections.abc import Iterable, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Optional, Union
 
@@ -28,7 +28,7 @@ class Asked:
 
     scenario: tuple[str, ...]  # "-" stands for `text`; empty if the options describe the scenario
     text: Optional[str]
-    changes: tuple[str, ...]
+    changes: tuple[str, ...] = field(repr=False)  # a traceback must not show a password among the settings
     folder: str  # in which a relative path holds
 
     def answer(self, command: str, *arguments: str) -> Answer:

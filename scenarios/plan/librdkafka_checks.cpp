@@ -10,6 +10,7 @@
 #include "model/base/small_vec.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/plan/client_spelling.h"
+#include "scenarios/plan/ignored_settings.h"
 
 namespace scenarios {
 namespace {
@@ -243,7 +244,7 @@ std::string unmet_by_consumer(const WrittenProperties& written) {
 
 std::string advice_on_librdkafka_value(std::string_view key, std::string_view text) {
   key = client_key_of(model::Library::librdkafka, key);
-  if (key == "acks" && is_listed_word("all", text)) return {};
+  if (text.starts_with(kUnsavedValue) || (key == "acks" && is_listed_word("all", text))) return {};
   if (key == "debug" && !std::ranges::all_of(comma_separated(text), is_debug_context))
     return "write some of " + std::string(kDebugContexts);
   if (key == "partition.assignment.strategy" && !are_compatible_assignors(text))

@@ -131,7 +131,8 @@ std::string without_phrases(std::string_view words) {
     const std::string unit(word.substr(0, dots));
     const bool is_unit = unit == "%" || (!unit.empty() && !is_digit(unit.front()) && spoken_duration("1" + unit));
     const bool extends_duration = is_digit(word.front()) && spoken_duration(text.substr(text.rfind(' ') + 1));
-    const bool joins = (follows_number && is_unit) || extends_duration || dots == 0 || text.ends_with("..");
+    const bool ends_window = text.ends_with("..") && !text.ends_with("=...");  // the latter is a hidden value
+    const bool joins = (follows_number && is_unit) || extends_duration || dots == 0 || ends_window;
     text.append(joins ? "" : " ").append(word);
     follows_number =
         word.find_first_not_of("0123456789.", dots == std::string_view::npos ? 0 : dots) == std::string_view::npos;
