@@ -51,6 +51,12 @@ std::size_t key_length(std::string_view text) {
   return std::min(text.find_first_not_of(kLetters, end + 1), text.size());
 }
 
+// An event of `why`, or the name of a new scenario, may have a "=" too.
+bool is_stray_setting(std::string_view word, bool follows_secret) {
+  const std::string_view key = word.substr(0, key_length(word));
+  return word.substr(key.size()).starts_with('=') && (follows_secret || is_real_key(bare_key(key)));
+}
+
 class SecretHider {
  public:
   std::string of_setting(const std::string& setting) {
@@ -147,9 +153,9 @@ class SecretHider {
     if (root->find(kConfig) == nullptr) return fault;
     bool has_secret = false;
     for (scenarios::Member& member : member_in(*root, kConfig).members) {
-      std::string shown = of_value(member.key, member.value.text);
+      const std::string shown = of_value(member.key, member.value.text);
       if (shown == member.value.text) continue;
-      member.value = scenarios::string_value(std::move(shown));
+      member.value = scenarios::string_value(shown);
       has_secret = true;
     }
     return has_secret ? scenarios::json_of(*root) : fault;
@@ -165,7 +171,7 @@ std::optional<std::string> hide_secrets(std::vector<std::string>& words) {
   SecretHider hider;
   std::string option;        // whose value the next word is
   bool follows_set = false;  // an unquoted blank, or a forgotten --set, makes a part of a setting a word of its own
-  bool lacks_value = false;
+  bool lacks_value = false, follows_secret = false;
   for (std::string& word : words) {
     if (word == "--") break;
     std::size_t start = 0;
@@ -184,12 +190,12 @@ std::optional<std::string> hide_secrets(std::vector<std::string>& words) {
       word.replace(start, value.size(), hider.of_setting(value));
       follows_set = true;
       lacks_value = word.find('=', start) == std::string::npos;
+      follows_secret = word.find(kUnsavedValue) != std::string::npos;
     } else if (option == "--vary" || option == "--fault") {
       word.replace(start, value.size(), option == "--vary" ? hider.of_sweep(value) : hider.of_fault(value));
     } else if (follows_set && !std::filesystem::exists(word, error) &&
                !std::filesystem::exists(word + ".json", error)) {
-      // An event of `why` has a blank before its first "=".
-      if (lacks_value || word.find('=') < word.find(' ')) word = hider.of_setting(word);
+      if (lacks_value || is_stray_setting(word, follows_secret)) word = hider.of_setting(word);
     }
     option.clear();
   }

@@ -123,6 +123,7 @@ def test_used_values() -> None:
     settings = [f"--set={key}={value}" for key, value in used.items()]
     saved = without_leak("new", "saved", "--consumers", "1", *settings, *SECRETS).files["saved.json"]
     has(saved, *used.values())
+    has(without_leak("new", "--set", "acks=1", "rf=3").out, "wrote rf=3.json")
     librdkafka = without_leak("run", *LOSS, "--library", "librdkafka", "--set", "producer.security.protocol=ssl")
     assert "does not start" not in librdkafka.err, librdkafka.err
 
