@@ -495,14 +495,5 @@ def test_python():
             raise AssertionError("the feature level was accepted")
 
 
-def test_secrets():
-    """A play gets the typed settings that it uses, and its folder has no typed password"""
-    result = played(NAME, "--set", "ssl.key.password=hunter2", "--set", "num.io.threads=13", command="run")
-    has(PLACE.read("script.json"), '"num.io.threads": "13"')
-    files = [path.read_text() for path in Path(PLACE.path("rehearsals")).rglob("*") if path.is_file()]
-    has(result.out + result.err, "ssl.key.password")
-    same([text for text in [result.out, result.err, PLACE.read("script.json"), *files] if "hunter2" in text], [])
-
-
 if __name__ == "__main__":
     sys.exit(tap.main(tap.cases_of(globals())))

@@ -8,6 +8,7 @@ import sys
 from pathlib import Path
 from typing import Any
 
+import on_kafka_test
 import tap
 from place import ROOT, Place
 from tap import has, same
@@ -126,6 +127,16 @@ def test_used_values() -> None:
     has(without_leak("new", "--set", "acks=1", "rf=3").out, "wrote rf=3.json")
     librdkafka = without_leak("run", *LOSS, "--library", "librdkafka", "--set", "producer.security.protocol=ssl")
     assert "does not start" not in librdkafka.err, librdkafka.err
+
+
+def test_play() -> None:
+    """A play gets the typed settings that it uses, and its folder has no typed password"""
+    place = on_kafka_test.PLACE
+    result = on_kafka_test.ran(on_kafka_test.NAME, "--set", f"ssl.key.password={SECRET}", "--set", "num.io.threads=13")
+    has(place.read("script.json"), '"num.io.threads": "13"')
+    has(result.out + result.err, "ssl.key.password")
+    files = [path.read_text() for path in Path(place.name).rglob("*") if path.is_file()]
+    same([text for text in [result.out, result.err, *files] if SECRET in text], [])
 
 
 if __name__ == "__main__":
