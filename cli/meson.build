@@ -24,6 +24,7 @@ cli_sources = with_nodes + with_rules + files(
   'collect/collect.cpp',
   'collect/kept_output.cpp',
   'collect/tool_failure.cpp',
+  'commands/audit_folder.cpp',
   'commands/audit_patch.cpp',
   'commands/baseline.cpp',
   'commands/campaign.cpp',
@@ -82,6 +83,7 @@ cli_sources = with_nodes + with_rules + files(
   'meter.cpp',
   'new_scenario.cpp',
   'output.cpp',
+  'own_files.cpp',
   'paths.cpp',
   'process/orphans.cpp',
   'process/process.cpp',
@@ -93,6 +95,7 @@ cli_sources = with_nodes + with_rules + files(
   'standard_input.cpp',
   'targets.cpp',
   'templates.cpp',
+  'typed_secrets.cpp',
 )
 # These come last, so that only one unity group reads the headers of Asio and of Kafka's messages.
 cli_sources += files(

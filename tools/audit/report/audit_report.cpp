@@ -143,7 +143,7 @@ class AuditText {
     if (block.commands.size() > kCommandsShown) {
       // A part of a procedure must not invite anybody to run it.
       text += indent + "The commands and their waits are in " +
-              one_line(context_.folder + command_file_of(*block.finding->fix, audit_)) + "\n";
+              one_line(context_.path_of(command_file_of(*block.finding->fix, audit_))) + "\n";
     } else {
       for (const std::string& command : block.commands) text += indent + one_line(command) + "\n";
     }
@@ -195,7 +195,7 @@ std::string text_of_audit(const sim::Audit& audit, const AuditContext& context, 
     const char* const rest =
         extent.has_assumptions ? "All details, and what was not tried" : "The assumptions and all details";
     std::string text = layout.with_blocks(extent) +
-                       layout.paragraph(fmt::format("{}: -v, or {}{}", rest, context.folder, kWholeAuditFile));
+                       layout.paragraph(fmt::format("{}: -v, or {}", rest, context.path_of(kWholeAuditFile)));
     if (std::cmp_less_equal(std::ranges::count(text, '\n'), kAuditLinesMax) || !extent.shorten()) return text;
   }
 }
@@ -237,7 +237,7 @@ std::string markdown_of_audit(const sim::Audit& audit, const AuditContext& conte
     if (const std::size_t count = block.commands.size(); count > kCommandsMax) {
       block.commands.resize(kCommandsMax);
       block.commands.back() = fmt::format("# ... and {} more lines in {}", grouped(count - kCommandsMax + 1),
-                                          context.folder + command_file_of(*block.finding->fix, audit));
+                                          context.path_of(command_file_of(*block.finding->fix, audit)));
     }
     if (!block.commands.empty()) text += fenced_commands(block.commands);
     text += item("Cost:", block.cost) + "- **See:**\n" + fenced_commands({block.see});

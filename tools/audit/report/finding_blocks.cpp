@@ -132,7 +132,7 @@ std::vector<FindingBlock> limit_blocks_of(const sim::Audit& audit, const AuditCo
 
 std::string short_fix_of(const sim::Fix& fix, const sim::Audit& audit, const AuditContext& context) {
   const bool has_commands = !fix.procedure.confirmed().steps().empty();
-  return advice_of(fix, false) + (has_commands ? " See " + context.folder + command_file_of(fix, audit) : "");
+  return advice_of(fix, false) + (has_commands ? " See " + context.path_of(command_file_of(fix, audit)) : "");
 }
 
 }  // namespace reports
