@@ -44,7 +44,9 @@ def weakened(dice: random.Random, sound: Json) -> tuple[Json, list[str]]:
     topic = cluster["topics"][dice.choice(["t", "u"])]
     kind = dice.choice(["setting", "setting", "setting", "replicas", "storage", "acks"])
     if kind == "setting":
-        topic["config"].update(dice.choice(WEAK_SETTINGS))
+        # KRaft mode ignored unclean.leader.election.enable before Kafka 3.9.
+        is_ignored = cluster["mode"] == "kraft" and cluster["version"] in {"3.3", "3.7"}
+        topic["config"].update(dice.choice(WEAK_SETTINGS[: 2 if is_ignored else 3]))
     if kind == "replicas":
         del topic["partitions"][0][dice.choice([1, 2]) :]
     if kind == "storage":

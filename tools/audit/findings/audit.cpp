@@ -21,7 +21,9 @@ std::vector<std::string> not_tried_in(const sim::Plan& cluster, const AuditInput
   std::vector<std::string> all{"three failures or more, except to expose a weak setting",
                                "most pairs of failures (--pairs)", "other moments and other repair times (--repair)"};
   if (input.releases.size() > 1) all.emplace_back("more than a few pairs in most of the plausible releases");
-  all.emplace_back(input.has_producer ? "the settings of your consumers" : "the settings of your clients");
+  all.emplace_back(input.has_producer
+                       ? "the settings of your consumers, and of all producers but the one with the weakest acks"
+                       : "the settings of your clients");
   if (!input.is_scenario) all.emplace_back("applications, whose code is not examined");
   all.emplace_back("the load that partitions put on each other");
   all.emplace_back("disks that stall, fill up or corrupt records");

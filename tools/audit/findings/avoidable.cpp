@@ -76,8 +76,13 @@ void reset_timeouts(Value& part, const Keys& reset, Keys& found) {
   std::erase_if(part.members, [&](const Member& member) { return reset.contains(member.key); });
 }
 
-// Other timeouts only change which pairs a search meets first, and two failures can destroy two copies at any pace.
-bool may_depend_on_timeouts(const sim::Risk& risk) { return risk.effect != sim::Effect::loss || risk.failures < 2; }
+// Any other timeout gives other runs, so a search can miss a harm by luck. That happens to a race that is seldom lost,
+// and to a pair of failures, which can destroy two copies at any pace.
+bool may_depend_on_timeouts(const sim::AuditFinding& finding) {
+  constexpr std::int32_t kSeldom = sim::kRaceSeeds / 10;  // all seeds miss a race with this rate once in 37,000 times
+  if (finding.lost_races > 0 && finding.lost_races < kSeldom) return false;
+  return finding.risk.effect != sim::Effect::loss || finding.risk.failures < 2;
+}
 
 std::optional<sim::Fix> default_timeouts_for(const FixTrial& sound, const FoundRisk& found, Surveyor& surveyor) {
   const sim::Risk& risk = found.finding.risk;
@@ -127,7 +132,7 @@ std::optional<sim::Fix> sound_change_for(const FoundRisk& found, const AuditInpu
     const std::optional<Survey> after = run_trial(trial, *found.in, risk, surveyor);
     if (after && cures_a_partition(found.in->survey, *after, found.finding)) return std::move(trial.fix);
   }
-  return may_depend_on_timeouts(risk) ? default_timeouts_for(trial, found, surveyor) : std::nullopt;
+  return may_depend_on_timeouts(found.finding) ? default_timeouts_for(trial, found, surveyor) : std::nullopt;
 }
 
 }  // namespace scenarios

@@ -46,8 +46,11 @@ std::string worst_of_one_failure(const sim::Audit& audit, sim::AuditRule rule) {
     if (worst == nullptr) return "No verdict, because a part of the input was not understood.";
     return as_sentence(failures_text(worst->risk) + " can " + harm_words(worst->risk));
   }
-  if (const sim::AuditFinding* open = first_lasting(audit, true))
-    return "No verdict: an unknown placement decides whether one failure can " + harm_words(open->risk) + ".";
+  if (const sim::AuditFinding* open = first_lasting(audit, true)) {
+    const bool is_undecided = sim::tolerance_of(audit, rule) == sim::Tolerance::unknown;
+    return fmt::format("{} unknown placement decides whether one failure can {}.",
+                       is_undecided ? "No verdict: an" : "An", harm_words(open->risk));
+  }
   const std::string loss = audit.racks > 0 ? "the loss of any one broker or rack" : "the loss of any one broker";
   std::string condition;
   for (const sim::AuditFinding& finding : audit.findings) {
