@@ -75,8 +75,10 @@ std::optional<scenarios::DescribedCluster> described_cluster(const scenarios::Cl
 }
 
 bool names_scenario_file(const RunArguments& run) {
+  RunArguments on_any_engine;
+  on_any_engine.is_on_kafka = true;
   return run.from.size() == 1 && run.topics.empty() && run.from.front().ends_with(".json") &&
-         load_plan(run.from.front(), {}).ok();
+         (load_plan(run.from.front(), {}).ok() || load_plan(run.from.front(), on_any_engine).ok());
 }
 
 std::optional<bool> eligible_leader_replicas_in(const std::vector<std::string>& settings) {

@@ -1,11 +1,15 @@
 #include "cli/scenario_file.h"
 
+#include <algorithm>
+
 #include "cli/lesson_checks.h"
 #include "cli/load.h"
 #include "cli/paths.h"
 #include "cli/standard_input.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/source.h"
+#include "scenarios/loader.h"
+#include "scenarios/plan/kafka_only.h"
 
 namespace cli {
 namespace {
@@ -52,6 +56,10 @@ ScenarioFile load_file_and_lesson(const std::string& path) {
     file.problems = {problem_of(orphan)};
   }
   if (!file.plan) return file;
+  // It does not matter which settings the model lacks if only Kafka's code can play the scenario.
+  const auto is_of_model = [](const reports::FileProblem& problem) { return problem.code == "not-modelled"; };
+  if (std::ranges::any_of(file.problems, is_of_model) && needs_kafka(text_of_file(file.path)))
+    std::erase_if(file.problems, is_of_model);
   auto translations = load_translations(file.path);
   const auto key_errors = answer_key_errors(file.plan->file, text_of_file(file.path));
   if (!key_errors.empty() || !translations.ok()) file.plan.reset();
@@ -59,6 +67,11 @@ ScenarioFile load_file_and_lesson(const std::string& path) {
     for (const scenarios::Problem& problem : problems) file.problems.push_back(problem_of(problem));
   }
   return file;
+}
+
+bool needs_kafka(const std::string& text) {
+  const std::vector<scenarios::Problem> errors = scenarios::load_scenario("", text).errors;
+  return std::ranges::count(errors, scenarios::kNeedsKafka, &scenarios::Problem::code) > 0;
 }
 
 std::string text_of_file(const std::string& path) {

@@ -24,6 +24,9 @@ ScenarioFile load_file(const std::string& path, const RunArguments& arguments = 
 // lesson.
 ScenarioFile load_file_and_lesson(const std::string& path);
 
+// Returns whether the scenario has a part that only Kafka's own code can play.
+bool needs_kafka(const std::string& text);
+
 // As far as a scenario may be long; empty if it cannot be read.
 std::string text_of_file(const std::string& path);
 

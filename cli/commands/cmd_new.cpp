@@ -10,6 +10,7 @@
 #include "cli/new_scenario.h"
 #include "cli/output.h"
 #include "cli/paths.h"
+#include "cli/scenario_file.h"
 #include "cli/standard_input.h"
 #include "cli/templates.h"
 #include "scenarios/json/json_value.h"
@@ -92,7 +93,8 @@ std::optional<std::string> text_of_name(const std::string& name, int& exit) {
 }
 
 std::string next_step(const NewArguments& arguments, const std::string& path, const std::string& shows) {
-  return "wrote " + path + shows + "\nrun it: " + shell_word(arguments.run.program) + " run " + shell_word(path) + "\n";
+  return "wrote " + path + shows + "\nrun it: " + shell_word(arguments.run.program) + " run " + shell_word(path) +
+         (needs_kafka(text_of_file(path)) ? " --on-kafka\n" : "\n");
 }
 
 // Returns the scenario with the changes of the options, or nothing after it has printed their problems.
