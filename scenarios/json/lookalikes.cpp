@@ -29,6 +29,11 @@ constexpr std::array kBrackets{
     Brackets{"${", "}", Brackets::Inside::anything},   // shells, Spring, Kafka's own config providers
     Brackets{"#{", "}", Brackets::Inside::anything},   // Octopus, Azure
     Brackets{"{{", "}}", Brackets::Inside::anything},  // Ansible, Helm, Mustache
+    Brackets{"{%", "%}", Brackets::Inside::anything},  // Jinja
+    Brackets{"%{", "}", Brackets::Inside::anything},   // Hiera, Terraform
+    Brackets{"[[", "]]", Brackets::Inside::anything},  // Nomad
+    Brackets{"{", "}", Brackets::Inside::name},        // Python
+    Brackets{"%(", ")s", Brackets::Inside::name},      // Python
     Brackets{"$(", ")", Brackets::Inside::name},       // make, Kubernetes
     Brackets{"<%", "%>", Brackets::Inside::anything},  // ERB
     Brackets{"<", ">", Brackets::Inside::words},       // documentation

@@ -69,6 +69,12 @@ bool is_switched_on(const SettingInUse& setting) { return setting.value != "fals
 bool limits_connections(const SettingInUse& setting) {
   return setting.is_below(2 * static_cast<std::int64_t>(setting.plan.config.node_count()));
 }
+bool limits_group(const SettingInUse& setting) {
+  return setting.is_below(std::ranges::count_if(setting.plan.config.consumers, &model::ConsumerConfig::subscribes));
+}
+// A client's request, and a fetch of one partition, have up to 1 MiB by default.
+bool limits_requests(const SettingInUse& setting) { return setting.is_below(1 << 20) && fills_in_run(setting); }
+bool is_old_format(const SettingInUse& setting) { return lacks_leader_epochs(setting.value); }
 // The model's broker exits with its only disk. A broker with another log directory keeps running.
 bool survives_disk(const SettingInUse& setting) {
   return setting.value.find(',') < setting.value.find_last_not_of(',') &&
@@ -114,6 +120,15 @@ constexpr auto kHidingSettings = std::to_array<HidingSetting>({
     {"client.quota.callback.class", "client quotas", is_given, kDelays& kAllTraffic, InPlay::left_out},
     {"spec.kafka.quotas", "client quotas", is_given, kDelays& kAllTraffic, InPlay::left_out},  // of Strimzi
     {"max.connections", "the limit of connections", limits_connections, kDelays, InPlay::obeyed},
+    {"max.connections.per.ip", "the limit of connections per address", limits_connections, kDelays, InPlay::obeyed},
+    {"max.connection.creation.rate", "the limit of new connections", limits_connections, kDelays, InPlay::obeyed},
+    {"socket.request.max.bytes", "the limit of a request's size", limits_requests, kDelays, InPlay::obeyed},
+    {"fetch.max.bytes", "the limit of a fetch's size", limits_requests, kDelays, InPlay::obeyed},
+    {"group.max.size", "the limit of a group's size", limits_group, kAllReads, InPlay::obeyed},
+    {"server.max.startup.time.ms", "the limit of a start's length", expires_in_run<1>, kDelays, InPlay::obeyed},
+    {"message.format.version", "the old message format", is_old_format, kAllHarms, InPlay::obeyed},
+    {"log.message.format.version", "the old message format", is_old_format, kAllHarms, InPlay::obeyed},
+    {"replica.selector.class", "this replica selector", is_given, kAllReads, InPlay::left_out},
     {"zookeeper.metadata.migration.enable", "the migration to KRaft", is_switched_on, kAllHarms, InPlay::left_out},
 });
 
@@ -240,17 +255,25 @@ std::vector<std::string> features_that_hide_records(const Plan& plan) {
 
 bool can_hide_harm(std::string_view key) { return std::ranges::count(kHidingSettings, key, &HidingSetting::key) > 0; }
 
+bool lacks_leader_epochs(std::string_view format) { return format.starts_with("0.") && !format.starts_with("0.11"); }
+
 void doubt_blind_limits(const Plan& plan, Outcome& outcome) {
   if (plan.expectations.empty()) return;
   const std::vector<BlindSpot> spots = blind_spots(plan, outcome);
+  const bool has_stand_in = model::has_any(
+      plan.origins.not_understood, [](const std::string& one) { return one.find(kIsUnknown) != std::string::npos; });
   for (std::size_t i = 0; i < plan.expectations.size(); ++i) {
     ExpectationResult& result = outcome.expectations[i];
     const Expectation& row = plan.expectations[i];
-    if (allows_any_loss(row) || (result.decided && !result.met)) continue;
+    const bool is_broken = result.decided && !result.met;
+    if (allows_any_loss(row) || (is_broken && !has_stand_in)) continue;
     const std::optional<std::size_t> harm = limited_harm(row);
     const auto spot = std::ranges::find_if(spots, [&](const BlindSpot& one) { return harm && one.harms[*harm]; });
     const Doubt missing = outcome.has_figures ? doubt_of_missing_client(plan, row) : Doubt::none;
-    if (missing != Doubt::none) {
+    if (is_broken) {
+      result.found += ", but with a stand-in for an unknown setting";
+      result.cure = "write its value";
+    } else if (missing != Doubt::none) {
       result.found = words_of(missing).reason;
       result.cure = words_of(missing).cure;
     } else if (spot != spots.end()) {

@@ -74,7 +74,7 @@ def test_known_default():
 @tap.long
 def test_assumed_default():
     """No default is written that could lower the value that the topics inherit"""
-    for files in [[], [nodes()], [nodes(settings="min.insync.replicas=1")], [nodes(["", ""], TWO)]]:
+    for files in [[], [nodes()], [nodes(["", ""], TWO)]]:
         check_withheld(of_last_member(*files, TEXTBOOK), "each broker's min.insync.replicas")
 
 

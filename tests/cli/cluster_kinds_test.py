@@ -143,7 +143,7 @@ def test_conflicting_defaults():
         entry = " are:\n  min.insync.replicas=%d sensitive=false synonyms={DYNAMIC_TOPIC_CONFIG:x=1}\n"
         for values in [(2, 3), (3, 2)]:
             made, scenario = made_from(BROKER, *(whose + entry % value for value in values))
-            has(made.err, "warning[conflict]")
+            has(made.out, "Not understood: f1:2 and f2:2 disagree")
             same(['"min.insync.replicas": 2' in scenario, '"min.insync.replicas": 3' in scenario], [True, False])
 
 

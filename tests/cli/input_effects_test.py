@@ -72,8 +72,8 @@ def test_many_warnings():
 def test_warning_behind_many():
     """A warning that prevents a pass counts behind any number of harmless ones"""
     for count in (0, 300):
-        name = PLACE.write("late.properties", broker_file(count) + "broker.session.timeout.ms=5000\n")
-        has(ask(PLACE, f"test --from {name} {QUESTION}", 12), 'Not understood: late.properties: "broker.session')
+        name = PLACE.write("late.properties", broker_file(count) + "process.roles=broker\n")
+        has(ask(PLACE, f"test --from {name} {QUESTION}", 12), "Not understood: late.properties: a migration")
 
 
 def test_fine_rate():

@@ -154,6 +154,7 @@ def test_weakest_topic():
         has(attacked.out.splitlines()[2], "weak")
         has(attacked.out, "records of p1:")
     write("t.txt", safe)
+    write("b.properties", read("b.properties") + "min.insync.replicas=2\n")
     same(new("safe", ["b.properties"], "t.txt").returncode, 0)
     same("records of p1:" in run("run", "safe-attack.json").out, False)
 

@@ -16,9 +16,13 @@
 #include "tools/cluster_files/merging/cluster_settings.h"
 #include "tools/cluster_files/merging/cluster_state.h"
 #include "tools/cluster_files/merging/cluster_topics.h"
+#include "tools/cluster_files/merging/disagreements.h"
+#include "tools/cluster_files/merging/inherited_values.h"
+#include "tools/cluster_files/merging/membership.h"
 #include "tools/cluster_files/merging/plausible_releases.h"
 #include "tools/cluster_files/merging/process_merge.h"
 #include "tools/cluster_files/merging/topic_merge.h"
+#include "tools/cluster_files/merging/unknown_values.h"
 #include "tools/cluster_files/merging/unmodelled_settings.h"
 #include "tools/cluster_files/merging/value_origins.h"
 #include "tools/cluster_files/readers/cluster_input.h"
@@ -70,15 +74,21 @@ class Builder {
     change_defaults(files_.changes, nodes_);
     const std::optional<SketchProducer> producer = read_producer(decision->profile, input_);
     if (input_.has_errors()) return;
+    replace_unknown_quorum(nodes_, input_);
     const std::vector<std::int32_t> assumed = decide_nodes(nodes_, std::move(listed), sketch_, input_);
     std::vector<DescribedTopic> topics = merge_topics(input_);
     if (input_.has_errors()) return;
+    check_membership(nodes_, input_);
+    check_reports(nodes_, input_);
+    replace_unknown_values(sketch_, nodes_, input_);
+    use_least_defaults(nodes_, input_);
     sketch_.down = down_brokers(nodes_, sketch_, input_);
     stop_lagging_voter(sketch_, input_);
-    const std::vector<std::string> of_settings = merge_settings(nodes_, *decision, topics, sketch_);
+    const std::vector<std::string> of_settings = merge_settings(nodes_, *decision, topics, sketch_, input_);
     tell_missing_settings(nodes_, sketch_, assumed, topics, input_);
     add_assumptions(of_settings);
     note_origins(nodes_, sketch_, topics, input_);
+    doubt_inherited_values(nodes_, decision->release, topics, input_);
     note_unmodelled_settings(nodes_, sketch_, topics, input_);
     assume_topics(nodes_, topics, input_);
     // Kafka places replicas by racks only if the brokers have broker.rack. --broker-racks describes the brokers before
@@ -88,6 +98,7 @@ class Builder {
     if (knows_racks) take_broker_racks();
     change_layout(files_.changes, sketch_, topics);
     cluster_.placed_topics = place_topics(nodes_, sketch_, topics, input_);
+    spare_single_replicas(nodes_, topics);
     if (!knows_racks) take_broker_racks();
     if (files_.changes.racks > 0) settle_racks();
     if (input_.has_errors()) return;

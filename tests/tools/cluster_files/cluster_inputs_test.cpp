@@ -86,7 +86,8 @@ TEST_CASE("brokers that disagree about a topic default get the least safe value"
       load_cluster(given({broker(1, "min.insync.replicas=2\n"), broker(2, "unclean.leader.election.enable=true\n")}));
   CHECK(cluster.plan.config.topics[0].min_insync_replicas == 1);
   CHECK(cluster.plan.config.topics[0].unclean_leader_election_enable);
-  CHECK(mentions(cluster.warnings, "the value of node 2 is used"));
+  REQUIRE(cluster.described.knowledge.not_understood.size() == 2);
+  CHECK(mentions(cluster.described.knowledge.not_understood[0], "b1:4 disagree about min.insync.replicas"));
 }
 
 TEST_CASE("the last block of a server log counts, also between the lines of other containers") {
@@ -196,7 +197,8 @@ TEST_CASE("files with the same id are merged, and an unknown key is reported onc
   const ClusterFile second{"more", "node.id=1\nbroker.rack=r\n"};
   const auto cluster = load_cluster(given({broker(1, "num.thread=1\n"), second, broker(2, "num.thread=1\n")}));
   CHECK(cluster.plan.config.racks == Names{"r", ""});
-  CHECK(mentions(cluster.warnings, "more:1:1: warning[duplicate-id]"));
+  REQUIRE(cluster.described.knowledge.not_understood.size() == 1);
+  CHECK(mentions(cluster.described.knowledge.not_understood[0], "b1:2 and more:1 disagree"));
   CHECK(cluster.warnings.find("unknown-key") == cluster.warnings.rfind("unknown-key"));
 }
 

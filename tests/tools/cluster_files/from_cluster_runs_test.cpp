@@ -272,7 +272,7 @@ TEST_CASE("the topic that the fewest failures harm is attacked, wherever it stan
       // With ZooKeeper two failures harm all of them. Brokers that are the controllers too take the elections with
       // them.
       if (roles != Roles::separate && name != "one-copy") continue;
-      ClusterFiles files = files_of({roles, 3, 3, 1, false, ""}, "");
+      ClusterFiles files = files_of({roles, 3, 3, 1, false, name == "one-copy" ? "" : "min.insync.replicas=2\n"}, "");
       files.topics = ClusterFile{"topics", topics_by_strength(count)};
       CAPTURE(static_cast<int>(roles));
       CAPTURE(name);

@@ -44,7 +44,10 @@ class ComposeReader {
   ComposeReader(std::span<const YamlDocument> documents, DeploymentDraft& draft)
       : documents_(documents), draft_(draft), services_(read_services(documents, draft)) {
     for (const ComposeService& service : services_) {
-      for (const std::string& host : service.hosts) by_host_.emplace(host, &service);
+      for (const std::string& host : service.hosts) {
+        by_host_.emplace(host, &service);
+        draft_.add_host(host, service.name);
+      }
     }
   }
 
@@ -275,7 +278,8 @@ class ComposeReader {
       const ComposeService& service = *kafka.service;
       const std::size_t replicas = replicas_of(kafka);
       for (std::size_t i = 1; i <= replicas && !draft_.has_failed(); ++i) {
-        DeployedProcess process{service.at.file, shown_name(service.name), kafka.properties, kafka.is_ephemeral};
+        DeployedProcess process{service.at.file, shown_name(service.name), kafka.properties, kafka.is_ephemeral,
+                                kafka.open,      kafka.cluster_id};
         if (replicas > 1) process.name += "-" + std::to_string(i);
         if (written_id(kafka).empty()) {
           const std::string id = assumed_id(kafka);
@@ -351,7 +355,7 @@ class ComposeReader {
     }
     if (!unset_.empty()) {
       draft_.doubt(Doubt::cluster, "The file gives no value for " + shown_names(unset_) +
-                                       ", so the dependent settings are unset; " + std::string(kResolveHint) + ".");
+                                       ", so the dependent settings are unknown; " + std::string(kResolveHint) + ".");
     }
     if (!defaulted_.empty()) {
       draft_.assume_settings("The file's defaults apply to " + shown_names(defaulted_) + "; " +

@@ -25,6 +25,9 @@ struct DeployedProcess {
   std::string name;                  // of the service or the pod
   std::vector<Property> properties;  // by Kafka's keys, each key once, with the defaults of the image or the operator
   bool is_ephemeral = false;         // a restart loses its disk
+  std::vector<Property> open{};      // those that `properties` lacks, because their value needs an unset variable
+  Property cluster_id{};             // without a value: the file does not say
+  std::size_t begin = 0, end = 0;    // where its name is
 };
 
 // A topic whose replicas Kafka places.
@@ -51,6 +54,8 @@ struct Deployment {
   std::vector<SettingSource> sources{};
   // The settings that are among the properties of no process, with values that are safe to save.
   std::map<std::string, std::string> other_settings{};
+  // The service that each host name stands for. A name that a reader has made up stands for "".
+  std::map<std::string, std::string> host_names{};
 };
 
 // Returns whether the text is a Compose file or holds Strimzi resources. It does not check that the text is valid.

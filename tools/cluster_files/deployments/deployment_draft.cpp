@@ -104,16 +104,32 @@ bool DeploymentDraft::has_room_for(const YamlPlace& at, std::size_t processes) {
 
 void DeploymentDraft::add_process(const YamlPlace& at, DeployedProcess process) {
   for (const Property& property : process.properties) count_copy(at, property.key.size() + property.value.size());
+  process.begin = at.begin;
+  process.end = at.end;
   if (has_room_for(at, 1)) deployment_.processes.push_back(std::move(process));
 }
 
 void DeploymentDraft::add_topic(DeployedTopic topic) {
   const YamlPlace at{topic.file, topic.begin, topic.end};
   if (!is_topic_name(topic.name)) {
-    fail(at, "bad-value", "this is not a valid topic name", "use up to 249 letters, digits, '.', '_' and '-'");
-  } else if (topic_names_.insert(topic.name).second) {
-    deployment_.topics.push_back(std::move(topic));
+    return fail(at, "bad-value", "this is not a valid topic name", "use up to 249 letters, digits, '.', '_' and '-'");
   }
+  const auto [place, is_new] = topic_places_.emplace(topic.name, deployment_.topics.size());
+  if (is_new) return deployment_.topics.push_back(std::move(topic));
+  const DeployedTopic& first = deployment_.topics[place->second];
+  const auto replication_of = [](const DeployedTopic& one) {
+    std::map<std::string, std::string> settings;
+    for (const Property& setting : one.config) {
+      if (find_setting<model::TopicConfig>(setting.key) != nullptr) settings[setting.key] = setting.value;
+    }
+    return std::pair(one.replicas, settings);
+  };
+  if (replication_of(first) == replication_of(topic)) return;
+  const auto name_of_line = [&](const DeployedTopic& one) {
+    return file_name_of(source(one.file).name()) + ":" + std::to_string(source(one.file).position(one.begin).line);
+  };
+  doubt(Doubt::topics, name_of_line(first) + " and " + name_of_line(topic) + " disagree about the topic " + topic.name +
+                           "; declare it once, or add the output of kafka-topics.sh --describe.");
 }
 
 void DeploymentDraft::add_version(std::string_view number) {

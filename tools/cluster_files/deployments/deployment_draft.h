@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <deque>
 #include <initializer_list>
+#include <map>
 #include <set>
 #include <span>
 #include <string>
@@ -60,8 +61,9 @@ class DeploymentDraft {
   void add_source(SettingSource source, const std::string& topic = {}) {
     deployment_.sources.emplace_back(std::move(source)).topic = topic;
   }
-  // Fails on an invalid name. Of two topics with one name, the first is kept.
+  // Fails on an invalid name. Of two topics with one name, the first is kept, and a difference is a doubt.
   void add_topic(DeployedTopic topic);
+  void add_host(const std::string& host, const std::string& service) { deployment_.host_names.emplace(host, service); }
   void add_other_setting(const std::string& key, std::string_view value = kUnsavedValue) {
     deployment_.other_settings[key] = value;
   }
@@ -78,7 +80,8 @@ class DeploymentDraft {
   std::deque<Source> sources_;
   Deployment deployment_;
   Result<Deployment> result_;
-  std::set<std::string> topic_names_, assumed_, versions_;
+  std::map<std::string, std::size_t> topic_places_;  // in the deployment's topics
+  std::set<std::string> assumed_, versions_;
   std::size_t copied_bytes_ = 0;
 };
 

@@ -178,6 +178,7 @@ class KafkaServiceReader {
     if (runs_image_script && image_.family == ImageFamily::other && !has_broker_settings()) return std::nullopt;
     if (kafka_.hidden_settings.empty()) add_single_node_defaults();
     add_sample_file_defaults();
+    read_cluster_id();
     kafka_.version = kafka_version_in_tag(image_.family, name_);
     note_tag_variables();
     kafka_.has_bitnami_names = has_bitnami_names_;
@@ -225,15 +226,36 @@ class KafkaServiceReader {
     if (!is_worth_keeping(key)) return;
     if (decides_outcome(key) && key != "zookeeper.connect") note_variables(variable.value, is_open);
     if (is_open) open_keys_.insert(key);
+    if (is_open && decides_outcome(key)) kafka_.open.push_back(property_of(key, variable));
     if (is_open || value.empty()) return;
-    // A process has one file, so a variable from another file points to the service.
+    const auto [place, is_new] = places_.emplace(key, kafka_.properties.size());
+    if (is_new) kafka_.properties.emplace_back();
+    kafka_.properties[place->second] = property_of(key, variable);
+  }
+
+  // A process has one file, so a variable from another file points to the service.
+  Property property_of(const std::string& key, const ComposeVariable& variable) const {
     const bool is_local = variable.name_at.file == service_.at.file;
     const YamlPlace name_at = is_local ? variable.name_at : service_.at;
     const YamlPlace value_at = is_local ? variable.value_at : service_.at;
-    const auto [place, is_new] = places_.emplace(key, kafka_.properties.size());
-    if (is_new) kafka_.properties.emplace_back();
-    kafka_.properties[place->second] = {key,         std::string(value), name_at.begin,
-                                        name_at.end, value_at.begin,     value_at.end};
+    const std::string value(trimmed(variable.value.text, " \t\r\n"));
+    return {key, value, name_at.begin, name_at.end, value_at.begin, value_at.end};
+  }
+
+  // The images format a KRaft node's empty disk with this id. Apache's image has a fixed one (configureDefaults).
+  void read_cluster_id() {
+    if (!has("process.roles")) return;
+    const bool is_unknown_image = image_.family == ImageFamily::other;
+    for (const std::string name : {"KAFKA_KRAFT_CLUSTER_ID", "KAFKA_CLUSTER_ID", "CLUSTER_ID"}) {
+      const auto found = service_.environment.find(name);
+      const bool is_obeyed = is_unknown_image || has_bitnami_names_ != (name == "CLUSTER_ID");
+      if (found == service_.environment.end() || !is_obeyed) continue;
+      const ComposeText& id = found->second.value;
+      if (id.unset.empty() && id.defaulted.empty()) kafka_.cluster_id = property_of("cluster.id", found->second);
+      return;
+    }
+    if (image_.family == ImageFamily::apache && kafka_.hidden_settings.empty() && trimmed(words_).empty())
+      kafka_.cluster_id = property_of("cluster.id", {{"5L6g3nShT-eMCtK--X86sw", {}, {}}, service_.at, service_.at});
   }
 
   void read_variables() {
@@ -361,9 +383,10 @@ class KafkaServiceReader {
                              : image_.family == ImageFamily::other ? has_bitnami_names_
                                                                    : image_.family != ImageFamily::confluent;
     if (!uses_sample) return;
-    set_default("offsets.topic.replication.factor", "1");
-    set_default("transaction.state.log.replication.factor", "1");
-    set_default("transaction.state.log.min.isr", "1");
+    for (const std::string key : {"offsets.topic.replication.factor", "transaction.state.log.replication.factor",
+                                  "transaction.state.log.min.isr"}) {
+      if (!open_keys_.contains(key)) set_default(key, "1");
+    }
   }
 
   // A container keeps its own files over a restart, so only tmpfs loses a log. The innermost mount decides.

@@ -14,6 +14,8 @@ namespace scenarios {
 struct KafkaService {
   const ComposeService* service = nullptr;
   std::vector<Property> properties;  // with the image's defaults; their offsets are in the service's file
+  std::vector<Property> open;        // as in DeployedProcess
+  Property cluster_id;               // as in DeployedProcess
   std::string version;               // of Kafka; empty: the image tag does not say
   bool is_ephemeral = false;
   bool has_bitnami_names = false;  // its variables begin with KAFKA_CFG_

@@ -303,6 +303,7 @@ class StrimziReader {
     }
     imply_property(config, is_kraft ? "controller.quorum.voters" : "zookeeper.connect",
                    is_kraft ? voters : "zookeeper:2181", at);
+    draft_.add_host(is_kraft ? "pod" : "zookeeper", "");
     const bool has_racks = value_at(*kafka.root, "spec kafka rack") != nullptr;
     std::set<std::string> guessed, used;
     std::size_t turn = 0, turn_of_controllers = 0;

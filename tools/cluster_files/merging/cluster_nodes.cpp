@@ -80,6 +80,11 @@ class NodeDecider {
       ids.insert(node.voters.begin(), node.voters.end());
       servers = std::max(servers, node.bootstrap_servers);
     }
+    // Lists that differ are not understood. The controller with the shortest list needs the most of its voters.
+    for (const NodeFile& node : nodes_) {
+      if (input_.voters.empty() && node.is_controller && !node.voters.empty() && node.voters.size() < ids.size())
+        ids = {node.voters.begin(), node.voters.end()};
+    }
     are_voters_named_ = !ids.empty();
     voters_ =
         ids.empty() ? ids_where([](const NodeFile& node) { return node.is_controller; }) : Ids(ids.begin(), ids.end());

@@ -1,14 +1,16 @@
 #include "tools/cluster_files/merging/cluster_settings.h"
 
 #include <algorithm>
+#include <functional>
 #include <string>
 #include <utility>
 
 #include "model/rules/rules.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/json/value_tree.h"
-#include "scenarios/plan/settings.h"
+#include "scenarios/plan/key_tables.h"
 #include "tools/cluster_files/merging/cluster_topics.h"
+#include "tools/cluster_files/readers/tool_output.h"
 
 namespace scenarios {
 namespace {
@@ -26,6 +28,13 @@ bool writes(const NodeFile& node, std::string_view key) {
   return std::find(node.written.begin(), node.written.end(), key) != node.written.end();
 }
 
+// A broker times its own heartbeats and its registration. The controllers' values decide the rest of the quorum's keys,
+// including the length of a broker's session.
+bool is_of_quorum(std::string_view key) {
+  return find_quorum_setting(key) != nullptr && key != "broker.heartbeat.interval.ms" &&
+         key != "initial.broker.registration.timeout.ms";
+}
+
 void add_per_broker(std::int32_t id, SketchSetting setting, ClusterSketch& sketch) {
   for (auto& [broker, settings] : sketch.per_broker) {
     if (broker != id) continue;
@@ -35,38 +44,45 @@ void add_per_broker(std::int32_t id, SketchSetting setting, ClusterSketch& sketc
   sketch.per_broker.push_back({id, {std::move(setting)}});
 }
 
-void warn_of_difference(std::string_view key, const NodeFile& used, const NodeFile& other) {
-  const InputPlace place = (other.find(key) != nullptr ? other : used).place_of(key);
-  place.warning("conflict", "\"" + std::string(key) + "\" is the same for all nodes of the model; the value of " +
-                                (used.id ? "node " + std::to_string(*used.id) : used.place.file->name) + " is used");
+// The model has one value for all nodes, and any of them may become the leader or the active controller.
+template <typename Owner>
+void check_one_value(const Setting<Owner>& row, Owner NodeFile::*member, const NodeFile& used, const NodeFiles& nodes,
+                     ClusterInput& input) {
+  for (const NodeFile* node : nodes) {
+    if (row.get(node->*member) == row.get(used.*member)) continue;
+    input.disagree(used.place_of(row.key).line(), node->place_of(row.key).line(), std::string(row.key),
+                   "give these nodes the same value, because the model has only one");
+  }
 }
 
-// A topic's default must be the same on all nodes of the model. Any node may lead, so the least safe value is used.
-SketchSetting least_safe(const Setting<model::BrokerSettings>& row, const NodeFiles& nodes) {
-  const auto safety = [&](const NodeFile* node) { return row.get(node->broker) * (row.key == kUnclean ? -1 : 1); };
-  const NodeFile* used = *std::min_element(nodes.begin(), nodes.end(),
-                                           [&](const NodeFile* a, const NodeFile* b) { return safety(a) < safety(b); });
-  for (const NodeFile* node : nodes) {
-    if (safety(node) != safety(used)) warn_of_difference(row.key, *used, *node);
+// Somebody may expect a line to count, although Kafka takes the value from nodes of the other role.
+template <typename Owner>
+void warn_of_other_role(const Setting<Owner>& row, Owner NodeFile::*member, const NodeFile& used,
+                        const std::vector<NodeFile>& nodes, const ClusterInput& input) {
+  for (const NodeFile& node : nodes) {
+    const StatedSetting* setting = node.find(row.key);
+    if (node.is_controller || !used.is_controller || used.find_open(row.key) != nullptr || setting == nullptr ||
+        setting->origin != SettingOrigin::file || row.get(node.*member) == row.get(used.*member))
+      continue;
+    setting->key_place().warning("conflict", "\"" + std::string(row.key) + "\" is taken from the controllers, and " +
+                                                 input.name_of(used.place_of(row.key).line()) + " gives " +
+                                                 value_text(row, used.*member));
   }
-  return setting_of(row, used->broker);
 }
 
 // All brokers get the settings of the first one, since these fit together.
-void merge_brokers(const std::vector<const NodeFile*>& brokers, const std::vector<const NodeFile*>& controllers,
-                   ClusterSketch& sketch) {
+void merge_brokers(const std::vector<NodeFile>& nodes, ClusterSketch& sketch, ClusterInput& input) {
+  NodeFiles brokers, controllers;
+  for (const NodeFile& node : nodes) (node.is_broker ? brokers : controllers).push_back(&node);
+  if (brokers.empty()) brokers = controllers;
   for (const auto& row : broker_settings()) {
-    const auto writes_it = [&](const NodeFile* node) { return writes(*node, row.key); };
-    if (std::none_of(brokers.begin(), brokers.end(), writes_it) &&
-        std::none_of(controllers.begin(), controllers.end(), writes_it)) {
-      continue;
-    }
-    if (row.key == kMinInsync || row.key == kUnclean) {
-      sketch.config.push_back(least_safe(row, row.key == kUnclean && !controllers.empty() ? controllers : brokers));
-      continue;
-    }
-    if (is_of_controller(row.key) && !controllers.empty()) {
-      sketch.config.push_back(setting_of(row, controllers.front()->broker));
+    if (std::ranges::none_of(nodes, [&](const NodeFile& node) { return writes(node, row.key); })) continue;
+    if (row.key == kMinInsync || row.key == kUnclean || (is_of_controller(row.key) && !controllers.empty())) {
+      const NodeFiles deciding = deciding_nodes(row.key, nodes);
+      const NodeFile& used = least_safe_node(row, deciding);
+      check_one_value(row, &NodeFile::broker, used, deciding, input);
+      if (is_of_controller(row.key)) warn_of_other_role(row, &NodeFile::broker, used, nodes, input);
+      sketch.config.push_back(setting_of(row, used.broker));
       continue;
     }
     SketchSetting common = setting_of(row, brokers.front()->broker);
@@ -146,20 +162,22 @@ void set_in_sketch(SketchSetting setting, ClusterSketch& sketch) {
 
 // Returns an assumption, or an empty text.
 std::string use_min_insync_of_controllers(const std::vector<NodeFile>& nodes, const model::Profile& profile,
-                                          ClusterSketch& sketch) {
-  const NodeFile* lowest = nullptr;
+                                          ClusterSketch& sketch, ClusterInput& input) {
+  NodeFiles controllers;
   for (const NodeFile& node : nodes) {
     const StatedSetting* setting = node.find(kMinInsync);
     if (setting != nullptr && setting->origin >= SettingOrigin::cluster_default) return "";
-    if (!node.is_controller) continue;
-    if (lowest == nullptr || node.broker.min_insync_replicas < lowest->broker.min_insync_replicas) lowest = &node;
+    if (node.is_controller) controllers.push_back(&node);
   }
   const std::int32_t of_brokers = topic_defaults(sketch, profile).min_insync;
-  if (lowest == nullptr) {
+  if (controllers.empty()) {
     if (of_brokers == 1) return "";
     return "Controllers have min.insync.replicas=" + std::to_string(of_brokers) +
            ", which counts with eligible leader replicas; add a controller's file.";
   }
+  const auto& row = *find_setting<model::BrokerSettings>(kMinInsync);
+  const NodeFile* lowest = &least_safe_node(row, controllers);
+  check_one_value(row, &NodeFile::broker, *lowest, controllers, input);
   const std::string value = std::to_string(lowest->broker.min_insync_replicas);
   if (lowest->broker.min_insync_replicas == of_brokers) return "";
   lowest->place_of(kMinInsync)
@@ -176,33 +194,47 @@ bool has_own_min_insync(const DescribedTopic& topic) {
   return std::any_of(topic.configs.begin(), topic.configs.end(), is_it);
 }
 
-void merge_quorum(const std::vector<NodeFile>& nodes, ClusterSketch& sketch) {
+void merge_quorum(const std::vector<NodeFile>& nodes, ClusterSketch& sketch, ClusterInput& input) {
   for (const auto& row : quorum_settings()) {
-    const NodeFile* first = nullptr;
-    for (const NodeFile& node : nodes) {
-      // The release decides about eligible leader replicas.
-      if (!writes(node, row.key) || row.key == "eligible.leader.replicas.version") continue;
-      if (first == nullptr) {
-        first = &node;
-        sketch.config.push_back(setting_of(row, node.quorum));
-      } else if (row.get(first->quorum) != row.get(node.quorum)) {
-        warn_of_difference(row.key, *first, node);
-      }
-    }
+    const auto writes_it = [&](const NodeFile& node) { return writes(node, row.key); };
+    // The release decides about eligible leader replicas.
+    if (std::ranges::none_of(nodes, writes_it) || row.key == "eligible.leader.replicas.version") continue;
+    const NodeFiles deciding = deciding_nodes(row.key, nodes);
+    const NodeFile& used = *deciding.front();
+    check_one_value(row, &NodeFile::quorum, used, deciding, input);
+    if (is_of_quorum(row.key)) warn_of_other_role(row, &NodeFile::quorum, used, nodes, input);
+    sketch.config.push_back(setting_of(row, used.quorum));
   }
 }
 
 }  // namespace
 
+NodeFiles deciding_nodes(std::string_view key, const std::vector<NodeFile>& nodes) {
+  NodeFiles deciding;
+  for (const NodeFile& node : nodes) deciding.push_back(&node);
+  const auto prefer = [&](const auto& holds) {
+    if (std::ranges::any_of(deciding, holds)) std::erase_if(deciding, std::not_fn(holds));
+  };
+  const bool needs_controller = is_of_controller(key) || is_of_quorum(key);
+  prefer([&](const NodeFile* node) { return needs_controller ? node->is_controller : node->is_broker; });
+  prefer([&](const NodeFile* node) { return node->find_open(key) == nullptr; });
+  return deciding;
+}
+
+const NodeFile& least_safe_node(const Setting<model::BrokerSettings>& row, const NodeFiles& nodes) {
+  return *std::ranges::min(nodes, [&](const NodeFile* a, const NodeFile* b) {
+    return is_less_safe(row.key, value_text(row, a->broker), value_text(row, b->broker));
+  });
+}
+
 std::vector<std::string> merge_settings(const std::vector<NodeFile>& nodes, const ReleaseDecision& decision,
-                                        const std::vector<DescribedTopic>& topics, ClusterSketch& sketch) {
-  NodeFiles brokers, controllers;
-  for (const NodeFile& node : nodes) (node.is_broker ? brokers : controllers).push_back(&node);
-  if (!nodes.empty()) merge_brokers(brokers.empty() ? controllers : brokers, controllers, sketch);
-  if (sketch.is_kraft) merge_quorum(nodes, sketch);
+                                        const std::vector<DescribedTopic>& topics, ClusterSketch& sketch,
+                                        ClusterInput& input) {
+  merge_brokers(nodes, sketch, input);
+  if (sketch.is_kraft) merge_quorum(nodes, sketch, input);
   std::vector<std::string> assumptions;
   if (decision.release.has_eligible_leader_replicas) {
-    std::string assumption = use_min_insync_of_controllers(nodes, decision.profile, sketch);
+    std::string assumption = use_min_insync_of_controllers(nodes, decision.profile, sketch, input);
     if (topics.empty() || !std::all_of(topics.begin(), topics.end(), has_own_min_insync)) {
       assumptions.push_back(std::move(assumption));
     }

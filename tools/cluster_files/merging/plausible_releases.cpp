@@ -41,6 +41,11 @@ bool narrow_candidates(ReleaseCandidates& candidates, const Allows& allows) {
   return true;
 }
 
+bool is_beyond(const ReleaseClue& clue, const ReleaseClue& other) {
+  return (clue.oldest && other.newest && *clue.oldest > *other.newest) ||
+         (clue.has_eligible_leader_replicas == true && other.has_eligible_leader_replicas == false);
+}
+
 class ReleaseDecider {
  public:
   ReleaseDecider(const ClusterFiles& options, const std::vector<NodeFile>& nodes, ClusterInput& input)
@@ -143,22 +148,40 @@ class ReleaseDecider {
     const bool fits_feature = narrow_candidates(candidates_, [&](const ReleaseCandidate& c) {
       return c.has_elr == clue.has_eligible_leader_replicas.value_or(c.has_elr);
     });
-    if (fits_mode && fits_version && fits_feature) return true;
+    if (!fits_mode || !fits_version || !fits_feature) tell_contradiction(clue);
+    return true;
+  }
+
+  // An export may be older than an upgrade, and then the better evidence decides. But one from the other mode may
+  // describe another cluster.
+  void tell_contradiction(const ReleaseClue& clue) {
+    for (const ReleaseClue& other : input_.clues) {
+      if (&other == &clue) break;
+      if (clue.is_kraft && other.is_kraft && clue.is_kraft != other.is_kraft)
+        return input_.disagree(other.place.line(), clue.place.line(), "the mode of the cluster",
+                               "leave out the older file");
+      if (!is_beyond(clue, other) && !is_beyond(other, clue)) continue;
+      return clue.place.warning("conflict", "this file " + clue.says + ", which contradicts " +
+                                                input_.name_of(other.place.line()) +
+                                                (version_.empty() ? "; that file is used" : ""));
+    }
     const bool has_options = !version_.empty() || !options_.mode.empty() || options_.has_eligible_leader_replicas;
     clue.place.warning("conflict", "this file " + clue.says + ", which contradicts the " +
                                        (has_options ? "options; the options are used" : "other files; they are used"));
-    return true;
   }
 
   // The oldest inter.broker.protocol.version that somebody has chosen.
   std::optional<std::int32_t> protocol_line() const {
     std::optional<std::int32_t> oldest;
+    const NodeFile* first = nullptr;
     for (const NodeFile& node : nodes_) {
       const std::optional<std::int32_t> line = release_line_of(node.protocol);
       if (!line || node.says_kraft) continue;
-      if (oldest && oldest != line) {
-        node.place_of(kProtocolVersion)
-            .warning("conflict", "brokers with different protocol versions are not modelled; the oldest is used");
+      if (first == nullptr) first = &node;
+      if (release_line_of(first->protocol) != line) {
+        input_.disagree(first->place_of(kProtocolVersion).line(), node.place_of(kProtocolVersion).line(),
+                        std::string(kProtocolVersion),
+                        "give these nodes the same value, because the model has only one");
       }
       oldest = std::min(*line, oldest.value_or(*line));
     }

@@ -6,8 +6,8 @@
 #include <tuple>
 #include <utility>
 
-#include "scenarios/json/text_parts.h"
 #include "tools/cluster_files/merging/cluster_topics.h"
+#include "tools/cluster_files/merging/disagreements.h"
 #include "tools/cluster_files/merging/unmodelled_settings.h"
 
 namespace scenarios {
@@ -16,6 +16,10 @@ namespace {
 using Ids = std::vector<std::int32_t>;
 
 bool is_id_key(std::string_view key) { return key == "broker.id" || key == "node.id"; }
+
+InputLine line_of_id(const NodeFile& node) {
+  return node.place_of(node.find("node.id") != nullptr ? "node.id" : "broker.id").line();
+}
 
 struct IdentifiedPart {
   const ProcessPart* part = nullptr;
@@ -149,25 +153,18 @@ class ProcessMerger {
                                  " in this order.");
   }
 
-  // Kafka prints some values differently from how people write them.
-  static std::string comparable(const StatedSetting& setting) {
-    std::string value = setting.is_unset ? "" : setting.property.value;
-    std::erase_if(value, [](char c) { return c == ' ' || c == '\t'; });
-    return value;
-  }
-
-  static void add_setting(const StatedSetting& setting, std::vector<StatedSetting>& merged,
-                          std::map<std::string, std::size_t>& places) {
+  void add_setting(const StatedSetting& setting, std::vector<StatedSetting>& merged,
+                   std::map<std::string, std::size_t>& places) const {
     const std::string& key = setting.property.key;
     const auto [place, is_new] = places.emplace(key, merged.size());
     if (is_new) return merged.push_back(setting);
     StatedSetting& earlier = merged[place->second];
-    const bool is_list = key.starts_with("controller.quorum.") && !whole_number<std::int64_t>(comparable(setting));
-    const bool is_compared = shows_value(key) && !is_list && key != "zookeeper.connect";
-    if (is_compared && earlier.file != setting.file && !earlier.is_default &&
-        comparable(earlier) != comparable(setting)) {
-      earlier.key_place().warning(
-          "conflict", "\"" + key + "\" has another value in " + file_name_of(setting.file->name) + ", which is used");
+    // check_reports() judges the other differences.
+    if (setting.is_dynamic && shows_value(key) && earlier.origin == SettingOrigin::file &&
+        comparable_value(earlier) != comparable_value(setting)) {
+      earlier.key_place().warning("conflict", "\"" + key + "\" has another value in " +
+                                                  input_.name_of(setting.key_place().line()) +
+                                                  ", which Kafka uses because it is dynamic");
     }
     earlier = setting;
   }
@@ -221,6 +218,13 @@ class ProcessMerger {
     const bool has_settings = any([](const IdentifiedPart* each) { return !each->part->is_partial; });
     NodeFile node = read_node(parts.front()->node.place, settings_of(parts, has_settings));
     if (id >= 0) node.id = id;
+    for (const IdentifiedPart* each : parts) {
+      // Only the last start of a process counts.
+      if (each->part->origin == SettingOrigin::log && !node.parts.empty() &&
+          node.parts.back()->origin == SettingOrigin::log)
+        node.parts.pop_back();
+      node.parts.push_back(each->part);
+    }
     node.has_settings = has_settings;
     node.unmodelled = unmodelled_of(parts, has_settings);
     node.has_own_file = any([](const IdentifiedPart* each) { return !each->is_template && !each->part->is_partial; });
@@ -233,10 +237,8 @@ class ProcessMerger {
                                            : voters_.contains(id);
     }
     for (std::size_t i = 1; i < parts.size() && parts[i]->part->origin == SettingOrigin::file; ++i) {
-      const NodeFile& other = parts[i]->node;
-      other.place_of(other.find("node.id") != nullptr ? "node.id" : "broker.id")
-          .warning("duplicate-id", file_name_of(parts[i - 1]->node.place.file->name) + " has the id " +
-                                       std::to_string(id) + " too; the settings are merged into one node");
+      input_.disagree(line_of_id(parts[i - 1]->node), line_of_id(parts[i]->node),
+                      "which file is that of node " + std::to_string(id), "give one file for each node");
     }
     return node;
   }

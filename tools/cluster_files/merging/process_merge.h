@@ -10,7 +10,7 @@
 namespace scenarios {
 
 // Returns one node per process, by ascending id. read_settings() has not been called for them. For each key, the value
-// with the highest SettingOrigin is used, and a different value in another file causes a warning.
+// with the highest SettingOrigin is used. disagreements.h judges the differences.
 //
 // A file without an id is a template for all known nodes of its role that have no file of their own. Nodes are known
 // from voters and from `brokers`. If there is no such node, the result has a node without an id.

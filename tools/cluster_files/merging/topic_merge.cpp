@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "model/base/lower_case.h"
 #include "scenarios/plan/key_tables.h"
 #include "tools/cluster_files/merging/cluster_topics.h"
 #include "tools/cluster_files/readers/tool_output.h"
@@ -45,10 +46,6 @@ class TopicMerger {
   }
 
  private:
-  static void warn(const DescribedTopic& at, const std::string& message) {
-    at.problems->warning("conflict", at.at, at.end, message);
-  }
-
   DescribedTopic& merged_topic(const DescribedTopic& topic) {
     const auto [place, is_new] = places_.emplace(topic.name, topics_.size());
     if (!is_new) return topics_[place->second];
@@ -60,10 +57,13 @@ class TopicMerger {
   // Returns false if there are too many partitions.
   bool add(const DescribedTopic& topic, const TopicList& list) {
     DescribedTopic& merged = merged_topic(topic);
+    if (list.source <= TopicSource::kcat) described_.insert(topic.name);
     merged.is_deleted = merged.is_deleted || topic.is_deleted;
     if (topic.has_settings && !merged.has_settings) merged.configs = topic.configs;
-    if (topic.has_settings && modelled_configs(topic) != modelled_configs(merged)) {
-      warn(topic, "another file gives topics of this file other settings; that file is used");
+    if (list.source == TopicSource::deployment) {
+      compare_declared(topic, merged);
+    } else if (topic.has_settings && modelled_configs(topic) != modelled_configs(merged)) {
+      input_.disagree(line_of(merged), line_of(topic), "the settings of topics", kOlderExportCure);
     }
     merged.has_settings = merged.has_settings || topic.has_settings;
     // A reassignment names only some partitions of a declared topic.
@@ -79,20 +79,59 @@ class TopicMerger {
         return false;
       }
       merged.partitions.resize(size);
-      DescribedPartition& known = merged.partitions[number];
-      if (known.replicas.empty()) {
-        known = partition;
-      } else if (list.source == TopicSource::reassignment) {
-        reassign(known, partition.replicas);
-      } else if (list.source != TopicSource::log_dirs && known.replicas != partition.replicas) {
-        warn(topic, "another file gives partitions of this file other replicas; that file is used");
-      } else if (partition.has_isr && known.replicas == partition.replicas &&
-                 partition.isr.size() != known.isr.size()) {
-        if (known.has_isr) warn(topic, "another file gives partitions of this file another ISR; the smaller is used");
-        if (!known.has_isr || partition.isr.size() < known.isr.size()) known = partition;
-      }
+      add_partition(partition, topic, list.source, merged);
     }
     return true;
+  }
+
+  void add_partition(const DescribedPartition& partition, const DescribedTopic& topic, TopicSource source,
+                     DescribedTopic& merged) {
+    DescribedPartition& known = merged.partitions[static_cast<std::size_t>(partition.number)];
+    const InputLine line{line_of(topic).file, std::max(topic.at.line, partition.at.line)};
+    const InputLine earlier{line_of(merged).file, std::max(merged.at.line, known.at.line)};
+    if (source == TopicSource::reassignment) check_one_target(partition, topic.name, line);
+    if (known.replicas.empty()) {
+      known = partition;
+    } else if (source == TopicSource::reassignment) {
+      reassign(known, partition.replicas);
+    } else if (!std::ranges::is_permutation(known.replicas, partition.replicas)) {
+      // The reassignment tool prints the earlier assignment for a rollback, and log directories lack stopped brokers.
+      if (source <= TopicSource::kcat) input_.disagree(earlier, line, "the replicas of topics", kOlderExportCure);
+      if (source == TopicSource::current_assignment) warn_once(topic, earlier, "other replicas, which are used");
+    } else if (partition.has_isr && partition.isr.size() != known.isr.size()) {
+      if (known.has_isr) warn_once(topic, earlier, "another ISR; the smaller one is used");
+      if (!known.has_isr || partition.isr.size() < known.isr.size()) known = partition;
+    }
+  }
+
+  void warn_once(const DescribedTopic& at, const InputLine& other, const std::string& difference) {
+    if (warned_.insert(difference).second)
+      at.problems->warning("conflict", at.at, at.end, input_.name_of(other) + " shows " + difference);
+  }
+
+  void check_one_target(const DescribedPartition& partition, const std::string& topic, const InputLine& line) {
+    const auto& [first, first_line] = targets_.try_emplace({topic, partition.number}, &partition, line).first->second;
+    if (!std::ranges::is_permutation(first->replicas, partition.replicas))
+      input_.disagree(first_line, line, "the target of a reassignment", "give only the reassignment that you will run");
+  }
+
+  // A topic may gain partitions later, and an export also shows the settings that the topic inherits.
+  void compare_declared(const DescribedTopic& declared, DescribedTopic& merged) {
+    const auto has_other_count = [&](const DescribedPartition& one) {
+      const bool is_moving = !one.adding.empty() || !one.removing.empty();
+      return !one.replicas.empty() && !is_moving && declared.replication_factor &&
+             std::ssize(one.replicas) + std::ssize(one.observers) != *declared.replication_factor;
+    };
+    // Log directories lack the replicas of stopped brokers.
+    if (described_.contains(declared.name) && std::ranges::any_of(merged.partitions, has_other_count))
+      input_.disagree(line_of(declared), line_of(merged), "the replicas of " + declared.name, kDeclarationCure);
+    for (const DescribedConfig& config : declared.configs) {
+      if (find_setting<model::TopicConfig>(config.key) == nullptr) continue;
+      const auto shown = std::ranges::find(merged.configs, config.key, &DescribedConfig::key);
+      if (shown != merged.configs.end()) shown->is_override = true;
+      if (shown == merged.configs.end() || model::lower_case(shown->value) != model::lower_case(config.value))
+        input_.disagree(line_of(config), line_of(merged), config.key + " of " + declared.name, kDeclarationCure);
+    }
   }
 
   static std::map<std::string, std::string> modelled_configs(const DescribedTopic& topic) {
@@ -131,6 +170,16 @@ class TopicMerger {
                  " have no Isr column, so their replicas start in sync; give the whole lines.");
   }
 
+  // kafka-configs.sh lists all of a topic's own settings, so the topic inherits the others.
+  void mark_inherited(const DescribedTopic& reported, DescribedTopic& merged) {
+    for (DescribedConfig& config : merged.configs) {
+      if (config.is_inherited || std::ranges::count(reported.configs, config.key, &DescribedConfig::key) > 0) continue;
+      if (config.is_override && find_setting<model::TopicConfig>(config.key) != nullptr)
+        input_.disagree(line_of(config), line_of(reported), config.key + " of " + merged.name, kDeclarationCure);
+      config.is_inherited = !config.is_override;
+    }
+  }
+
   void add_reported_settings() {
     const bool has_list = !topics_.empty();
     std::vector<std::string> left_out;
@@ -142,18 +191,18 @@ class TopicMerger {
       }
       DescribedTopic& merged = merged_topic(reported);
       merged.has_settings = true;
+      mark_inherited(reported, merged);
       for (const DescribedConfig& config : reported.configs) {
-        const auto is_same_key = [&](const DescribedConfig& other) { return other.key == config.key; };
-        const auto earlier = std::find_if(merged.configs.begin(), merged.configs.end(), is_same_key);
+        const auto earlier = std::ranges::find(merged.configs, config.key, &DescribedConfig::key);
         const bool is_repeated = !seen.emplace(reported.name, config.key).second;
-        if (is_repeated && earlier != merged.configs.end() && is_less_safe(config.key, earlier->value, config.value)) {
-          warn(reported, "another file gives topics of this file a less safe \"" + config.key + "\", which is used");
-          continue;
+        if (earlier != merged.configs.end()) {
+          if (find_setting<model::TopicConfig>(config.key) != nullptr &&
+              model::lower_case(earlier->value) != model::lower_case(config.value))
+            input_.disagree(line_of(*earlier), line_of(config), config.key + " of topics",
+                            "make them equal, or leave out the older export");
+          if (is_repeated && is_less_safe(config.key, earlier->value, config.value)) continue;
+          merged.configs.erase(earlier);
         }
-        if (earlier != merged.configs.end() && earlier->value != config.value && !config.value.empty()) {
-          warn(reported, "another file gives topics of this file another \"" + config.key + "\"; this file is used");
-        }
-        std::erase_if(merged.configs, is_same_key);
         merged.configs.push_back(config);
       }
     }
@@ -165,6 +214,9 @@ class TopicMerger {
   std::vector<DescribedTopic> topics_;
   std::map<std::string, std::size_t> places_;  // in topics_
   std::size_t partitions_ = 0, moved_ = 0;
+  std::set<std::string_view> described_;  // by kafka-topics.sh or kcat
+  std::map<std::pair<std::string, std::int32_t>, std::pair<const DescribedPartition*, InputLine>> targets_;
+  std::set<std::string> warned_;
 };
 
 }  // namespace

@@ -8,6 +8,7 @@
 
 #include "model/base/lower_case.h"
 #include "model/base/small_vec.h"
+#include "scenarios/json/lookalikes.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/plan/ignored_settings.h"
 #include "scenarios/plan/key_tables.h"
@@ -133,10 +134,10 @@ std::string value_to_save(std::string_view key, std::string_view value) {
   if (!is_listed_key(key) || (!is_played_key(key) && !decides_verdict(key))) return unsaved;
   if (std::string flag = model::lower_case(trimmed(value)); flag == "true" || flag == "false") return flag;
   constexpr std::size_t kWordsMax = 4;
+  const bool may_compact = value.find("compact") != std::string_view::npos || !placeholder_in(value).empty();
   if (words.empty() || words.size() > kWordsMax || !std::ranges::all_of(words, is_harmless_word) ||
       words.size() != spoken::split(value, ",").size())
-    return key.ends_with("cleanup.policy") && value.find("compact") != std::string_view::npos ? "compact," + unsaved
-                                                                                              : unsaved;
+    return key.ends_with("cleanup.policy") && may_compact ? "compact," + unsaved : unsaved;
   std::string saved;
   for (const std::string_view word : words) saved.append(saved.empty() ? "" : ",").append(word);
   return saved;

@@ -5,6 +5,8 @@
 #include <string>
 #include <string_view>
 
+#include "sim/run/blind_spots.h"
+
 namespace scenarios {
 namespace {
 
@@ -102,6 +104,8 @@ void note_keys(const NodeFile& node, ClusterKnowledge& knowledge) {
     const StatedSetting* setting = node.find(key);
     const bool is_usual = setting == nullptr || setting->property.value == "-1" || setting->property.value == "false";
     if (!is_usual && (model::is_among(kDecisive, key) || key.ends_with("placement.constraints"))) note(key);
+    if (!is_usual && key == "log.message.format.version" && sim::lacks_leader_epochs(setting->property.value))
+      note(key);
   }
 }
 
@@ -166,7 +170,9 @@ void note_warnings(const std::vector<Problem>& warnings, ClusterKnowledge& knowl
   std::vector<Problem> decisive = warnings;
   std::erase_if(decisive, [&](const Problem& warning) {
     const bool is_about_key = warning.code == "not-modelled" && warning.message.starts_with('"');
-    return is_about_key || model::is_among(kHarmless, warning.code);
+    // Kafka ignores a key of the other mode too.
+    const bool is_of_other_mode = warning.code == "no-effect" && warning.message.ends_with(" mode");
+    return is_about_key || is_of_other_mode || model::is_among(kHarmless, warning.code);
   });
   for (const Problem& warning : few_of(std::move(decisive)))
     knowledge.not_understood.push_back(file_name_of(warning.file) + ": " + warning.message + ".");

@@ -44,6 +44,15 @@ std::vector<Problem> few_of(std::vector<Problem> problems) {
 Reading::Reading(std::string file_name, std::string file_text)
     : name(std::move(file_name)), text(std::move(file_text)), source(name, text), problems(source) {}
 
+InputLine line_of(const DescribedTopic& topic) { return {topic.problems->source().name(), topic.at.line}; }
+
+InputLine line_of(const DescribedConfig& config) {
+  const Source& source = config.problems->source();
+  return {source.name(), source.position(config.key_begin).line};
+}
+
+InputLine InputPlace::line() const { return {file->name, end == 0 ? 0 : file->source.position(begin).line}; }
+
 void InputPlace::error(std::string_view code, std::string message, std::string hint) const {
   file->problems.error(code, file->source.position(begin), end, std::move(message), std::move(hint));
 }
@@ -63,6 +72,37 @@ std::string file_name_of(std::string_view path) {
   const auto is_control = [](char c) { return static_cast<unsigned char>(c) < 0x20U || c == 0x7F; };
   std::replace_if(name.begin(), name.end(), is_control, '?');
   return name;
+}
+
+const StatedSetting* find_stated(const std::vector<StatedSetting>& settings, std::string_view key) {
+  const auto found = std::ranges::find_if(settings, [&](const StatedSetting& one) { return one.property.key == key; });
+  return found == settings.end() ? nullptr : &*found;
+}
+
+// A saved scenario must not depend on where the files lie, so the name has no more folders than it needs.
+std::string ClusterInput::name_of(const InputLine& line) const {
+  std::string name = file_name_of(line.file);
+  for (std::size_t slash = line.file.rfind('/'); slash != std::string_view::npos && slash > 0;) {
+    const std::string_view tail = line.file.substr(slash);
+    const auto is_namesake = [&](const Reading& other) {
+      return other.name != line.file && (other.name.ends_with(tail) || other.name == tail.substr(1));
+    };
+    if (std::ranges::none_of(readings, is_namesake)) break;
+    name.insert(0, file_name_of(line.file.substr(0, slash)) + "/");
+    slash = line.file.rfind('/', slash - 1);
+  }
+  return line.number == 0 ? name : name + ":" + std::to_string(line.number);
+}
+
+void ClusterInput::disagree(const InputLine& one, const InputLine& other, const std::string& subject,
+                            std::string_view cure) {
+  constexpr std::size_t kSubjectsMax = 8;
+  if (disputed.size() == kSubjectsMax || !disputed.insert(subject).second) return;
+  const auto named = [&](const InputLine& line) {
+    return name_of(line) + (line.number == 0 ? " (which has no such line)" : "");
+  };
+  knowledge.not_understood.push_back(named(one) + " and " + named(other) + " disagree about " + subject + "; " +
+                                     std::string(cure) + ".");
 }
 
 void ClusterInput::note_throttle(StandingThrottle setting) {

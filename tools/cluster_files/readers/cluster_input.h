@@ -29,10 +29,18 @@ struct Reading {
   Problems problems;
 };
 
+struct InputLine {
+  std::string_view file;    // a Reading's name
+  std::int32_t number = 0;  // 0: the file as a whole, because it lacks the line
+};
+InputLine line_of(const DescribedTopic& topic);
+InputLine line_of(const DescribedConfig& config);
+
 struct InputPlace {
   Reading* file = nullptr;
   std::size_t begin = 0, end = 0;
 
+  InputLine line() const;
   void error(std::string_view code, std::string message, std::string hint = {}) const;
   void warning(std::string_view code, std::string message, std::string hint = {}) const;
 };
@@ -50,6 +58,7 @@ struct StatedSetting {
   SettingOrigin origin = SettingOrigin::file;
   bool is_default = false;  // nobody is known to have chosen the value, so the value causes no warning
   bool is_unset = false;    // Kafka reports null
+  bool is_dynamic = false;  // kafka-configs.sh has set it, so Kafka itself ranks it above the files
 
   InputPlace key_place() const { return {file, property.key_begin, property.key_end}; }
   InputPlace value_place() const { return {file, property.value_begin, property.value_end}; }
@@ -68,6 +77,14 @@ struct ProcessPart {
   bool is_deployed = false, is_ephemeral = false;
   std::string_view editable_text{};         // the file with all its values, if it holds nothing but these settings
   std::vector<StatedSetting> unmodelled{};  // of those that Kafka reports, the ones that do not affect the scenario
+  std::vector<StatedSetting> open{};        // their values are placeholders, so `settings` lacks them
+  bool has_guessed_rack = false;            // a reader may have made up its broker.rack
+};
+const StatedSetting* find_stated(const std::vector<StatedSetting>& settings, std::string_view key);
+
+struct StatedClusterId {
+  std::string id;
+  InputLine line;
 };
 
 // An earlier source outranks a later one, except that a reassignment replaces the replicas of all others.
@@ -110,6 +127,9 @@ struct ClusterInput {
   std::set<std::int32_t> failed_disks;   // the brokers with an offline log folder
   std::optional<LiveBrokers> observers;  // of the quorum
   std::vector<std::int32_t> voters;      // as the quorum reports them, ascending
+  InputLine voters_line;
+  std::vector<StatedClusterId> cluster_ids;
+  std::map<std::string, std::string> host_names;  // Deployment::host_names
   std::vector<ReleaseClue> clues;
   std::optional<std::int32_t> metadata_version;  // finalized, as an index into model::release_lines()
   std::optional<std::int32_t> kraft_version;
@@ -124,8 +144,14 @@ struct ClusterInput {
   std::vector<Problem> errors, warnings;   // those that belong to no Reading
   std::set<std::int32_t> guessed_racks;    // brokers whose broker.rack a reader has made up
   std::optional<std::int32_t> leader_with_lagging_voter;  // the quorum's leader, if some other voter is far behind
+  std::set<std::string> disputed;                         // the subjects of disagree()
   ClusterKnowledge knowledge;
 
+  // "server.properties:7", with as many folders as it takes to tell the file from the others.
+  std::string name_of(const InputLine& line) const;
+  // Notes that the two lines contradict each other, which counts as not understood. `cure` is the step that settles it.
+  // A subject is noted once, and only the first few subjects are.
+  void disagree(const InputLine& one, const InputLine& other, const std::string& subject, std::string_view cure);
   // Adds an assumption that may make the cluster look healthier than it is.
   void doubt(const std::string& sentence) {
     assumptions.push_back(sentence);
@@ -135,6 +161,8 @@ struct ClusterInput {
   void note_throttle(StandingThrottle setting);
   bool has_errors() const;
 };
+
+inline constexpr std::string_view kOlderExportCure = "leave out the older export";
 
 // Reads each file according to its kind. If a file does not describe a cluster, that is the only error.
 void read_cluster_input(const ClusterFiles& files, ClusterInput& input);

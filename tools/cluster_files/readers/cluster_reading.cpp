@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "scenarios/json/lookalikes.h"
+#include "sim/run/blind_spots.h"
 #include "tools/cluster_files/deployments/deployment.h"
 #include "tools/cluster_files/readers/cluster_input.h"
 #include "tools/cluster_files/readers/file_kinds.h"
@@ -11,6 +12,7 @@
 #include "tools/cluster_files/readers/producer_file.h"
 #include "tools/cluster_files/readers/release_clues.h"
 #include "tools/cluster_files/readers/setting_sources.h"
+#include "tools/cluster_files/readers/text_lines.h"
 #include "tools/cluster_files/readers/tool_output.h"
 
 namespace scenarios {
@@ -21,7 +23,8 @@ bool is_open(const Property& property) {
   const std::string_view value = property.value;
   if (property.key == "zookeeper.connect" || property.key == "controller.quorum.bootstrap.servers") return false;
   if (property.key != "controller.quorum.voters") return !placeholder_in(value).empty();
-  for (std::size_t begin = 0; begin < value.size();) {  // 1@host:9093,2@host:9093
+  if (has_text(placeholder_in(value), ",")) return true;  // it joins a list
+  for (std::size_t begin = 0; begin < value.size();) {    // 1@host:9093,2@host:9093
     const std::size_t end = std::min(value.find(',', begin), value.size());
     const std::string_view voter = value.substr(begin, end - begin);
     if (!placeholder_in(voter.substr(0, voter.find('@'))).empty()) return true;
@@ -44,15 +47,41 @@ ProcessPart part_of_properties(std::vector<Property> properties, Reading& file, 
     }
     part.has_open_id = part.has_open_id || key == "broker.id" || key == "node.id";
     part.has_open_rack = part.has_open_rack || key == "broker.rack";
-    if (key == "acks" || (key != "broker.rack" && may_decide_replication(key))) {
+    if (key == "acks") {
       input.assumes_settings = true;
       input.knowledge.not_understood.push_back(key + " has a placeholder; write its value.");
     }
-    setting.value_place().warning("placeholder",
-                                  "this placeholder is not filled in; \"" + key + "\" is taken as not set",
+    setting.value_place().warning("placeholder", "this placeholder is not filled in, so \"" + key + "\" is unknown",
                                   "write its value, or take the file as the process gets it");
+    part.open.push_back(std::move(setting));
   }
   return part;
+}
+
+// A condition or a loop of a template can add or remove any setting.
+void note_template_logic(const ProcessPart& part, ClusterInput& input) {
+  const auto logic = std::ranges::find_if(part.settings, [](const StatedSetting& setting) {
+    const std::string& key = setting.property.key;
+    return key.starts_with("{{") || key.starts_with("{%") || key.starts_with("<%") || key.starts_with("${");
+  });
+  if (logic == part.settings.end()) return;
+  input.assumes_settings = input.hides_settings = true;
+  input.knowledge.not_understood.push_back("Any setting" + std::string(sim::kIsUnknown) +
+                                           input.name_of(logic->key_place().line()) +
+                                           " is the code of a template; give the file as the process gets it.");
+}
+
+// The lines are those of meta.properties, of a container's variables and of kafka-metadata-quorum.sh.
+void note_cluster_ids(Reading& file, ClusterInput& input) {
+  for_each_text_line(file.text, [&](std::string_view line) {
+    if (line.starts_with("export ")) line = text_after(line, " ");
+    for (const std::string_view label :
+         {"cluster.id=", "CLUSTER_ID=", "KAFKA_CLUSTER_ID=", "KAFKA_KRAFT_CLUSTER_ID=", "ClusterId:"}) {
+      if (!line.starts_with(label) || !placeholder_in(line).empty()) continue;
+      const std::string_view id = trimmed(word_after(line, label), "\"'");
+      if (!id.empty()) input.cluster_ids.push_back({std::string(id), place_in(file, line).line()});
+    }
+  });
 }
 
 ProcessPart read_settings_file(const ClusterFile& file, bool (*is_used)(std::string_view), ClusterInput& input) {
@@ -93,6 +122,11 @@ void read_deployment_files(const std::vector<ClusterFile>& files, ClusterInput& 
   }
   for (DeployedProcess& process : deployment.processes) {
     ProcessPart part = part_of_properties(std::move(process.properties), *readings[process.file], shows_value, input);
+    part.place = {readings[process.file], process.begin, process.end};
+    for (Property& open : process.open) part.open.push_back({std::move(open), part.place.file});
+    if (const Property& id = process.cluster_id; !id.value.empty())
+      input.cluster_ids.push_back({id.value, InputPlace{part.place.file, id.key_begin, id.key_end}.line()});
+    part.has_guessed_rack = !deployment.guessed_racks.empty();
     part.is_deployed = true;
     part.is_ephemeral = process.is_ephemeral;
     input.processes.push_back(std::move(part));
@@ -111,7 +145,8 @@ void read_deployment_files(const std::vector<ClusterFile>& files, ClusterInput& 
   }
   input.knowledge.sources = std::move(deployment.sources);
   input.deployed_settings = std::move(deployment.other_settings);
-  input.hides_settings = deployment.hides_settings;
+  input.hides_settings = input.hides_settings || deployment.hides_settings;
+  input.host_names = std::move(deployment.host_names);
   input.guessed_racks = deployment.guessed_racks;
   if (deployment.is_spread && !has_description) input.guessed_racks.clear();
   input.assumes_placement = input.assumes_placement || deployment.assumes_placement;
@@ -149,6 +184,7 @@ void read_given_file(const GivenFile& given, InputKind kind, std::vector<Cluster
     case InputKind::process:
       input.processes.push_back(read_settings_file(settings(), shows_value, input));
       if (is_alone) input.processes.back().editable_text = file.text;
+      note_cluster_ids(input.readings.back(), input);
       break;
     case InputKind::producer:
       input.producers.push_back(read_settings_file(settings(), is_used_producer_key, input));
@@ -172,6 +208,10 @@ void read_given_file(const GivenFile& given, InputKind kind, std::vector<Cluster
       break;
     case InputKind::quorum:
       read_quorum_output(output(), input);
+      note_cluster_ids(input.readings.back(), input);
+      break;
+    case InputKind::log_folder:
+      note_cluster_ids(output(), input);
       break;
     case InputKind::kcat:
       read_kcat_output(output(), input);
@@ -196,6 +236,7 @@ void read_cluster_input(const ClusterFiles& files, ClusterInput& input) {
   }
   if (!deployments.empty()) read_deployment_files(deployments, input);
   refuse_joined_values(input);
+  for (const ProcessPart& part : input.processes) note_template_logic(part, input);
   if (!input.has_errors()) note_sources(input);
   const bool has_cluster = !input.processes.empty() || !input.topic_lists.empty() || !input.voters.empty() ||
                            !input.topic_settings.empty() || !input.cluster_defaults.empty();

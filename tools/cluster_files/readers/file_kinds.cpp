@@ -184,8 +184,7 @@ RecognisedFile recognise_settings(std::string_view text) {
   if (model::has_any(entries,
                      [](const Property& one) { return one.key == "listeners" && one.value.starts_with("http"); }))
     return unusable_file("the configuration of Kafka Connect, a REST proxy or a schema registry");
-  if (keys.contains("version") && keys.contains("cluster.id") && own <= 1)
-    return unusable_file("the identity of a log folder");
+  if (keys.contains("version") && keys.contains("cluster.id") && own <= 1) return {{InputKind::log_folder}};
   // Plug-ins can add any number of keys to a broker's file. Other programs have a node.id or a log.dir too.
   constexpr std::size_t kConvincing = 4;
   const bool names_process = has({"broker.id", "node.id", "process.roles", "log.dir"});
@@ -251,7 +250,7 @@ RecognisedFile recognise_file(std::string_view text) {
   for (const JsonDocument& document : documents) {
     if (document.kind == JsonKind::scenario) {
       if (is_log) continue;
-      return {{}, "a Fencepost scenario", "give a scenario to audit or run without --from or --topics", true};
+      return {{}, "a Fencepost scenario", "give it alone, and check it with fencepost validate", true};
     }
     if (document.kind != JsonKind::other) kinds.insert(InputKind::json);
   }

@@ -22,6 +22,7 @@ enum class InputKind : std::uint8_t {
   quorum,       // kafka-metadata-quorum.sh describe --status
   kcat,         // kcat -L
   json,         // kcat -L -J, kafka-log-dirs.sh, or a reassignment
+  log_folder,   // its meta.properties
 };
 
 struct RecognisedFile {

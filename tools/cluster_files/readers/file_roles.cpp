@@ -116,7 +116,9 @@ std::string problem_of_document(const Value& document, const std::string& if_unk
   const std::string_view api = text_at(document, "apiVersion"), kind = text_at(document, "kind");
   const Value* resources = document.find("resources");
   if (api.starts_with("kustomize.") || (api.empty() && resources != nullptr && resources->is_array()))
-    return only_lists_own_files(document) ? "" : "changes or adds resources; give the output of kubectl kustomize";
+    return only_lists_own_files(document) ? ""
+                                          : "changes or adds resources; give the output of kubectl kustomize if it has "
+                                            "Strimzi resources, or else export the running cluster";
   if (!api.empty() && !kind.empty() && document.find("metadata") != nullptr) {
     if (api.starts_with("monitoring.") ||
         is_word_of("CustomResourceDefinition KafkaUser KafkaBridge KafkaRebalance KafkaConnect "

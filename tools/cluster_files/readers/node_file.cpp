@@ -268,11 +268,18 @@ void read_setting(const StatedSetting& setting, std::string_view version, bool i
 
 }  // namespace
 
-const StatedSetting* NodeFile::find(std::string_view key) const {
-  const auto is_it = [&](const StatedSetting& setting) { return setting.property.key == key; };
-  const auto found = std::find_if(settings.begin(), settings.end(), is_it);
-  return found == settings.end() ? nullptr : &*found;
+const StatedSetting* NodeFile::find(std::string_view key) const { return find_stated(settings, key); }
+
+const StatedSetting* NodeFile::find_open(std::string_view key) const {
+  const StatedSetting* open = nullptr;
+  for (const ProcessPart* part : parts) {
+    if (find_stated(part->settings, key) != nullptr) return nullptr;
+    if (open == nullptr) open = find_stated(part->open, key);
+  }
+  return find(key) == nullptr ? open : nullptr;
 }
+
+bool is_simulated(std::string_view key, bool is_kraft) { return is_modelled(key) && has_effect(key, is_kraft, {}); }
 
 InputPlace NodeFile::place_of(std::string_view key) const {
   const StatedSetting* setting = find(key);

@@ -19,9 +19,10 @@ struct Profile;
 namespace scenarios {
 
 struct NodeFile {
-  InputPlace place;                     // its most important file
-  std::vector<StatedSetting> settings;  // each key once
-  std::optional<std::int32_t> id;       // node.id or broker.id
+  InputPlace place;                       // its most important file
+  std::vector<StatedSetting> settings;    // each key once
+  std::optional<std::int32_t> id;         // node.id or broker.id
+  std::vector<const ProcessPart*> parts;  // what `settings` was merged from, the lowest rank first
   bool is_broker = true;
   bool is_controller = false;  // with a process of its own, or besides being a broker
   bool says_kraft = false;
@@ -49,7 +50,12 @@ struct NodeFile {
 
   const StatedSetting* find(std::string_view key) const;
   InputPlace place_of(std::string_view key) const;  // `place` if the key is not set
+  // Returns the line with a placeholder, if that is all that the files say about the key.
+  const StatedSetting* find_open(std::string_view key) const;
 };
+
+// Returns whether the model has the key, and Kafka obeys it in that mode.
+bool is_simulated(std::string_view key, bool is_kraft);
 
 // What the active controller of KRaft mode decides by its own properties, and the model by those of the brokers.
 bool is_of_controller(std::string_view key);

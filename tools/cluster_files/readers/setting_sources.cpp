@@ -24,7 +24,12 @@ void note_unset_keys(const ProcessPart& part, std::vector<SettingSource>& source
   const std::string_view written = file.text().substr(last.key_begin);
   const std::size_t begin = start_of_line(file.text(), last.key_begin);
   for (const std::string_view key : kPatchedKeys) {
-    if (model::has_any(part.settings, [&](const StatedSetting& one) { return one.property.key == key; })) continue;
+    if (find_stated(part.settings, key) != nullptr) continue;
+    if (const StatedSetting* open = find_stated(part.open, key)) {
+      const InputLine line = open->key_place().line();
+      sources.push_back({"", std::string(key), "", {std::string(line.file), line.number, std::string(key)}});
+      continue;
+    }
     std::string spelling(key);
     if (written.starts_with("KAFKA_"))
       spelling = variable_of_key(written.starts_with("KAFKA_CFG_") ? "KAFKA_CFG_" : "KAFKA_", key);

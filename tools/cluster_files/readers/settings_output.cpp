@@ -103,15 +103,15 @@ class ConfigsReader {
 
   // The result must not depend on the order of the files: the less safe value wins, or else the last file by name.
   void keep_default(StatedSetting setting) {
+    setting.is_dynamic = true;
     const Property& added = setting.property;
     for (const StatedSetting& earlier : input_.cluster_defaults) {
       const Property& known = earlier.property;
       if (known.key != added.key || known.value == added.value) continue;
       const bool is_kept = is_less_safe(known.key, known.value, added.value) ||
                            (!is_less_safe(known.key, added.value, known.value) && earlier.file->name > file_.name);
-      const StatedSetting &used = is_kept ? earlier : setting, &unused = is_kept ? setting : earlier;
-      unused.key_place().warning("conflict", "the cluster's default of \"" + known.key + "\" has another value in " +
-                                                 file_name_of(used.file->name) + ", which is used");
+      input_.disagree(earlier.key_place().line(), setting.key_place().line(), "the cluster's default of " + known.key,
+                      kOlderExportCure);
       if (is_kept) return;
     }
     keep_reported(std::move(setting), input_.cluster_defaults, input_.unmodelled_defaults);
@@ -134,6 +134,7 @@ class ConfigsReader {
       if (sources.starts_with("DYNAMIC_BROKER_CONFIG") || process_.part.is_partial)
         input_.note_throttle({"", process_.part.id.value_or(0), std::string(key), setting.property.value});
       process_.keys.insert(key);
+      setting.is_dynamic = sources.starts_with("DYNAMIC_") || process_.part.is_partial;
       // A default of the cluster also applies to the nodes that this file does not list, such as the controllers.
       if (sources.starts_with("DYNAMIC_DEFAULT_BROKER_CONFIG")) {
         keep_default({setting.property, &file_, SettingOrigin::cluster_default});
@@ -143,9 +144,9 @@ class ConfigsReader {
       keep_default(std::move(setting));
     } else if (section_ == Section::topic && is_kept_for_topic(setting)) {
       const Property& entry = setting.property;
-      input_.topic_settings.back().configs.push_back({entry.key, entry.value, entry.key_begin, entry.key_end,
-                                                      entry.value_end, &file_.problems,
-                                                      !sources.starts_with("DYNAMIC_TOPIC_CONFIG")});
+      input_.topic_settings.back().configs.push_back(
+          {entry.key, entry.value, entry.key_begin, entry.key_end, entry.value_end, &file_.problems,
+           !sources.starts_with("DYNAMIC_TOPIC_CONFIG"), setting.is_default, sources.starts_with("DYNAMIC_")});
     } else if (section_ == Section::none) {
       section_ = Section::other;
       place_in(file_, key)
@@ -180,9 +181,21 @@ class ServerLogReader {
     }
     for (const auto& [container, version] : versions_)
       add_software_clue(place_in(file_, version), version, input_.clues);
+    for (const auto& [container, id] : cluster_ids_)
+      input_.cluster_ids.push_back({std::string(id), place_in(file_, id).line()});
   }
 
  private:
+  // These messages come from KafkaServer, BrokerLifecycleManager and QuorumController. A client inside a broker also
+  // logs an id, which may be that of another cluster.
+  static std::string_view cluster_id_in(std::string_view line) {
+    if (line.ends_with(" is now STARTING.") || has_text(line, " is now STARTING. ("))
+      return word_after(line, " in cluster ");
+    if (has_text(line, "new QuorumController with clusterId "))
+      return trimmed(word_after(line, " with clusterId "), ".");
+    return word_after(line, " Cluster ID = ");
+  }
+
   // `docker compose logs` interleaves the containers, and starts each line with "NAME |".
   static std::string_view container_of(std::string_view line) {
     const std::size_t end = std::min(line.find_first_of(" \t"), line.size());
@@ -207,6 +220,8 @@ class ServerLogReader {
     } else if (has_text(line, "Kafka version:") || has_text(line, "Kafka version :")) {
       const std::string_view version = word_after(text_after(line, "Kafka version"), ":");
       if (!version.empty()) versions_[container] = version;
+    } else if (const std::string_view id = cluster_id_in(line); !id.empty()) {
+      cluster_ids_[container] = id;
     }
   }
 
@@ -253,9 +268,9 @@ class ServerLogReader {
 
   Reading& file_;
   ClusterInput& input_;
-  std::map<std::string_view, ReportedProcess> open_;       // by container
-  std::map<std::string_view, std::string_view> versions_;  // by container
-  std::map<std::int32_t, ReportedProcess> last_;           // by id
+  std::map<std::string_view, ReportedProcess> open_;                     // by container
+  std::map<std::string_view, std::string_view> versions_, cluster_ids_;  // by container
+  std::map<std::int32_t, ReportedProcess> last_;                         // by id
 };
 
 }  // namespace

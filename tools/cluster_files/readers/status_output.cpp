@@ -76,10 +76,11 @@ void read_quorum_output(Reading& file, ClusterInput& input) {
   }
   const std::vector<std::int32_t> ids(voters->begin(), voters->end());
   if (!input.voters.empty() && input.voters != ids) {
-    place.warning("conflict", "another file lists other voters; the shorter list is used");
+    input.disagree(input.voters_line, place.line(), "the voters of the quorum", kOlderExportCure);
   }
   if (input.voters.empty() || std::pair(ids.size(), ids) < std::pair(input.voters.size(), input.voters)) {
     input.voters = ids;
+    input.voters_line = place.line();
     if (observers) input.observers = LiveBrokers{&file, *observers};
   }
   // An idle quorum appends two records a second. The time is -1 if the voter has never caught up with this leader.

@@ -37,6 +37,8 @@ struct DescribedConfig {
   std::size_t key_begin = 0, key_end = 0, value_end = 0;
   Problems* problems = nullptr;  // of the file that the offsets point into
   bool is_inherited = false;     // the value comes from the broker that answered
+  bool is_default = false;       // kafka-configs.sh shows that it is Kafka's built-in default
+  bool is_override = false;      // a declaration or a dynamic setting is known to give it, and no broker's file
 };
 struct DescribedTopic {
   std::string name;
