@@ -75,7 +75,8 @@ struct DescribedCluster {
   // Why several releases are plausible, and how to settle it: "topics.txt shows no eligible leader replicas; set
   // --kafka-version". It is empty if only one release is plausible.
   std::string release_doubt{};
-  // Everything else that the files do not say, one sentence each: what was assumed, and which input settles it.
+  // Everything else that the files do not say, one sentence each: what was assumed, and after a semicolon which
+  // input settles it. The first screen of an audit shows only those with that second part.
   std::vector<std::string> assumptions{};
   std::vector<std::string> placed_topics{};  // the files do not name their replicas, so Kafka's own placement is used
   bool has_producer = false;                 // the files hold a producer's settings

@@ -140,7 +140,8 @@ std::vector<std::string> place_topics(const std::vector<NodeFile>& nodes, const 
     if (wanted > most) reduced.push_back(topic.name);
   }
   if (!placed.empty() && brokers > 1) {
-    input.assumptions.push_back("The replicas of " + topics_named(placed) + " are placed as Kafka would place them.");
+    input.assumptions.push_back("The replicas of " + topics_named(placed) + " are placed as Kafka would place them" +
+                                (input.knowledge.has_made_up_topic ? "." : "; add kafka-topics.sh --describe."));
   }
   if (!reduced.empty()) {
     const std::string limit = std::to_string(most) + (most == 1 ? " replica" : " replicas");
@@ -171,7 +172,8 @@ void tell_missing_settings(const std::vector<NodeFile>& nodes, const ClusterSket
     input.assumptions.emplace_back("Brokers have no racks; give --broker-racks.");
   } else if (!without_file.empty()) {
     input.assumptions.push_back("Brokers without a file of their own are set up as " +
-                                file_name_of(first->place.file->name) + " says: " + text_of(without_file) + ".");
+                                file_name_of(first->place.file->name) + " says: " + text_of(without_file) +
+                                "; add their files.");
   }
   if (!without_rack.empty() && without_rack.size() < sketch.brokers.size()) {
     input.assumptions.push_back("No file gives the broker.rack of " + brokers_named(without_rack) +

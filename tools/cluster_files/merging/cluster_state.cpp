@@ -88,7 +88,8 @@ Ids down_brokers(const std::vector<NodeFile>& nodes, const ClusterSketch& sketch
       return;
     }
     down.insert(found.begin(), found.end());
-    input.assumptions.push_back("The cluster starts with " + brokers_named(found) + " down (" + reason + ").");
+    input.assumptions.push_back("The cluster starts with " + brokers_named(found) + " down (" + reason +
+                                "); export it again after the repair.");
   };
   for (const LiveBrokers& live : lists) {
     take_down([&](std::int32_t id) { return !live.ids.contains(id); }, "missing from " + file_name_of(live.file->name));

@@ -18,8 +18,13 @@ std::string line_break_of(std::string_view text) {
 
 void note_unset_keys(const ProcessPart& part, std::vector<SettingSource>& sources) {
   for (const std::string_view key : kPatchedKeys) {
-    if (!model::has_any(part.settings, [&](const StatedSetting& one) { return one.property.key == key; }))
+    if (find_stated(part.settings, key) != nullptr) continue;
+    if (const StatedSetting* open = find_stated(part.open, key)) {
+      const InputLine line = open->key_place().line();
+      sources.push_back({"", std::string(key), "", {std::string(line.file), line.number, std::string(key)}});
+    } else {
       sources.push_back(source_of_unset_key(part, key));
+    }
   }
 }
 
