@@ -74,7 +74,6 @@ bool limits_group(const SettingInUse& setting) {
 }
 // A client's request, and a fetch of one partition, have up to 1 MiB by default.
 bool limits_requests(const SettingInUse& setting) { return setting.is_below(1 << 20) && fills_in_run(setting); }
-bool is_old_format(const SettingInUse& setting) { return lacks_leader_epochs(setting.value); }
 // The model's broker exits with its only disk. A broker with another log directory keeps running.
 bool survives_disk(const SettingInUse& setting) {
   return setting.value.find(',') < setting.value.find_last_not_of(',') &&
@@ -126,8 +125,6 @@ constexpr auto kHidingSettings = std::to_array<HidingSetting>({
     {"fetch.max.bytes", "the limit of a fetch's size", limits_requests, kDelays, InPlay::obeyed},
     {"group.max.size", "the limit of a group's size", limits_group, kAllReads, InPlay::obeyed},
     {"server.max.startup.time.ms", "the limit of a start's length", expires_in_run<1>, kDelays, InPlay::obeyed},
-    {"message.format.version", "the old message format", is_old_format, kAllHarms, InPlay::obeyed},
-    {"log.message.format.version", "the old message format", is_old_format, kAllHarms, InPlay::obeyed},
     {"replica.selector.class", "this replica selector", is_given, kAllReads, InPlay::left_out},
     {"zookeeper.metadata.migration.enable", "the migration to KRaft", is_switched_on, kAllHarms, InPlay::left_out},
 });
@@ -254,8 +251,6 @@ std::vector<std::string> features_that_hide_records(const Plan& plan) {
 }
 
 bool can_hide_harm(std::string_view key) { return std::ranges::count(kHidingSettings, key, &HidingSetting::key) > 0; }
-
-bool lacks_leader_epochs(std::string_view format) { return format.starts_with("0.") && !format.starts_with("0.11"); }
 
 void doubt_blind_limits(const Plan& plan, Outcome& outcome) {
   if (plan.expectations.empty()) return;

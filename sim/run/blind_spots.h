@@ -25,9 +25,6 @@ std::vector<std::string> features_that_hide_records(const Plan& plan);
 // Whether the table of the ignored settings that can matter has this key.
 bool can_hide_harm(std::string_view key);
 
-// Whether a value of message.format.version is older than 0.11, whose records have no leader epoch (KIP-101).
-bool lacks_leader_epochs(std::string_view format);
-
 // A sentence about input that was not understood has these words if the run uses a stand-in for a server's setting.
 inline constexpr std::string_view kIsUnknown = " is unknown, because ";
 

@@ -93,7 +93,11 @@ def test_fixes():
                 topics[words[words.index("--entity-name") + 1]][0][:0] = words[-1].split(",")
     same(topics["strict"][0], ["min.insync.replicas=3"])  # No command lowers a minimum, so the operator decides.
     topics["strict"][0] = [TWO]
-    after = with_topics({name: (",".join(configs), parts) for name, (configs, parts) in topics.items()})
+    # Every topic now has its own minimum, which only kafka-configs.sh can tell from an inherited one.
+    entry = f"  {TWO} sensitive=false synonyms={{DYNAMIC_TOPIC_CONFIG:{TWO}}}\n"
+    own = PLACE.write("own.txt", "".join(f"Dynamic configs for topic {name} are:\n{entry}" for name in topics))
+    after = with_topics({name: (",".join(configs), parts) for name, (configs, parts) in topics.items()}, "--from", own)
+    same(after["not_understood"], [])
     same(harms(after, 1), set())
     causes = {finding["cause"].split(".")[0] for finding in after["findings"] if finding["harm"] == "loss"}
     same(causes, {"The last member of an ISR loses records and leads again, so its followers delete their copies"})
@@ -187,7 +191,7 @@ def test_trade_off():
 @tap.long
 def test_mixed_topics():
     """A cause names no numbers that are true of only some of its topics"""
-    result = with_topics({"a": (TWO, ["1,2"]), "b": TOPICS["strict"]}, "--pairs", "1")
+    result = with_topics({"a": (TWO, ["1,2"]), "b": TOPICS["strict"], "c": ("", ["1,2,3"])}, "--pairs", "1")
     same(found(result, "WRITES STOP")["cause"], "min.insync.replicas needs every replica.")
 
 

@@ -201,7 +201,7 @@ class TopicMerger {
             input_.disagree(line_of(*earlier), line_of(config), config.key + " of topics",
                             "make them equal, or leave out the older export");
           if (is_repeated && is_less_safe(config.key, earlier->value, config.value)) continue;
-          merged.configs.erase(earlier);
+          std::erase_if(merged.configs, [&](const DescribedConfig& other) { return other.key == config.key; });
         }
         merged.configs.push_back(config);
       }

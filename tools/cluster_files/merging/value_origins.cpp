@@ -5,8 +5,6 @@
 #include <string>
 #include <string_view>
 
-#include "sim/run/blind_spots.h"
-
 namespace scenarios {
 namespace {
 
@@ -90,8 +88,18 @@ void note_moves(const DescribedTopic& topic, ClusterKnowledge& knowledge) {
   }
 }
 
+// Records in a format before 0.11 have no leader epoch, so a follower can truncate acknowledged records (KIP-101).
+void note_old_format(const std::string& key, std::string_view value, const ClusterSketch& sketch,
+                     ClusterKnowledge& knowledge) {
+  const auto is_old = [](std::string_view version) {
+    return version.starts_with("0.") && !version.starts_with("0.11");
+  };
+  if (key.ends_with("message.format.version") && is_old(value) && !is_old(sketch.version))
+    knowledge.not_understood.push_back("The old message format of " + key + " is not simulated; raise or remove it.");
+}
+
 // The model leaves these out. The default of offsets.commit.required.acks is what the model does.
-void note_keys(const NodeFile& node, ClusterKnowledge& knowledge) {
+void note_keys(const NodeFile& node, const ClusterSketch& sketch, ClusterKnowledge& knowledge) {
   constexpr auto kDecisive = std::to_array<std::string_view>(
       {"eligible.leader.replicas.enable", "offsets.commit.required.acks", "unclean.recovery.strategy"});
   const auto note = [&](const std::string& key) {
@@ -104,8 +112,7 @@ void note_keys(const NodeFile& node, ClusterKnowledge& knowledge) {
     const StatedSetting* setting = node.find(key);
     const bool is_usual = setting == nullptr || setting->property.value == "-1" || setting->property.value == "false";
     if (!is_usual && (model::is_among(kDecisive, key) || key.ends_with("placement.constraints"))) note(key);
-    if (!is_usual && key == "log.message.format.version" && sim::lacks_leader_epochs(setting->property.value))
-      note(key);
+    if (!is_usual) note_old_format(key, setting->property.value, sketch, knowledge);
   }
 }
 
@@ -136,7 +143,7 @@ void note_origins(const std::vector<NodeFile>& nodes, const ClusterSketch& sketc
   std::vector<const NodeFile*> brokers;
   for (const NodeFile& node : nodes) {
     if (node.is_broker) brokers.push_back(&node);
-    note_keys(node, knowledge);
+    note_keys(node, sketch, knowledge);
   }
   note_fragment(input);
   const auto shows_isrs = [](const TopicList& list) { return list.source <= TopicSource::kcat; };
@@ -158,6 +165,7 @@ void note_origins(const std::vector<NodeFile>& nodes, const ClusterSketch& sketc
     if (!model::has_any(topic.partitions, is_state_assumed)) own.state = Origin::read;
     own.may_inherit_unseen = inherits && origins.default_min_insync_replicas == Origin::assumed;
     note_moves(topic, knowledge);
+    for (const DescribedConfig& config : topic.configs) note_old_format(config.key, config.value, sketch, knowledge);
     for (const DescribedConfig& config : topic.configs) input.note_throttle({topic.name, 0, config.key, config.value});
   }
 }
