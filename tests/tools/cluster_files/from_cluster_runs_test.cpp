@@ -8,6 +8,7 @@
 #include "scenarios/plan/release.h"
 #include "scenarios/write/writer.h"
 #include "sim/run/run.h"
+#include "sim/search/goal.h"
 #include "tests/support/sim/seeds.h"
 #include "tools/audit/findings/audit.h"
 #include "tools/cluster_files/from_cluster.h"
@@ -88,10 +89,23 @@ std::string attack_of(const ClusterFiles& files) {
   const sim::Plan cluster = load_scenario("cluster", text).value.value();
   return worst_loss(cluster, scenario_of(cluster, tree_of_json(text)));
 }
+bool claims_loss_with_acks_all(const std::string& attack) {
+  return attack.find("loses records that were acknowledged with acks=all") != std::string::npos;
+}
+// An attack loses what its title says, and fails exactly if those records had acks=all.
+std::string wrong_with_attack(const std::string& attack) {
+  const sim::Plan plan = load_scenario("attack.json", attack).value.value();
+  const sim::Outcome outcome = sim::run(plan, {});
+  const bool is_of_all = claims_loss_with_acks_all(attack);
+  const bool is_right = (sim::records_lost(plan, outcome, model::Acks::all) > 0) == is_of_all &&
+                        (is_of_all || sim::records_lost(plan, outcome, model::Acks::leader) > 0) &&
+                        outcome.verdict == (is_of_all ? sim::Verdict::not_met : sim::Verdict::passed);
+  return is_right ? "" : std::string(sim::name_of(outcome.verdict)) + "\n" + attack;
+}
 std::string wrong_with(const ClusterFiles& files) {
   if (const std::string crash = wrong_with_one(files); !crash.empty()) return crash;
   const std::string attack = attack_of(files);
-  return attack.empty() ? "" : wrong_with_runs(attack, 2);
+  return attack.empty() ? "" : wrong_with_attack(attack);
 }
 ClusterFiles files_of(const Shape& shape, const std::string& config) {
   ClusterFiles files;
@@ -223,8 +237,8 @@ TEST_CASE("the attack on a cluster loses what its settings can lose, and says wh
   const auto has = [](const std::string& text, const std::string& part) {
     return text.find(part) != std::string::npos;
   };
-  const std::string loses_all = R"({"fact": "record_lost", "producer": "p1")";
-  const std::string keeps_all = R"({"never": "record_lost", "producer": "p1"})";
+  const std::string loses_all = "loses records that were acknowledged with acks=all";
+  const std::string keeps_all = "loses records that were acknowledged with acks=1";
   const std::string unclean = "unclean.leader.election.enable=true\n";
   for (const Roles roles : {Roles::zookeeper, Roles::separate}) {
     CAPTURE(static_cast<int>(roles));
@@ -284,9 +298,8 @@ TEST_CASE("the topic that the fewest failures harm is attacked, wherever it stan
       CHECK(loaded.value->story.find(name + "-0") != std::string::npos);
       REQUIRE(loaded.value->config.topics.size() == 1);
       CHECK(loaded.value->config.topics[0].name == name);
-      const bool loses = attack.find(R"({"fact": "record_lost", "producer": "p1")") != std::string::npos;
-      CHECK(loses == (count > 17));
-      CHECK(wrong_with_runs(attack, 2) == "");
+      CHECK(claims_loss_with_acks_all(attack) == (count > 17));
+      CHECK(wrong_with_attack(attack) == "");
     }
   }
 }
