@@ -184,7 +184,7 @@ std::optional<std::string> hide_secrets(std::vector<std::string>& words) {
     }
     const std::string value = word.substr(start);
     std::error_code error;
-    if (scenarios::trimmed(value).empty()) {
+    if (scenarios::trimmed(value, " \t\r\n").empty()) {
       follows_set = false;  // the parser refuses it
     } else if (option == "--set" || option == "--set-b") {
       word.replace(start, value.size(), hider.of_setting(value));

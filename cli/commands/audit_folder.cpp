@@ -127,7 +127,7 @@ bool AuditFolder::choose(const std::set<std::uint64_t>& keys) {
   may_hold_other_input_ = !search.out.empty() || reads_pipe(search.run);
   // A program that reads the JSON finds the paths there.
   if (number > 1 && (!search.out.empty() || search.run.format != Format::json)) {
-    print_error(reports::one_line(fmt::format("fencepost audit: another audit uses {}, so this one writes to {}",
+    print_error(reports::one_line(fmt::format("fencepost audit: {} belongs to another audit, so this one writes to {}",
                                               audit_folder_name(search, 1), path_)) +
                 "\n");
   }

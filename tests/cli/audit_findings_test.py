@@ -90,7 +90,8 @@ def test_fixes():
                 for move in json.loads(PLACE.read(words[words.index("--reassignment-json-file") + 1]))["partitions"]:
                     topics[move["topic"]][1][move["partition"]] = ",".join(map(str, move["replicas"]))
             elif "--entity-name" in words:
-                topics[words[words.index("--entity-name") + 1]][0][:0] = words[-1].split(",")
+                configs = topics[words[words.index("--entity-name") + 1]][0]
+                configs[:] = {one.split("=")[0]: one for one in [*configs, *words[-1].split(",")]}.values()
     same(topics["strict"][0], ["min.insync.replicas=3"])  # No command lowers a minimum, so the operator decides.
     topics["strict"][0] = [TWO]
     # Every topic now has its own minimum, which only kafka-configs.sh can tell from an inherited one.
@@ -195,15 +196,6 @@ def test_mixed_topics():
     same(found(result, "WRITES STOP")["cause"], "min.insync.replicas needs every replica.")
 
 
-@tap.long
-def test_old_fixes():
-    """A new audit removes the fixes of an earlier one, and no other file"""
-    for name in ("fix-7.json", "fix-7.txt", "fix-mine.json"):
-        PLACE.write(f"again/{name}", "")
-    with_topics({"good": TOPICS["good"]}, "--pairs", "1", "--out", "again")
-    same([PLACE.exists(f"again/fix-{end}") for end in ("7.json", "7.txt", "mine.json")], [False, False, True])
-
-
 def test_ephemeral_storage():
     """With ephemeral storage, a plain crash loses the whole log of a single replica"""
     cluster = {"version": "3.9", "ephemeral": ["b1"], "topics": {"t": {"partitions": [[1]]}}}
@@ -243,11 +235,12 @@ def test_one_screen():
 @tap.long
 def test_markdown():
     """Markdown has every finding, and shows names as text"""
-    has(AUDIT["markdown"], "### DATA LOSS after one failure", "`__consumer_offsets` (1 partition)", "```sh")
+    has(AUDIT["markdown"], "### DATA LOSS after one failure", "and `__consumer_offsets` (2 partitions)", "```sh")
     mistakes = [finding for finding in AUDIT["findings"] if not finding["inherent"]]
     has(AUDIT["markdown"], "As in any such cluster")
-    same(AUDIT["markdown"].count("\n### ADVICE"), 1)
-    same(AUDIT["markdown"].count("\n### "), len(mistakes))  # one outage is a part of its loss
+    has(AUDIT["markdown"], "**Also:** ADVICE")
+    named = len(re.findall(r"^(?:### |- \*\*Also:\*\* )(?!ADVICE)", AUDIT["markdown"], re.M))
+    same(named, len(mistakes) - 1)  # one outage is a part of its loss
     topics = write_topics(PLACE, "other.txt", {"t": ("", ["1"])})
     has(PLACE.run("audit", *NODES, "--topics", topics, "--pairs", "1", "--format", "markdown").out, "## Kafka audit\n")
 

@@ -164,7 +164,8 @@ def test_scope():
 def test_shallow_pass():
     """A pass names the options that made the search shallow"""
     shallow = ["--tolerate", "2", "--pairs", "1", "--repair", "1s", "--kafka-version", "3.9"]
-    wide = write_nodes(PLACE, "wide", [""] * 5, "default.replication.factor=5\nmin.insync.replicas=3\noffsets.topic.replication.factor=5\n", ())
+    five = "default.replication.factor=5\nmin.insync.replicas=3\noffsets.topic.replication.factor=5\n"
+    wide = write_nodes(PLACE, "wide", [""] * 5, five, ())
     lines = PLACE.run("audit", "--from", wide, *shallow).out.splitlines()
     has(" ".join(lines[:2]), "--repair is too short", "only 1 pair")
 

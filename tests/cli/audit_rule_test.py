@@ -110,7 +110,7 @@ def test_timeouts():
     endless = cluster(config={"broker.session.timeout.ms": 300_000})
     result = audit(PLACE, endless, *QUICKEST)
     same(result["exit"], 10)
-    same(found(result, "WRITES STOP")["fix"], "Kafka's default for broker.session.timeout.ms.")
+    same(found(result, "while one broker is down")["fix"], "Kafka's default for broker.session.timeout.ms.")
 
 
 def test_ephemeral():
@@ -132,6 +132,29 @@ def test_unread_input():
         ended = PLACE.run("audit", "--from", folder, *QUICKEST)
         same((ended.returncode, "No verdict" in ended.out), (wanted, wanted == 12))
         has(ended.out, "create.sh")
+
+
+@tap.long
+def test_unknown_release():
+    """The default of an ancient release leaves the audit undecided, but a weak setting fails it in any release"""
+    sound = f"default.replication.factor=3\n{TWO}\n"
+    nodes = write_nodes(PLACE, "undated", [""] * 3, sound, controllers=())
+    ended = PLACE.run("audit", "--from", nodes, "--pairs", "1")
+    same((ended.returncode, "--kafka-version" in "".join(ended.out.splitlines()[1:3])), (12, True))
+    nodes = write_nodes(PLACE, "undated", [""] * 3, sound + "unclean.leader.election.enable=true\n", (1, 2, 3))
+    ended = PLACE.run("audit", "--from", nodes)
+    same((ended.returncode, "ZooKeeper mode" in ended.out), (10, False))
+
+
+def test_volumes():
+    """A log directory outside the data volume prevents a pass, and one without any volume is an assumption"""
+    sound = PLACE.read(compose())
+    misplaced = PLACE.write("compose.yaml", sound.replace("DIRS: /var/lib/kafka/data", "DIRS: /tmp/logs"))
+    ended = PLACE.run("audit", "--from", misplaced, "--pairs", "1")
+    same((ended.returncode, "outside its data volume" in " ".join(ended.out.split())), (12, True))
+    bare = PLACE.write("compose.yaml", sound.replace(":/var/lib/kafka/data", ":/etc/kafka/secrets"))
+    ended = PLACE.run("audit", "--from", bare, "--pairs", "1")
+    same((ended.returncode, "on no volume" in " ".join(ended.out.split())), (0, True))
 
 
 def test_first_screen():

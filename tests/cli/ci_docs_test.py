@@ -11,6 +11,7 @@ import sys
 import junit_schema
 import tap
 import yaml
+from audited import write_topics
 from ci_services import GitHub, Release, gitlab_job, run_gitlab_job
 from place import Place, source
 from tap import has, same
@@ -69,9 +70,6 @@ def run(place, command):
     if not os.path.exists(tools):
         os.makedirs(tools)
         os.symlink(PROGRAM, os.path.join(tools, "fencepost"))
-        with open(os.path.join(tools, "kafka-topics.sh"), "w", encoding="utf-8") as file:
-            file.write(f"#!/bin/sh\ncat <<'END'\n{DESCRIBED}END\n")
-        os.chmod(file.name, 0o755)
     return subprocess.run(["bash", "-e", "-c", command], cwd=place.name, capture_output=True, text=True, check=False,
                           env={**os.environ, "PATH": tools + ":" + os.environ["PATH"]}, timeout=300)
 
@@ -108,8 +106,7 @@ def test_settings():
         place = Place(PROGRAM)
         place.write("kafka/server.properties", "process.roles=broker\nnode.id=1\n"
                                                "controller.quorum.voters=101@c1:9093,102@c2:9093,103@c3:9093\n" + properties)
-        (command,) = commands("kafka-topics.sh")
-        same(run(place, command).returncode, 0)
+        place.write("kafka/topics.txt", DESCRIBED)
         steps = yaml.load(on_github, yaml.BaseLoader)["settings"]["steps"]
         code, out, _ = github(place).job(steps)
         same((properties, code), (properties, exit_code))
@@ -117,7 +114,7 @@ def test_settings():
         for made in ["ours.json", "ours-attack.json"]:
             os.remove(place.path(made))
         same((properties, gitlab(on_gitlab, "settings", place)[0]), (properties, exit_code))
-        same(f'failures="{int(exit_code != 0)}"' in place.read("junit.xml").splitlines()[1], True)
+        same('failures="0"' in place.read("junit.xml").splitlines()[1], exit_code == 0)
 
 
 @tap.long
@@ -136,9 +133,9 @@ def test_audit():
     for topic, replicas, exit_code in [("t", "1,2,3", 0), ("t", "1,2", 10), ("t", "1", 10), ("scratch.a", "1", 0)]:
         place = Place(PROGRAM)
         place.write("scratch.file", "")  # the shell must not expand the glob of topics
-        place.write("kafka/server.properties", "broker.id=1\nzookeeper.connect=zk:2181\ninter.broker.protocol.version=3.9\n")
-        place.write("kafka/topics.txt", f"Topic: {topic}\tPartitionCount: 1\tConfigs: min.insync.replicas={min(2, len(replicas))}\n"
-                                        f"\tTopic: {topic}\tPartition: 0\tLeader: 1\tReplicas: {replicas}\tIsr: {replicas}\n")
+        place.write("kafka/server.properties", "broker.id=1\nzookeeper.connect=zk:2181\ninter.broker.protocol.version=3.9\n"
+                                               "min.insync.replicas=2\n")
+        write_topics(place, "kafka/topics.txt", {"sound": ("", ["1,2,3"]), topic: ("", [replicas])})
         code, out, _ = github(place).job(steps)
         same(code, exit_code)
         has(out, "## Kafka audit")

@@ -40,6 +40,7 @@ BROKERS = {path.name: source(path) for path in Path(ROOT, "tests", "cluster_file
 READERS_FILES = {
     "*.properties": BROKERS,
     "topics.txt": {"topics.txt": TOPICS},
+    "compose.yaml": {"compose.yaml": source("examples", "payments", "compose.yaml")},
     "ours.json": {"ours.json": source("scenarios", "library", "leader-crash.json")},
 }
 

@@ -26,10 +26,10 @@ def test_compose_file() -> None:
     same(blocks_of("docs/tutorial.md", "yaml")[0], source("examples/payments/compose.yaml"))
 
 
-def test_workflow() -> None:
-    """The tutorial's workflow runs a command of its transcripts"""
-    (command,) = re.findall(r"- run: (.*\n)", blocks_of("docs/tutorial.md", "yaml")[1])
-    has("".join(blocks_of("docs/tutorial.md", "console")), f"$ {command}PASS")
+def test_ci_line() -> None:
+    """The tutorial's line for CI is a command of its transcripts"""
+    line = blocks_of("docs/tutorial.md", "sh")[0]
+    has("".join(blocks_of("docs/tutorial.md", "console")), f"$ {line}Survives the loss of any one broker. No setting")
 
 
 if __name__ == "__main__":

@@ -155,6 +155,11 @@ def test_real_price() -> None:
     same(price.split("; ")[1], "writes do not resume within the run")
 
 
+def test_minimum_without_spare() -> None:
+    """A minimum that needs every replica is lowered to 2 without -v"""
+    has(ask(PLACE, f"why {SMALL} --set min.insync.replicas=3 --fault 'crash b2 for 120s'"), "--set min.insync.replicas=2")
+
+
 def test_absent_harm() -> None:
     """A question about a harm that has not happened gets that answer, and the harm that has"""
     line = f"why {SMALL} --fault 'crash app at 10s for 5s'"

@@ -31,7 +31,7 @@ def found(name, goal, cluster, producer):
 def test_audit():
     """Each scenario of an audit fails, and the fix passes although the producer with acks=1 still loses records"""
     PLACE.write("compose.yaml", source("examples", "payments", "compose.yaml"))
-    ask(PLACE, "audit --from compose.yaml")
+    ask(PLACE, "audit --from compose.yaml", 10)
     tested = ask_json(PLACE, "test cluster-audit")["scenarios"]
     same({one["exit"] for one in tested}, {11})
     same({one["name"].split("-")[0] for one in tested}, {"acks1", "leaderless", "lost", "no", "refused"})

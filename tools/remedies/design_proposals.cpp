@@ -244,8 +244,12 @@ class DesignProposer {
           Remedy::lower_min_insync_replicas, minimum_options({}, [](const TopicConfig& topic) {
             return std::max(std::min(better_min_insync_replicas(topic, true), topic.min_insync_replicas - 1), 1);
           }));
-      if (std::ranges::none_of(lower.options, [](const Option& one) { return one.value.ends_with("=1"); }))
+      if (std::ranges::none_of(lower.options, [](const Option& one) { return one.value.ends_with("=1"); })) {
         lower.prices = {"an acknowledged record may have fewer copies, but still at least 2"};
+        // A minimum that needs every replica is a mistake of design, as the audit says too.
+        if (!has_harmed([](const TopicConfig& one) { return one.min_insync_replicas < fewest_replicas(one); }))
+          lower.kind = Kind::design;
+      }
       add(lower);
     }
     const auto could_elect = [](const TopicConfig& one) {

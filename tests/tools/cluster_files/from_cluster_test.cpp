@@ -179,7 +179,7 @@ TEST_CASE("without a description one file stands for three brokers, and the topi
   CHECK(plan.config.topics[0].assignment[0].size() == 2);
   CHECK(has(good(from), "Topic t is made up"));
   CHECK(plan.config.broker_ids == std::vector<std::int32_t>{7, 8, 9});
-  CHECK(has(good(from), "how many brokers there are. Added, with the same settings: 8, 9."));
+  CHECK(has(good(from), "how many brokers there are. Added, with the same settings: 8, 9;"));
 }
 
 TEST_CASE("ids that are assumed belong to nobody else, and plain ones stay a number") {

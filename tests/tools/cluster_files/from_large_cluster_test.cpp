@@ -73,7 +73,7 @@ TEST_CASE("a large cluster is there as a whole, under its own ids") {
     }
   }
   CHECK(made.warnings.empty());
-  CHECK(has(*made.value, "are set up as server.properties says: 101 to 159."));
+  CHECK(has(*made.value, "are set up as server.properties says: 101 to 159;"));
 }
 
 TEST_CASE("what a scenario has no room for is counted, and said") {

@@ -38,7 +38,7 @@ void add_presence(const AuditCase& one, const sim::Risk& risk, model::PartitionI
     return;
   }
   // A variation tries other pairs, so it may name another cause for a loss that does not depend on the variation.
-  const bool is_pair = risk.failures == 2 && risk.effect == sim::Effect::loss;
+  const bool is_pair = risk.failures >= 2 && risk.effect == sim::Effect::loss;
   if (!is_pair || !loses_without_variation(presences, partition))
     presences[risk][partition].variations.insert(one.variation);
 }
@@ -87,6 +87,7 @@ std::string assumption_of(const Presence& presence, std::uint64_t judges, const 
   }
   const std::uint64_t found = presence.releases & judges;
   if (found == judges) return "";
+  if (found == 0) return releases_text(input, presence.releases);
   if (found == (judges & ~eligible)) return "eligible leader replicas are off";
   if (found == (judges & eligible)) return "eligible leader replicas are on";
   if (found == (judges & kraft)) return "KRaft mode";
@@ -106,6 +107,12 @@ struct Group {
   std::vector<bool> partitions;
 };
 
+// A release that was tried with few pairs shows with every replica what the others show with two failures.
+bool needs_fewer_failures(const Presences& presences, const sim::Risk& risk, model::PartitionId partition) {
+  const auto fewer = presences.find({2, risk.effect, risk.cause});
+  return risk.failures > 2 && fewer != presences.end() && fewer->second.contains(partition);
+}
+
 std::map<GroupKey, Group> groups_in(const AuditCases& cases, const AuditInput& input) {
   const model::ClusterConfig& config = config_of(input);
   const Presences presences = presences_in(cases, config.partitions.size());
@@ -119,6 +126,7 @@ std::map<GroupKey, Group> groups_in(const AuditCases& cases, const AuditInput& i
       const std::string& topic = config.topic_of(p).name;
       // Brokers write the offsets themselves, always with acks=all.
       if (risk.cause == sim::RiskCause::acks && topic == sim::kConsumerOffsets) continue;
+      if ((presence.releases & judges) == 0 && needs_fewer_failures(presences, risk, p)) continue;
       const int by_release = (presence.releases & judges) == judges ? 0 : 1;
       Group& group = groups[{risk, presence.releases == 0 ? 2 : by_release,
                              !sim::is_of_quorum(risk.cause) && input.accepted_topics.contains(topic)}];
@@ -278,7 +286,9 @@ void describe_witness(const std::vector<ChosenAttempt>& witnesses, const AuditIn
     std::vector<sim::LossWitness> losing;
     losing.reserve(witnesses.size());
     for (const ChosenAttempt& witness : witnesses) {
-      if (shown.contains(witness.of)) losing.push_back({&witness.of->probe.plan, witness.attempt});
+      // An aimed attempt lasts longer than a pair, so it would displace the pair that can lose most.
+      if (shown.contains(witness.of) && witness.attempt->aim.has_value() == chosen->attempt->aim.has_value())
+        losing.push_back({&witness.of->probe.plan, witness.attempt});
     }
     finding.losses = sim::loss_sizes(losing, harm, surveyor.options(), runs);
   }
@@ -342,6 +352,7 @@ std::vector<FoundRisk> findings_in(const AuditCases& cases, const AuditInput& in
     describe_witness(witnesses_in(*found.in, key.risk, group), input, surveyor, found);
     found.finding.is_inherent = is_inherent(found.finding);
     found.finding.rests_on_placement = key.assumed == 2 && !group.presence.variations.contains(Variation::reassigned);
+    found.finding.rests_on_release = key.assumed == 1 && ((group.presence.releases >> input.usual) & 1U) == 0;
     mark_assumed_values(input, found.finding);
   }
   const auto order = [](const FoundRisk& found) {

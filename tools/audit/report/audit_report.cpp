@@ -41,8 +41,8 @@ std::vector<std::string> closing_sentences(const sim::Audit& audit, sim::AuditRu
 
 // The first `whole` blocks are in full, and the others of the first `shown` have only their source and their fix.
 struct Extent {
-  std::size_t whole = 0, shown = 0;
-  bool has_remarks = true, has_assumptions = true;
+  std::size_t whole = 0, shown = 0, assumptions = 0;
+  bool has_remarks = true;
 
   // Returns false if nothing more can go.
   bool shorten() {
@@ -50,10 +50,12 @@ struct Extent {
       --whole;
     } else if (has_remarks) {
       has_remarks = false;
+    } else if (assumptions > 0) {
+      --assumptions;
     } else if (shown > 1) {
       --shown;
     } else {
-      return std::exchange(has_assumptions, false);
+      return false;
     }
     return true;
   }
@@ -62,9 +64,14 @@ struct Extent {
 class AuditText {
  public:
   AuditText(const sim::Audit& audit, const AuditContext& context, std::size_t columns, bool is_whole)
-      : audit_(audit), context_(context), columns_(columns), is_whole_(is_whole), blocks_(blocks_of(audit, context)) {}
+      : audit_(audit),
+        context_(context),
+        columns_(columns),
+        is_whole_(is_whole),
+        blocks_(blocks_of(audit, context)),
+        assumptions_(assumptions_of(audit, is_whole)) {}
 
-  Extent everything() const { return {blocks_.size(), blocks_.size()}; }
+  Extent everything() const { return {blocks_.size(), blocks_.size(), assumptions_.size()}; }
 
   std::string head() const {
     constexpr std::size_t kFilesShown = 12;
@@ -94,9 +101,7 @@ class AuditText {
       for (const std::string& sentence : closing_sentences(audit_, context_.rule, is_whole_))
         text += paragraph(sentence);
     }
-    if (extent.has_assumptions) {
-      for (const std::string& assumption : assumptions_of(audit_, is_whole_)) text += labelled("Assumed: ", assumption);
-    }
+    for (std::size_t i = 0; i < extent.assumptions; ++i) text += labelled("Assumed: ", assumptions_[i]);
     return text;
   }
 
@@ -155,6 +160,7 @@ class AuditText {
   std::size_t columns_;
   bool is_whole_;
   std::vector<FindingBlock> blocks_;
+  std::vector<std::string> assumptions_;
 };
 
 // Parentheses and names such as __consumer_offsets stay readable in the source too. Parentheses cannot make a link,
@@ -192,8 +198,9 @@ std::string text_of_audit(const sim::Audit& audit, const AuditContext& context, 
     return layout.head() + (audit.runs > 0 ? layout.paragraph("-v shows the findings in the part that was read.") : "");
   Extent extent = layout.everything();
   while (true) {
-    const char* const rest =
-        extent.has_assumptions ? "All details, and what was not tried" : "The assumptions and all details";
+    const char* const rest = extent.assumptions == layout.everything().assumptions
+                                 ? "All details, and what was not tried"
+                                 : "All assumptions and details";
     std::string text = layout.with_blocks(extent) +
                        layout.paragraph(fmt::format("{}: -v, or {}", rest, context.path_of(kWholeAuditFile)));
     if (std::cmp_less_equal(std::ranges::count(text, '\n'), kAuditLinesMax) || !extent.shorten()) return text;

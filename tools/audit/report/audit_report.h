@@ -37,8 +37,8 @@ inline constexpr std::size_t kAuditLinesMax = 40;
 inline constexpr const char* kWholeAuditFile = "findings.txt";  // in the folder; it has the whole text
 inline constexpr const char* kPatchFile = "fix.patch";
 
-// Fits kAuditLinesMax lines. It first shortens the later findings, then leaves out the remarks, then only names the
-// later findings, and at last leaves out the assumptions. One finding stays whole.
+// Fits kAuditLinesMax lines. It first shortens the later findings, then leaves out the remarks and the
+// assumptions, and at last only names the later findings. One finding stays whole.
 std::string text_of_audit(const sim::Audit& audit, const AuditContext& context, std::size_t columns);
 // Every finding in full, the table, and what was not tried.
 std::string whole_text_of_audit(const sim::Audit& audit, const AuditContext& context, std::size_t columns);

@@ -19,10 +19,10 @@ const sim::AuditFinding* first_lasting(const sim::Audit& audit, bool rests_on_pl
 }
 
 // Returns the one with the fewest failures.
-const sim::AuditFinding* first_breaking(const sim::Audit& audit, sim::AuditRule rule, bool rests_on_placement) {
+const sim::AuditFinding* first_breaking(const sim::Audit& audit, sim::AuditRule rule, bool is_open) {
   const sim::AuditFinding* first = nullptr;
   for (const sim::AuditFinding& finding : audit.findings) {
-    if (!sim::breaks(finding, rule) || finding.rests_on_placement != rests_on_placement) continue;
+    if (!sim::breaks(finding, rule) || sim::is_open(finding, rule) != is_open) continue;
     if (first == nullptr || finding.risk.failures < first->risk.failures) first = &finding;
   }
   return first;
@@ -109,9 +109,12 @@ std::string gate_line(const sim::Audit& audit, sim::AuditRule rule) {
     return fmt::format("{} fails{}: {}.", subject, rule ? "" : " on avoidable harm", heading_of(*worst));
   std::vector<std::string> missing;
   if (!audit.not_understood.empty()) missing.emplace_back("the input that is listed as not understood");
-  if (const sim::AuditFinding* open = first_breaking(audit, rule, true))
-    missing.push_back("the real placement (assumed: " + open->assumption +
-                      "), from --broker-racks, --controller-racks or --topics");
+  if (const sim::AuditFinding* open = first_breaking(audit, rule, true)) {
+    missing.push_back(open->rests_on_placement ? "the real placement (assumed: " + open->assumption +
+                                                     "), from --broker-racks, --controller-racks or --topics"
+                                               : "the real release (assumed: " + open->assumption +
+                                                     "), from --kafka-version or kafka-features.sh describe");
+  }
   return fmt::format("{} cannot be decided without {}.", subject, listed(missing));
 }
 

@@ -112,7 +112,7 @@ std::vector<Entry> entries_of(const sim::Audit& audit, sim::AuditRule rule, bool
     const sim::AuditFinding& finding = *entry.finding;
     // A guess about the user's topics is not more important than a fact about their offsets.
     const sim::TopicRole role = finding.role == sim::TopicRole::made_up ? sim::TopicRole::offsets : finding.role;
-    return std::tuple(!sim::breaks(finding, rule), finding.rests_on_placement, finding.risk.failures > 0, role,
+    return std::tuple(!sim::breaks(finding, rule), sim::is_open(finding, rule), finding.risk.failures > 0, role,
                       finding.risk.failures);
   });
   return entries;

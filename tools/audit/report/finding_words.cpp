@@ -303,7 +303,7 @@ std::vector<std::string> remarks_on(const sim::Audit& audit) {
     std::string largest =
         losses_text({*std::max_element(audit.acks1_losses.begin(), audit.acks1_losses.end(), is_smaller)});
     largest.front() = 'a';
-    remarks.push_back("Producers with acks=1 lose records in one failure: " + largest);
+    remarks.push_back("A producer with acks=1 would lose records in one failure: " + largest);
   }
   if (std::cmp_less(audit.pairs, sim::WorstOptions{}.pairs))
     remarks.push_back(fmt::format("With --pairs {}, losses by two failures are easily missed.", audit.pairs));

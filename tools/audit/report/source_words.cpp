@@ -60,8 +60,8 @@ std::vector<std::string> manual_steps(const sim::Audit& audit, std::size_t most)
     const std::string& key = change.lines.front().key;
     steps.push_back(fmt::format("Set {}{} to {} at {}.{}", key == "KAFKA_CREATE_TOPICS" ? "the replicas in " : "", key,
                                 change.value, listed(places),
-                                change.may_be_dynamic ? " A dynamic default, as with eligible leader replicas, "
-                                                        "outranks the files; change it with kafka-configs.sh."
+                                change.may_be_dynamic ? " A dynamic default outranks the files; change it with "
+                                                        "kafka-configs.sh --entity-type brokers --entity-default."
                                                       : ""));
   }
   return steps;

@@ -96,6 +96,12 @@ inline bool breaks(const AuditFinding& finding, AuditRule rule) {
   return does_lasting_harm(finding, *rule) || (finding.stopping_machines > 0 && finding.stopping_machines <= *rule);
 }
 
+// Whether an input that the audit lacks may take the finding away. --tolerate asks about the worst plausible release.
+// The default rule blames a setting, and the default of an ancient release is not the user's setting.
+inline bool is_open(const AuditFinding& finding, AuditRule rule) {
+  return finding.rests_on_placement || (!rule && finding.rests_on_release);
+}
+
 enum class Tolerance : std::uint8_t { yes, no, unknown };
 
 inline Tolerance tolerance_of(const Audit& audit, AuditRule rule) {
@@ -103,7 +109,7 @@ inline Tolerance tolerance_of(const Audit& audit, AuditRule rule) {
   bool is_known = audit.not_understood.empty();
   for (const AuditFinding& finding : audit.findings) {
     if (!breaks(finding, rule)) continue;
-    if (!finding.rests_on_placement) return Tolerance::no;
+    if (!is_open(finding, rule)) return Tolerance::no;
     is_known = false;
   }
   return is_known ? Tolerance::yes : Tolerance::unknown;

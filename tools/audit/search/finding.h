@@ -81,6 +81,7 @@ struct AuditFinding {
   bool is_of_whole_topics = false;  // every partition of these topics has the risk
   std::string assumption;           // "all controllers are in one rack"; empty: every case has the risk
   bool rests_on_placement = false;  // the assumption is about where servers or replicas are
+  bool rests_on_release = false;    // the likeliest of the plausible releases does not have it
   bool is_inherent = false;         // a cluster with three replicas and three controllers in three racks has it too
   bool is_avoidable = false;        // tools/audit/findings/avoidable.h
   std::int32_t stopping_machines =

@@ -337,7 +337,25 @@ class ComposeReader {
     }
   }
 
+  // A restart keeps a container's own files, but a change of the Compose file replaces all containers at once.
+  void tell_unmounted_logs() {
+    std::set<std::string> misplaced, without_volume;
+    for (const KafkaService& kafka : kafka_) {
+      if (kafka.has_unmounted_log) (kafka.has_data_volume ? misplaced : without_volume).insert(kafka.service->name);
+    }
+    if (!misplaced.empty()) {
+      draft_.doubt(Doubt::cluster, "The log directory of " + shown_names(misplaced) +
+                                       " is outside its data volume, so a new container loses every record; make "
+                                       "log.dirs and the volume agree.");
+    }
+    if (!without_volume.empty()) {
+      draft_.assume("Nobody replaces the containers of " + shown_names(without_volume) +
+                    ", whose logs are on no volume; mount a volume at log.dirs.");
+    }
+  }
+
   void tell_assumptions() {
+    tell_unmounted_logs();
     std::map<std::string, std::set<std::string>> hidden;
     for (const KafkaService& kafka : kafka_) {
       unset_.insert(kafka.unset.begin(), kafka.unset.end());

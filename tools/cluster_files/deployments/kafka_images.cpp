@@ -182,7 +182,7 @@ class KafkaServiceReader {
     kafka_.version = kafka_version_in_tag(image_.family, name_);
     note_tag_variables();
     kafka_.has_bitnami_names = has_bitnami_names_;
-    kafka_.is_ephemeral = is_on_tmpfs();
+    read_storage();
     kafka_.creates_topics = image_.family == ImageFamily::wurstmeister || image_.family == ImageFamily::other ||
                             image_.family == ImageFamily::debezium;
     return std::move(kafka_);
@@ -390,19 +390,27 @@ class KafkaServiceReader {
   }
 
   // A container keeps its own files over a restart, so only tmpfs loses a log. The innermost mount decides.
-  bool is_on_tmpfs() const {
+  void read_storage() {
     constexpr std::size_t kDirectoriesMax = 100;
     std::vector<std::string_view> directories = split_at_any(value_of(has("log.dirs") ? "log.dirs" : "log.dir"), ",");
+    const bool is_known = !directories.empty() || (image_.family != ImageFamily::other &&
+                                                   kafka_.hidden_settings.empty() && !open_keys_.contains("log.dirs"));
     if (directories.empty()) directories = {image_.log_directory};
     if (image_.family == ImageFamily::apache && !has_settings_) directories = {"tmp/kraft-combined-logs"};
     directories.resize(std::min(directories.size(), kDirectoriesMax));
-    return model::has_any(directories, [&](std::string_view directory) {
+    for (const std::string_view directory : directories) {
       const ComposeMount* innermost = nullptr;
       for (const ComposeMount& mount : service_.mounts) {
         if (!is_within(trimmed(directory, "/"), mount.target)) continue;
         if (innermost == nullptr || mount.target.size() >= innermost->target.size()) innermost = &mount;
       }
-      return innermost != nullptr && innermost->is_tmpfs;
+      kafka_.is_ephemeral = kafka_.is_ephemeral || (innermost != nullptr && innermost->is_tmpfs);
+      kafka_.has_unmounted_log = kafka_.has_unmounted_log || (is_known && innermost == nullptr);
+    }
+    kafka_.has_data_volume = model::has_any(service_.mounts, [](const ComposeMount& mount) {
+      const auto holds_log = [&](const KafkaImage& image) { return is_within(image.log_directory, mount.target); };
+      return !mount.is_tmpfs && contains_any(mount.target, {"kafka", "kraft"}) &&
+             std::ranges::any_of(kKafkaImages, holds_log);
     });
   }
 

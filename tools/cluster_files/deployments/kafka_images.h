@@ -18,6 +18,8 @@ struct KafkaService {
   Property cluster_id;               // as in DeployedProcess
   std::string version;               // of Kafka; empty: the image tag does not say
   bool is_ephemeral = false;
+  bool has_unmounted_log = false;  // a known log directory is on no volume
+  bool has_data_volume = false;    // it mounts a volume where some image keeps its log
   bool has_bitnami_names = false;  // its variables begin with KAFKA_CFG_
   bool creates_topics = false;     // the image may act on KAFKA_CREATE_TOPICS
   // What holds further settings that cannot be read, such as "an env_file". Empty: nothing does.
