@@ -160,6 +160,12 @@ def test_minimum_without_spare() -> None:
     has(ask(PLACE, f"why {SMALL} --set min.insync.replicas=3 --fault 'crash b2 for 120s'"), "--set min.insync.replicas=2")
 
 
+def test_bootstrap_list() -> None:
+    """A client that restarts while its only bootstrap server is down gets the other brokers"""
+    faults = "--fault 'crash b1 at 10s for 2m' --fault 'crash p1 at 40s for 1s'"
+    has(ask(PLACE, f"why {SMALL} --set bootstrap.servers=b1 {faults}"), "--set bootstrap.servers=b1,b2,b3")
+
+
 def test_absent_harm() -> None:
     """A question about a harm that has not happened gets that answer, and the harm that has"""
     line = f"why {SMALL} --fault 'crash app at 10s for 5s'"

@@ -43,6 +43,7 @@ constexpr auto kChangeRows = [] {
       {earliest_reset, "auto.offset.reset", "a consumer without a position reads the whole log", design, true},
       {more_retries, "longer retries", "the application learns of a failure later", design, true},
       {rebootstrap, "metadata.recovery.strategy", "bootstrap.servers must always name a running broker", design, true},
+      {more_bootstrap_servers, "more bootstrap servers", "the list must follow changes of the brokers", design, true},
       {larger_records, "a higher limit on the size of records", "brokers and clients need more memory", design, true},
       {throttle, "a throttled reassignment", "the reassignment takes longer", gentle_action},
       {clean_stop, "a clean stop", "only a planned restart allows it, and the process needs time to exit",

@@ -31,6 +31,7 @@ enum class Remedy : std::uint8_t {
   earliest_reset,
   more_retries,
   rebootstrap,
+  more_bootstrap_servers,
   larger_records,
   larger_buffer,
   flushes,

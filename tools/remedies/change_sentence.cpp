@@ -39,6 +39,7 @@ constexpr auto kRemedyActions = [] {
       {earliest_reset, "let a consumer without a position start at the oldest record"},
       {more_retries, "let the producers retry for longer"},
       {rebootstrap, "let the clients return to their bootstrap servers"},
+      {more_bootstrap_servers, "give the clients every broker as a bootstrap server"},
       {larger_records, "allow larger records"},
       {larger_buffer, "give the producers a larger buffer"},
       {flushes, "flush each write to the disk"},

@@ -6,6 +6,7 @@
 
 #include "model/rules/rules.h"
 #include "scenarios/json/value_tree.h"
+#include "scenarios/plan/client_spelling.h"
 #include "sim/run/impact/mechanisms.h"
 #include "tools/remedies/proposals.h"
 
@@ -102,6 +103,15 @@ void propose_for_consumers(const Symptom& symptom, std::vector<Proposal>& found)
     found.push_back(proposal_of(Remedy::earliest_reset, {setting_option("auto.offset.reset", "earliest")}));
 }
 
+void propose_bootstrap_servers(const model::ClusterConfig& config, std::vector<Proposal>& found) {
+  const auto has_list = [](const auto& client) { return !client.bootstrap_servers.empty(); };
+  if (!model::has_any(config.producers, has_list) && !model::has_any(config.consumers, has_list)) return;
+  model::BootstrapIds all;
+  for (std::size_t id = 1; id <= config.brokers.size(); ++id) all.push_back(config.kafka_id(model::node_id(id)));
+  found.push_back(proposal_of(Remedy::more_bootstrap_servers,
+                              {setting_option(scenarios::kBootstrapServers, scenarios::bootstrap_text_of(all))}));
+}
+
 }  // namespace
 
 Proposal with_group(const Symptom& symptom, Proposal proposal) {
@@ -129,7 +139,10 @@ std::vector<Proposal> client_proposals(const Symptom& symptom) {
     }
   }
   propose_for_consumers(symptom, found);
-  if (symptom.waits_for(PhaseKind::bootstrap)) found.push_back(rebootstrap_proposal());
+  if (symptom.waits_for(PhaseKind::bootstrap)) {
+    propose_bootstrap_servers(symptom.plan.config, found);
+    found.push_back(rebootstrap_proposal());
+  }
   return found;
 }
 

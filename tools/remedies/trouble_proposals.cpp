@@ -126,7 +126,8 @@ std::vector<std::string> demotions_of(const model::ClusterConfig& config, const 
     const model::Replicas& assigned =
         config.topic_of(partition).assignment[static_cast<std::size_t>(config.partitions[i].number)];
     Servers replicas(assigned.begin(), assigned.end());
-    std::ranges::stable_partition(replicas, [&](model::NodeId one) { return !model::is_among(brokers, one); });
+    std::stable_partition(replicas.begin(), replicas.end(),
+                          [&](model::NodeId one) { return !model::is_among(brokers, one); });
     if (replicas.front() == assigned.front() || sim::is_unused(config, partition)) continue;
     reassignments.push_back(fmt::format("reassign {} to {} at {}", config.name_of(partition),
                                         sim::joined(names_of(config, replicas), ","), reaction.words));
