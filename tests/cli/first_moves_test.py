@@ -157,7 +157,10 @@ def test_real_price() -> None:
 
 def test_minimum_without_spare() -> None:
     """A minimum that needs every replica is lowered to 2 without -v"""
-    has(ask(PLACE, f"why {SMALL} --set min.insync.replicas=3 --fault 'crash b2 for 120s'"), "--set min.insync.replicas=2")
+    has(
+        ask(PLACE, f"why {SMALL} --set min.insync.replicas=3 --fault 'crash b2 for 120s'"),
+        "--set min.insync.replicas=2",
+    )
 
 
 def test_bootstrap_list() -> None:
