@@ -18,7 +18,7 @@
 namespace cli {
 namespace {
 
-// Each range has a budget of its own. The other questions run together, so that they share the threads.
+// Each range has its own number of moments. The other questions run together, so that they share the threads.
 void ask_each(const RunArguments& arguments, const std::vector<Question*>& questions, sim::Experiment experiment) {
   if (model::has_any(questions, [](const Question* one) { return has_windows(one->loaded.plan); }))
     experiment.jobs = arguments.moment_jobs;

@@ -21,7 +21,7 @@ struct Question {
 
 sim::Experiment experiment_with(int jobs, Progress& progress);
 
-// Returns how many seeds the options ask for. nullopt: the plan has windows, so the budget decides.
+// Returns how many seeds the options ask for. nullopt: the plan has windows, so the experiment decides.
 std::optional<std::uint64_t> seeds_of(const RunArguments& arguments, const sim::Plan& plan);
 
 // Fills the summaries. Faults with exact times keep them.

@@ -44,6 +44,8 @@ void run_sides(sim::Experiment experiment, std::span<ComparedMode> sides, std::o
     }
     return true;
   };
+  asked.decides_verdict =
+      model::has_any(sides, [](const ComparedMode& side) { return !side.plan->expectations.empty(); });
   run_range(asked, shown, seeds);
   for (ComparedMode& side : sides) {
     side.paired = has_windows(*side.plan) ? side.shown : summary_of(*side.plan, side.first);

@@ -47,6 +47,12 @@ bool keeps_size(const Episode& episode, const std::vector<Episode>& others) {
          is_most(std::ssize(hit), std::ssize(wanted));
 }
 
+// Estimates what a rerun costs if it ends at `until`.
+std::uint64_t cost_until(Time until, const Plan& plan, const Outcome& outcome) {
+  const auto seconds = [](Time end) { return static_cast<std::uint64_t>(end.us / model::seconds(1).us) + 1; };
+  return cost_of(plan, outcome) * seconds(std::min(until, plan.until)) / seconds(plan.until);
+}
+
 std::string halved_setting(const Phase& phase) {
   return phase.setting.ends_with(".ms") && !phase.is_guess
              ? std::string(phase.setting) + "=" + std::to_string(phase.value / 2)
@@ -153,7 +159,7 @@ class CauseProver {
     if (rows.empty()) return true;
     auto known = reruns_.find(rows);
     if (known == reruns_.end()) {
-      is_spent_ = is_spent_ || events_ + outcome_.events > kRerunEvents;
+      is_spent_ = is_spent_ || events_ + cost_until(until_, plan_, outcome_) > kRerunEvents;
       if (is_spent_) return false;
       Plan plan = without_faults(plan_, rows);
       plan.until = until_;
@@ -264,14 +270,16 @@ void prove_timeouts(const Plan& plan, ApplySetting apply, std::span<Episode> epi
     }
   }
   std::ranges::stable_sort(trials, std::greater(), &Trial::longest);
-  trials.resize(std::min<std::size_t>(trials.size(), static_cast<std::size_t>(kRerunEvents / cost_of(plan, outcome))));
+  std::uint64_t spent = 0;
   for (const Trial& trial : trials) {
+    if (spent + cost_until(trial.until, plan, outcome) > kRerunEvents) break;
     Plan changed = plan;
     changed.until = std::min(trial.until, plan.until);
     changed.expectations.clear();
     const bool is_accepted = apply(changed, trial.setting);
     if (!is_accepted) continue;
     const Outcome rerun = run(changed, {.keep_figures = true});
+    spent += cost_of(changed, rerun);
     for (Episode& episode : episodes) mark_decisive(trial.setting, rerun.impact.episodes, episode);
   }
 }

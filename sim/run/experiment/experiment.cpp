@@ -47,7 +47,8 @@ class RunQueue {
   void run_further_races(std::span<const Variant> variants) {
     std::vector<std::vector<AimedRace>> races(variants.size());
     for_each_on_threads(is_stopped_ ? 0 : variants.size(), experiment_.jobs, [&](std::size_t i) {
-      races[i] = further_races(*variants[i].plan, *variants[i].summary, kVariantBudget);
+      races[i] = further_races(*variants[i].plan, *variants[i].summary,
+                               experiment_.decides_verdict ? UINT64_MAX : kVariantBudget);
     });
     for (const std::vector<AimedRace>& own : races) planned_ += own.size();
     for (std::size_t i = 0; i < variants.size(); ++i) {
@@ -128,7 +129,7 @@ void run_range(const Experiment& experiment, std::span<const Variant> variants, 
   RunQueue queue(experiment);
   if (!seeds && std::ranges::any_of(variants, [](const Variant& one) { return has_windows(*one.plan); })) {
     queue.run(variants, std::min(kFewestMoments, static_cast<std::uint64_t>(experiment.jobs)), false);
-    seeds = affordable_moments(variants);
+    seeds = experiment.decides_verdict ? kManyMoments : affordable_moments(variants);
   }
   queue.run(variants, seeds.value_or(1), seeds.value_or(1) > 1);
 }

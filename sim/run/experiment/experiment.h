@@ -10,7 +10,8 @@
 
 namespace sim {
 
-// The moments of a variant may cost this many events (cost_of), so that an answer is the same on every machine.
+// The moments of a variant that decides no verdict may cost this many events (cost_of). Time would not give the same
+// answer on every machine.
 inline constexpr std::uint64_t kVariantBudget = 6'000'000;
 inline constexpr std::uint64_t kFewestMoments = 3, kFewMoments = 8, kManyMoments = 20;
 
@@ -25,6 +26,7 @@ struct Experiment {
   model::Duration period{};              // over which exact times move after the first moment (at_moment)
   std::vector<Moment> chosen_moments{};  // if there are any, they replace the consecutive seeds
   bool keeps_tallies = false;
+  bool decides_verdict = true;  // false: a large scenario gets fewer moments, and a shorter search for races
   // These three are called on any thread. Without `run`, a run keeps its figures and decides liveness. A plan with an
   // open end may run several times (story_end.h), and the other two see only the run that counts.
   std::function<Outcome(const Plan&)> run{};
@@ -42,8 +44,8 @@ std::uint64_t affordable_moments(std::span<const Variant> variants);
 // Brings each variant to this many moments.
 void run_moments(const Experiment& experiment, std::span<const Variant> variants, std::uint64_t moments);
 
-// Runs each variant with this many seeds. Without a number, variants with windows get the affordable moments, and
-// others one. The races follow if there are several moments.
+// Runs each variant with this many seeds. Without a number, variants with windows get kManyMoments, and others one.
+// The races follow if there are several moments.
 void run_range(const Experiment& experiment, std::span<const Variant> variants, std::optional<std::uint64_t> seeds);
 
 }  // namespace sim

@@ -1,0 +1,46 @@
+#!/usr/bin/env python3
+"""Quiet time at the end of a run changes no answer. `quiet_end_test.py PROGRAM`; speaks TAP."""
+
+import sys
+
+import tap
+from asking import ask, ask_json
+from place import Place
+from tap import has, same
+
+PLACE = Place(sys.argv[1])
+SMALL = "--rate 1/s --partitions 1"
+
+
+@tap.long
+def test_moments() -> None:
+    """A limit gets all its moments, however long the runs are"""
+    has(
+        ask(PLACE, f"test {SMALL} --fault 'crash b2 for 20s' --expect 'writes_stopped <= 15s' --until 3h"), "20 moments"
+    )
+
+
+def test_causes() -> None:
+    """A harmless fault is not blamed in a long run"""
+    faults = ["cut b1 from b3 at 5s for 30s", "crash b2 at 10s for 20s", "delay b3 by 20ms at 2s for 40s"]
+    line = "run --rate 1/s " + " ".join(f"--fault '{fault}'" for fault in faults)
+    short, long = (
+        ask(PLACE, f"{line} --until {end}").split("records/s.")[-1].split(" waiting ")[0] for end in ("2m", "12h")
+    )
+    has(short, "because of")
+    same(long, short)
+
+
+@tap.long
+def test_remedies() -> None:
+    """A long run gets the remedies of a short one"""
+    line = "why --rate 1/s --fault 'crash b2 at 10s for 20s'"
+    short, long = (
+        [one["name"] for one in ask_json(PLACE, f"{line} --until {end}")["remedies"]] for end in ("2m", "24h")
+    )
+    has(short, "broker.session.timeout.ms")
+    same(long, short)
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
