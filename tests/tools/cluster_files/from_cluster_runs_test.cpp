@@ -62,12 +62,14 @@ std::string topics_of(const Shape& shape, const std::string& config) {
   return text;
 }
 
-// Empty, or what is wrong with its runs with the seeds from 1 on.
-std::string wrong_with_runs(const std::string& scenario, std::uint64_t seeds) {
+// Empty, or what is wrong with its runs with the seeds from 1 on. A run that `loses` fails for that reason alone.
+std::string wrong_with_runs(const std::string& scenario, std::uint64_t seeds, bool loses) {
   const auto loaded = load_scenario("made.json", scenario);
   if (!loaded.ok()) return text_of(loaded.errors.front());
   for (const sim::Outcome& outcome : tests::outcomes_of_seeds(*loaded.value, 1, seeds, 1)) {
-    if (outcome.verdict == sim::Verdict::passed) continue;
+    const bool only_loses = outcome.verdict == sim::Verdict::not_met && outcome.failing_loss > 0 &&
+                            std::ranges::all_of(outcome.expectations, &sim::ExpectationResult::met);
+    if (loses ? only_loses : outcome.verdict == sim::Verdict::passed) continue;
     std::string text = "seed " + std::to_string(outcome.seed) + " " + std::string(sim::name_of(outcome.verdict));
     for (std::size_t i = 0; i < outcome.expectations.size(); ++i) {
       const sim::ExpectationResult& result = outcome.expectations[i];
@@ -77,12 +79,12 @@ std::string wrong_with_runs(const std::string& scenario, std::uint64_t seeds) {
   }
   return {};
 }
-std::string wrong_with_one(const ClusterFiles& files) {
+std::string wrong_with_one(const ClusterFiles& files, bool loses = false) {
   const auto made = scenario_from_cluster(files);
   if (!made.ok() && made.errors.front().code == "one-disk") return {};  // see below
   if (!made.ok()) return text_of(made.errors.front());
   // The others take longer, and leave less to chance.
-  return wrong_with_runs(*made.value, files.wanted == ClusterScenario::crash ? 20 : 4);
+  return wrong_with_runs(*made.value, files.wanted == ClusterScenario::crash ? 20 : 4, loses);
 }
 std::string attack_of(const ClusterFiles& files) {
   const std::string text = scenario_from_cluster(files).value.value();
@@ -92,14 +94,17 @@ std::string attack_of(const ClusterFiles& files) {
 bool claims_loss_with_acks_all(const std::string& attack) {
   return attack.find("loses records that were acknowledged with acks=all") != std::string::npos;
 }
-// An attack loses what its title says, and fails exactly if those records had acks=all.
+// An attack loses what its title says, and fails exactly if those records had acks=all. Otherwise it passes, or is
+// undecided if the cluster never confirms the writes with acks=all.
 std::string wrong_with_attack(const std::string& attack) {
   const sim::Plan plan = load_scenario("attack.json", attack).value.value();
   const sim::Outcome outcome = sim::run(plan, {});
   const bool is_of_all = claims_loss_with_acks_all(attack);
+  const bool has_verdict = is_of_all
+                               ? outcome.verdict == sim::Verdict::not_met
+                               : outcome.verdict == sim::Verdict::passed || outcome.verdict == sim::Verdict::vacuous;
   const bool is_right = (sim::records_lost(plan, outcome, model::Acks::all) > 0) == is_of_all &&
-                        (is_of_all || sim::records_lost(plan, outcome, model::Acks::leader) > 0) &&
-                        outcome.verdict == (is_of_all ? sim::Verdict::not_met : sim::Verdict::passed);
+                        (is_of_all || sim::records_lost(plan, outcome, model::Acks::leader) > 0) && has_verdict;
   return is_right ? "" : std::string(sim::name_of(outcome.verdict)) + "\n" + attack;
 }
 std::string wrong_with(const ClusterFiles& files) {
@@ -219,7 +224,8 @@ TEST_CASE("each story that can be asked for holds, whatever the cluster is like"
             CAPTURE(brokers);
             CAPTURE(replicas);
             CAPTURE(keys);
-            CHECK(wrong_with_one(files) == "");
+            const bool loses = replicas == 1 && (story.name == "rack-outage" || story.name == "disk-lost");
+            CHECK(wrong_with_one(files, loses) == "");
             // The only controller's disk is that of the whole cluster.
             const bool is_all = story.name == "disk-lost" && roles == Roles::combined && brokers == 1;
             CHECK(scenario_from_cluster(files).ok() != is_all);
