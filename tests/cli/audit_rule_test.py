@@ -149,7 +149,7 @@ def test_unknown_release():
 def test_volumes():
     """A log directory outside the data volume prevents a pass, and one without any volume is an assumption"""
     sound = PLACE.read(compose())
-    misplaced = PLACE.write("compose.yaml", sound.replace("DIRS: /var/lib/kafka/data", "DIRS: /tmp/logs"))
+    misplaced = PLACE.write("compose.yaml", sound.replace("DIRS: /var/lib/kafka/data", "DIRS: /srv/logs"))
     ended = PLACE.run("audit", "--from", misplaced, "--pairs", "1")
     same((ended.returncode, "outside its data volume" in " ".join(ended.out.split())), (12, True))
     bare = PLACE.write("compose.yaml", sound.replace(":/var/lib/kafka/data", ":/etc/kafka/secrets"))
