@@ -56,6 +56,7 @@ impact_sources = number_words_source + files(
   'run/impact/open_path.cpp',
   'run/impact/periods.cpp',
   'run/impact/reasons.cpp',
+  'run/kept_facts.cpp',
   'run/ledger/fetches.cpp',
   'run/ledger/open_records.cpp',
   'run/ledger/real_groups.cpp',

@@ -28,6 +28,7 @@
 #include "reports/why/why.h"
 #include "scenarios/plan/settings.h"
 #include "sim/kernel/fault_moment.h"
+#include "sim/run/kept_facts.h"
 #include "sim/run/run.h"
 #include "sim/run/story_end.h"
 #include "sim/run/story_facts.h"
@@ -53,12 +54,12 @@ struct Runs {
   }
 };
 
-// For a story or, as JSON has them, with every fact but those that come with each record.
+// Keeps the facts of a story, or those that JSON lists.
 sim::Outcome run_with_facts(Runs& runs, const sim::Plan& plan, sim::Observer* trace) {
   RunProgress progress(runs.progress, plan, trace);
   return runs.arguments.format == Format::text
              ? sim::run_for_story(plan, &progress)
-             : sim::run(plan, {.keep_facts = true, .observer = &progress, .decides_liveness = true});
+             : sim::run_for_json(plan, runs.arguments.verbose, &progress);
 }
 
 // Only the run that decides the verdict is traced.
@@ -94,9 +95,7 @@ void run_several(Runs& runs, Question& question, const LineOf& line_of) {
   if (runs.arguments.format == Format::text) {
     experiment.caveats_of = reports::range_caveats;
   } else {
-    experiment.run = [](const sim::Plan& plan) {
-      return sim::run(plan, {.keep_facts = true, .decides_liveness = true});
-    };
+    experiment.run = [&](const sim::Plan& plan) { return sim::run_for_json(plan, runs.arguments.verbose); };
     experiment.explain = [](const sim::Plan& plan, sim::Outcome& outcome) { sim::prove_causes(plan, outcome); };
   }
   experiment.on_run = [&](const sim::Variant& /*variant*/, const sim::Plan& plan, const sim::RunResult& result,

@@ -22,6 +22,7 @@
 #include "scenarios/plan/settings.h"
 #include "scenarios/plan/topics.h"
 #include "scenarios/write/writer.h"
+#include "sim/run/kept_facts.h"
 
 namespace cli {
 namespace {
@@ -90,9 +91,8 @@ int conclude_session(const ServeArguments& arguments, SessionFile& saved_file, s
   if (!loaded.value) return kBadScenario;
   const sim::Plan& plan = *loaded.value;
   const RunArguments& run = arguments.run;
-  const sim::Outcome outcome = run.format == Format::text
-                                   ? sim::run_for_story(plan, nullptr)
-                                   : sim::run(plan, {.keep_facts = true, .decides_liveness = true});
+  const sim::Outcome outcome =
+      run.format == Format::text ? sim::run_for_story(plan, nullptr) : sim::run_for_json(plan, run.verbose);
   member_in(member_in(scenario, "session"), "result") =
       stored_result(sim::name_of(outcome.verdict), reports::text_of_run(plan, outcome, {}));
   if (is_saved) is_saved = saved_file.save(scenarios::json_text_of(scenario) + "\n");

@@ -13,18 +13,6 @@
 namespace sim {
 namespace {
 
-// They come with each record and would fill memory.
-bool is_record_fact(const model::Fact& fact) {
-  const auto* checked = std::get_if<model::CommitChecked>(&fact);
-  return std::holds_alternative<model::HighWatermarkMoved>(fact) ||
-         std::holds_alternative<model::RecordsAppended>(fact) ||
-         std::holds_alternative<model::RecordsAcknowledged>(fact) ||
-         std::holds_alternative<model::RecordsConsumed>(fact) || std::holds_alternative<model::AcksAllAnswered>(fact) ||
-         std::holds_alternative<model::OffsetCommitted>(fact) || std::holds_alternative<model::CommitStored>(fact) ||
-         (checked != nullptr && checked->error == model::ErrorCode::none) ||
-         std::holds_alternative<model::ControlRequestApplied>(fact);
-}
-
 std::vector<BrokerBehind> brokers_behind(const model::ClusterConfig& config, const World& world) {
   std::map<model::NodeId, std::int64_t> bytes;
   for (std::size_t i = 0; i < config.partitions.size(); ++i) {
@@ -76,12 +64,12 @@ model::NodeId last_holder(const model::PartitionHistory& past) {
 
 }  // namespace
 
-Recorder::Recorder(const Plan& plan, const RunOptions& options, Outcome& outcome, StoryFacts* story)
+Recorder::Recorder(const Plan& plan, const RunOptions& options, Outcome& outcome, FactKeeper* keeper)
     : plan_(plan),
       options_(options),
       observer_(options.observer),
       outcome_(outcome),
-      story_(story),
+      keeper_(keeper),
       expectations_(plan) {
   if (std::ranges::count(plan.expectations, Expectation::Form::harm, &Expectation::form) > 0 ||
       plan.config.has_application()) {
@@ -89,7 +77,7 @@ Recorder::Recorder(const Plan& plan, const RunOptions& options, Outcome& outcome
     options_.totals_only = false;
   }
   outcome_.invariants.resize(model::invariants().size());
-  takes_facts_ = !plan.expectations.empty() || wants_impairments() || story != nullptr || options.keep_record_facts ||
+  takes_facts_ = !plan.expectations.empty() || wants_impairments() || keeper != nullptr || options.keep_record_facts ||
                  options.observer != nullptr;
 }
 
@@ -296,14 +284,14 @@ void Recorder::sum_up() {
 inline void Recorder::take(Time at, model::NodeId node, const model::Fact& fact) {
   if (is_past_end_) return;
   if (!plan_.expectations.empty()) expectations_.on_fact(at, node, fact);
-  if (figures_ || story_ != nullptr || options_.keep_record_facts) keep(at, node, fact);
+  if (figures_ || keeper_ != nullptr || options_.keep_record_facts) keep(at, node, fact);
   if (observer_ != nullptr) observer_->on_fact(at, node, fact);
 }
 
 void Recorder::keep(Time at, model::NodeId node, const model::Fact& fact) {
   if (figures_) figures_->on_fact(at, node, fact);
-  if (story_ != nullptr) {
-    story_->take({at, node, fact}, outcome_.facts);
+  if (keeper_ != nullptr) {
+    keeper_->take({at, node, fact}, outcome_.facts);
   } else if (is_record_fact(fact) ? options_.keep_record_facts : options_.keep_facts) {
     outcome_.facts.push_back({at, node, fact});
   }

@@ -9,9 +9,9 @@
 #include "sim/kernel/world.h"
 #include "sim/run/expect.h"
 #include "sim/run/figures.h"
+#include "sim/run/kept_facts.h"
 #include "sim/run/quiet.h"
 #include "sim/run/run.h"
-#include "sim/run/story_facts.h"
 
 namespace sim {
 
@@ -23,8 +23,8 @@ inline constexpr std::uint64_t kEventsPastEnd = 500'000;
 
 class Recorder final : public Observer {
  public:
-  // All outlive it. With `story` it decides which facts are kept.
-  Recorder(const Plan& plan, const RunOptions& options, Outcome& outcome, StoryFacts* story = nullptr);
+  // All outlive it. A keeper decides which facts are kept.
+  Recorder(const Plan& plan, const RunOptions& options, Outcome& outcome, FactKeeper* keeper = nullptr);
 
   // Before the world takes its first step.
   void watch(const World& world);
@@ -86,7 +86,7 @@ class Recorder final : public Observer {
   RunOptions options_;
   Observer* observer_;  // null after the end
   Outcome& outcome_;
-  StoryFacts* story_;
+  FactKeeper* keeper_;
   Expectations expectations_;
   std::optional<model::Judge> judge_;
   std::optional<Figures> figures_;  // if facts or figures are kept

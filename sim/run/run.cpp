@@ -150,9 +150,9 @@ void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& out
 
 namespace {
 
-Outcome carry_out(const Plan& plan, const RunOptions& options, StoryFacts* story) {
+Outcome carry_out(const Plan& plan, const RunOptions& options, FactKeeper* keeper) {
   Outcome outcome;
-  Recorder recorder(plan, options, outcome, story);
+  Recorder recorder(plan, options, outcome, keeper);
   World world(plan, &recorder);
   recorder.watch(world);
   finish_run(plan, world, recorder, outcome);
@@ -163,13 +163,12 @@ Outcome carry_out(const Plan& plan, const RunOptions& options, StoryFacts* story
 
 Outcome run(const Plan& plan, const RunOptions& options) { return carry_out(plan, options, nullptr); }
 
-Outcome run_for_story(const Plan& plan, Observer* observer) {
+Outcome run_keeping(const Plan& plan, FactKeeper& keeper, Observer* observer) {
   RunOptions options;
   options.keep_facts = true;  // and with them what is said of clients
   options.observer = observer;
   options.decides_liveness = true;
-  StoryFacts story(plan);
-  return carry_out(plan, options, &story);
+  return carry_out(plan, options, &keeper);
 }
 
 }  // namespace sim

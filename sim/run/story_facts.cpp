@@ -51,4 +51,9 @@ void StoryFacts::take(const RecordedFact& told, std::vector<RecordedFact>& facts
   facts.push_back(told);
 }
 
+Outcome run_for_story(const Plan& plan, Observer* observer) {
+  StoryFacts story(plan);
+  return run_keeping(plan, story, observer);
+}
+
 }  // namespace sim

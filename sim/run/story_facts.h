@@ -9,17 +9,18 @@
 #include <vector>
 
 #include "sim/kernel/plan.h"
+#include "sim/run/kept_facts.h"
 #include "sim/run/milestones.h"
 #include "sim/run/run.h"
 
 namespace sim {
 
-class StoryFacts {
+class StoryFacts final : public FactKeeper {
  public:
   explicit StoryFacts(const Plan& plan);
 
   // Appends to `facts` what a story needs of this one.
-  void take(const RecordedFact& told, std::vector<RecordedFact>& facts);
+  void take(const RecordedFact& told, std::vector<RecordedFact>& facts) override;
 
  private:
   Milestones milestones_;

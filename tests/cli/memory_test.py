@@ -1,0 +1,47 @@
+#!/usr/bin/env python3
+"""Memory and output follow what is shown. `memory_test.py PROGRAM`; speaks TAP."""
+
+from __future__ import annotations
+
+import json
+import sys
+from typing import Any
+
+import tap
+from place import Place
+from tap import same
+
+PLACE = Place(sys.argv[1])
+BOOKKEEPING = {"metadata_appended", "metadata_high_watermark"}
+CRASH = ("--fault", "crash b2 at 2s for 12s")
+
+
+def printed(*options: str) -> dict[str, Any]:
+    output: dict[str, Any] = json.loads(PLACE.run("run", "--rate", "2/s", *options, "--format", "json").out)
+    return output
+
+
+def bookkeeping_in(run: dict[str, Any]) -> set[str]:
+    return {fact["fact"] for fact in run["facts"]} & BOOKKEEPING
+
+
+def test_bookkeeping() -> None:
+    """JSON lists the metadata log's bookkeeping only with -v, and nothing else differs"""
+    short, full = printed(*CRASH), printed(*CRASH, "-v")
+    same(bookkeeping_in(full), BOOKKEEPING)
+    same(short, {**full, "facts": [fact for fact in full["facts"] if fact["fact"] not in BOOKKEEPING]})
+    for options, listed in (((), set()), (("-v",), BOOKKEEPING)):
+        same([bookkeeping_in(run) for run in printed(*CRASH, "--seeds", "1:2", *options)["runs"]], [listed] * 2)
+
+
+def test_named_bookkeeping() -> None:
+    """JSON lists the bookkeeping that an expectation or a trigger names"""
+    for name in BOOKKEEPING:
+        for member in ({"expect": [{"fact": name}]}, {"faults": [{"when": {"fact": name}, "crash": "b1"}]}):
+            scenario = {"cluster": {"mode": "kraft", "topics": {"t": 1}}, "until": "5s", **member}
+            result = PLACE.run("run", PLACE.write("named.json", json.dumps(scenario)), "--format", "json")
+            same((member, bookkeeping_in(json.loads(result.out))), (member, {name}))
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main(tap.cases_of(globals())))
