@@ -40,6 +40,7 @@ namespace {
 struct RunCommandArguments {
   RunArguments run;
   RehearseArguments kafka;  // of --on-kafka
+  bool is_worst_only = false;
 };
 
 struct Runs {
@@ -57,9 +58,8 @@ struct Runs {
 // Keeps the facts of a story, or those that JSON lists.
 sim::Outcome run_with_facts(Runs& runs, const sim::Plan& plan, sim::Observer* trace) {
   RunProgress progress(runs.progress, plan, trace);
-  return runs.arguments.format == Format::text
-             ? sim::run_for_story(plan, &progress)
-             : sim::run_for_json(plan, runs.arguments.verbose, &progress);
+  return runs.arguments.format == Format::text ? sim::run_for_story(plan, &progress)
+                                               : sim::run_for_json(plan, runs.arguments.verbose, &progress);
 }
 
 // Only the run that decides the verdict is traced.
@@ -243,7 +243,25 @@ void run_to_json(Runs& runs, Question& question, JsonRuns& kept) {
   runs.print_text(take(loaded.plan, summary.worst_moment, summary.worst));
 }
 
-int run_on_model(const RunArguments& arguments) {
+// Only the worst run so far is kept, and only the printed run has its causes proven.
+void run_worst_to_json(Runs& runs, Question& question) {
+  sim::Experiment experiment = experiment_with(runs.arguments.jobs, runs.progress);
+  experiment.run = [&](const sim::Plan& plan) { return sim::run_for_json(plan, runs.arguments.verbose); };
+  experiment.on_run = [&](const sim::Variant& /*variant*/, const sim::Plan& /*plan*/, const sim::RunResult& /*result*/,
+                          const sim::Outcome& outcome) {
+    runs.meter.add(outcome);
+    return true;
+  };
+  ask(runs.arguments, {&question, 1}, experiment);
+  const sim::Plan plan = worst_plan(question);
+  sim::Summary& summary = question.summary;
+  sim::prove_causes(plan, summary.worst);
+  const sim::Moment& moment = summary.worst_moment;
+  runs.print_text(
+      reports::json_of_run({&plan, &summary.worst, question.loaded.path, {}, moment.race, options_for(moment)}));
+}
+
+int run_on_model(const RunArguments& arguments, bool is_worst_only) {
   if (!may_write("run", arguments.trace, arguments)) return kUsage;
   LoadedPlans loaded = load_plans(arguments, Notes::left_to_caller);
   if (loaded.exit != kGood) return loaded.exit;
@@ -258,22 +276,26 @@ int run_on_model(const RunArguments& arguments) {
     Question& question = questions.emplace_back(Question{std::move(plan)});
     if (arguments.format == Format::text) {
       run_to_text(runs, question);
+    } else if (is_worst_only && seeds_of(arguments, question.loaded.plan) != 1U) {
+      run_worst_to_json(runs, question);
     } else {
       run_to_json(runs, question, kept);
     }
     if (!runs.is_written) return kUsage;
     exit = worse_of(exit, sim::exit_code(question.summary.worst.verdict));
   }
-  if (arguments.format == Format::json)
-    runs.print_text(kept.rows.size() == 1 && !arguments.seeds ? reports::json_of_run(kept.rows.front())
-                                                              : reports::json_of_runs(kept.rows));
+  if (!kept.rows.empty()) {
+    const bool is_one_run = kept.rows.size() == 1 && (is_worst_only || !arguments.seeds);
+    runs.print_text(is_one_run ? reports::json_of_run(kept.rows.front()) : reports::json_of_runs(kept.rows));
+  }
   if (!runs.is_written) return kUsage;
   if (!arguments.quiet && shows_wall_clock(arguments.verbose)) runs.meter.report();
   return exit;
 }
 
 int run_command(const RunCommandArguments& arguments) {
-  return arguments.run.is_on_kafka ? run_on_kafka(arguments.kafka) : run_on_model(arguments.run);
+  return arguments.run.is_on_kafka ? run_on_kafka(arguments.kafka)
+                                   : run_on_model(arguments.run, arguments.is_worst_only);
 }
 
 constexpr const char* kRunHelp = R"(
@@ -333,6 +355,7 @@ void add_run_options(Options& options, RunCommandArguments& arguments) {
   add_expectations(options, run);
   add_invariants(options, run);
   add_format(options, run_formats(), "text for people, json or jsonl for programs");
+  options.add({"--worst", &arguments.is_worst_only, "", "with --format json, print only the worst run"});
   add_quiet(options, run);
   add_colour(options);
   options.add({"--verbose,-v", &run.verbose, "",
@@ -355,6 +378,8 @@ Wrong read_run(const Texts& texts, RunCommandArguments& arguments) {
   if (auto wrong = read_on_kafka(run, arguments.kafka)) return wrong;
   if (auto wrong = choose_scenario(run)) return wrong;
   if (auto wrong = read_format(texts, run_formats(), run.format)) return wrong;
+  if (arguments.is_worst_only && (run.format != Format::json || run.files.size() > 1 || run.is_on_kafka))
+    return "--worst needs --format json and one scenario, and does not go with --on-kafka";
   if (run.is_on_kafka) arguments.kafka.run = run;
   if (run.trace.empty()) return std::nullopt;
   if (run.seeds || run.files.size() > 1) return "--trace takes one run: one FILE and one seed";

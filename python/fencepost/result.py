@@ -207,10 +207,10 @@ def run(scenario: Optional[Scenario] = None, *, seed: Optional[int] = None, **op
     Raises ScenarioError if one of them is wrong. A run that fails is a result: see Run.ok.
     """
     asked = _asked(scenario, options)
-    answer = asked.answer("run", "--format", "json", *([] if seed is None else ["--seed", str(operator.index(seed))]))
+    chosen = [] if seed is None else ["--seed", str(operator.index(seed))]
+    answer = asked.answer("run", "--format", "json", "--worst", *chosen)
     _warn(answer)
-    printed = json.loads(answer.out)
-    return Run(printed["runs"][printed["scenarios"][0]["worst_run"]] if "runs" in printed else printed, asked)
+    return Run(json.loads(answer.out), asked)
 
 
 def runs(

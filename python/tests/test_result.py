@@ -1,3 +1,4 @@
+import json
 import pickle
 
 import pytest
@@ -191,3 +192,12 @@ def test_a_race_and_a_later_end_are_repeated_exactly():
     for run in (race, late):
         assert run.verdict == "not met"
         assert run.fingerprint in run.text()
+
+
+def test_only_the_returned_run_is_parsed(monkeypatch):
+    parsed = []
+    loads = json.loads
+    monkeypatch.setattr(json, "loads", lambda text: parsed.append(text) or loads(text))
+    run = fencepost.run(faults="crash b2 for 20s", rate="2/s")
+    assert [text.count('"fingerprint"') for text in parsed] == [1]
+    assert run.harms["writes_stopped_us"] > 0

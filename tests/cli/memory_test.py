@@ -9,7 +9,7 @@ from typing import Any
 
 import tap
 from place import Place
-from tap import same
+from tap import has, same
 
 PLACE = Place(sys.argv[1])
 BOOKKEEPING = {"metadata_appended", "metadata_high_watermark"}
@@ -41,6 +41,19 @@ def test_named_bookkeeping() -> None:
             scenario = {"cluster": {"mode": "kraft", "topics": {"t": 1}}, "until": "5s", **member}
             result = PLACE.run("run", PLACE.write("named.json", json.dumps(scenario)), "--format", "json")
             same((member, bookkeeping_in(json.loads(result.out))), (member, {name}))
+
+
+def test_worst() -> None:
+    """--worst prints the run that "worst_run" names, whether that is a moment, a seed or a race"""
+    race = ("--fault", "crash b2 for 20s", "--acks", "1")
+    for options in (("--fault", "crash b2 for 20s"), (*CRASH, "--seeds", "1:3"), (*CRASH, "--seeds", "2:2"), race):
+        every = printed(*options)
+        same(printed(*options, "--worst"), {"version": 1, **every["runs"][every["scenarios"][0]["worst_run"]]})
+    assert "race" in printed(*race, "--worst")
+    same(printed(*CRASH, "--worst"), printed(*CRASH))
+    refused = PLACE.run("run", *CRASH, "--worst")
+    same(refused.returncode, 64)
+    has(refused.err, "--worst needs --format json")
 
 
 if __name__ == "__main__":
