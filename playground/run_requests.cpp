@@ -157,7 +157,7 @@ ProblemList answer_why(const scenarios::Value& request, Session& session, report
     scenarios::Result<sim::Plan> loaded = load_within_limits(request);
     if (!loaded.value) return loaded.errors;
     session.last = std::make_unique<KeptRun>(KeptRun{std::string(text), std::move(*loaded.value), {}, {}});
-    session.last->run = sim::run_with_causes(session.last->plan);
+    session.last->run = reports::run_for_page(session.last->plan);
     session.last->focus = reports::PageFocus(session.last->plan, session.last->run);
   }
   const KeptRun& kept = *session.last;

@@ -4,9 +4,12 @@
 
 #include <algorithm>
 
+#include "reports/scene/boards.h"
 #include "reports/text/words.h"
+#include "sim/kernel/world.h"
 #include "sim/run/alike.h"
 #include "sim/why/slice.h"
+#include "sim/why/thinned_causes.h"
 
 namespace reports {
 namespace {
@@ -18,18 +21,70 @@ constexpr std::size_t kPartitionsMax = 16, kClientsMax = 8;
 // few.
 constexpr std::int64_t kParts = 500, kChangesOfPartMax = 50;
 
+bool fits_whole(const model::ClusterConfig& config, std::uint64_t events) {
+  return events <= kEventsMax && config.brokers.size() * config.partitions.size() <= kBrokersTimesPartitionsMax;
+}
+
+std::vector<sim::Alike> shown_groups(const sim::Plan& plan, const sim::Outcome& outcome) {
+  std::vector<sim::Alike> groups = sim::alike_partitions(plan, outcome);
+  groups.resize(std::min(groups.size(), kPartitionsMax));
+  return groups;
+}
+
+// The picture has the logs of the groups' offsets too. The result is by PartitionId.
+std::vector<bool> pictured_partitions(const sim::Plan& plan, const sim::Outcome& outcome) {
+  std::vector<bool> is_pictured(plan.config.partitions.size());
+  for (std::size_t i = 0; i < is_pictured.size(); ++i)
+    is_pictured[i] = scene::is_internal(plan.config, model::partition_id(i));
+  for (const sim::Alike& alike : shown_groups(plan, outcome)) is_pictured[model::index(alike.partition)] = true;
+  return is_pictured;
+}
+
+class StateChanges final : public sim::Observer {
+ public:
+  explicit StateChanges(std::vector<sim::RecordedFact>& facts) : facts_(facts) {}
+  void on_fact(sim::Time at, model::NodeId node, const model::Fact& fact) override {
+    if (std::holds_alternative<model::PartitionStateChanged>(fact)) facts_.push_back({at, node, fact});
+  }
+
+ private:
+  std::vector<sim::RecordedFact>& facts_;
+};
+
+// Returns only the number of events and the changes of the partitions' states. Without checks and figures, a run costs
+// about half.
+sim::Outcome preview(const sim::Plan& plan) {
+  sim::Outcome outcome;
+  StateChanges changes(outcome.facts);
+  sim::World world(plan, &changes);
+  world.run();
+  outcome.events = world.events();
+  return outcome;
+}
+
 }  // namespace
+
+sim::CausalRun run_for_page(const sim::Plan& plan) {
+  if (scene::count_user_partitions(plan.config) <= scene::Boards::kPartitionsMax) return sim::run_with_causes(plan);
+  const sim::Outcome previewed = preview(plan);
+  if (fits_whole(plan.config, previewed.events)) return sim::run_with_causes(plan);
+  const std::vector<bool> expected = pictured_partitions(plan, previewed);
+  sim::CausalRun run = sim::run_following(plan, expected, previewed.events);
+  std::vector<bool> pictured = pictured_partitions(plan, run.outcome);
+  if (pictured == expected) return run;
+  // Losses and broken invariants change the choice, and the preview cannot see them.
+  run = {};
+  return sim::run_following(plan, std::move(pictured), previewed.events);
+}
 
 PageFocus::PageFocus(const sim::Plan& plan, const sim::CausalRun& run) {
   const model::ClusterConfig& config = plan.config;
-  is_whole_ =
-      run.events.size() <= kEventsMax && config.brokers.size() * config.partitions.size() <= kBrokersTimesPartitionsMax;
+  is_whole_ = fits_whole(config, run.events.size());
   if (is_whole_) return;
   is_shown_.resize(config.partitions.size());
   topics_.resize(config.topics.size());
   std::size_t unshown = config.partitions.size();
-  for (const sim::Alike& alike : sim::alike_partitions(plan, run.outcome)) {
-    if (partitions_.size() == kPartitionsMax) break;
+  for (const sim::Alike& alike : shown_groups(plan, run.outcome)) {
     partitions_.push_back(alike.partition);
     alike_.push_back(static_cast<std::int64_t>(alike.count));
     is_shown_[model::index(alike.partition)] = true;

@@ -41,4 +41,7 @@ class PageFocus {
   std::string note_;
 };
 
+// Runs the plan with its causes. If the page will show only some partitions, then only these keep their routine facts.
+sim::CausalRun run_for_page(const sim::Plan& plan);
+
 }  // namespace reports

@@ -58,7 +58,7 @@ std::function<std::string()> begin_causes(const sim::Plan& plan, const WatchedRu
 
 WatchedRun watched_run(const sim::Plan& plan, const DataOptions& options) {
   WatchedRun watched;
-  watched.run = sim::run_with_causes(plan);
+  watched.run = run_for_page(plan);
   (options.with_reruns ? sim::prove_causes : sim::test_waits)(plan, watched.run.outcome);
   watched.focus = PageFocus(plan, watched.run);
   const std::function<std::string()> causes = options.with_causes ? begin_causes(plan, watched) : nullptr;

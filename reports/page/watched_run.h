@@ -27,7 +27,7 @@ struct WatchedRun {
   std::string data;  // as page_data.h describes it
 };
 
-// Runs the plan twice: once to judge it, and once to look at every event.
+// Runs the plan once to judge it (run_for_page), and once to look at every event.
 WatchedRun watched_run(const sim::Plan& plan, const DataOptions& options);
 
 }  // namespace reports

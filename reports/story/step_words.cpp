@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <span>
 
 #include "model/text.h"
 #include "reports/story/fault_words.h"
@@ -18,7 +19,7 @@ constexpr std::size_t kFactsShown = 3;
 }  // namespace
 
 StepWords::StepWords(const sim::Plan& plan, const sim::CausalRun& run)
-    : plan_(plan), run_(run), lines_of_(run.events.size()), is_in_line_(run.outcome.facts.size(), false) {
+    : plan_(plan), run_(run), is_in_line_(run.outcome.facts.size(), false) {
   for (const Line& line : narrate(plan, run.outcome, Telling::in_full)) {
     if (line.facts.empty()) continue;
     const std::string text = line.why.empty() ? line.what : fmt::format("{} ({})", line.what, line.why);
@@ -27,7 +28,7 @@ StepWords::StepWords(const sim::Plan& plan, const sim::CausalRun& run)
       is_in_line_[fact] = true;
       const sim::Cause teller = run.told_by[fact];
       if (!teller.is_event()) continue;
-      std::vector<std::size_t>& lines = lines_of_[teller.event() - 1];
+      std::vector<std::size_t>& lines = lines_of_[teller.event()];
       if (lines.empty() || lines.back() != lines_.size() - 1) lines.push_back(lines_.size() - 1);
     }
   }
@@ -57,7 +58,8 @@ bool StepWords::is_about(const std::vector<std::size_t>& facts, model::Partition
 std::string StepWords::what_of_event(std::uint64_t number, std::optional<model::PartitionId> about) const {
   const sim::CausalEvent& event = run_.event(number);
   std::vector<std::string> parts;
-  for (const std::size_t line : lines_of_[number - 1]) {
+  const auto lines = lines_of_.find(number);
+  for (const std::size_t line : lines == lines_of_.end() ? std::span<const std::size_t>() : std::span(lines->second)) {
     const Told& told = lines_[line];
     if (about && !is_about(told.facts, *about)) continue;
     parts.push_back(told.who == name(event.node) ? told.text : told.who + ": " + told.text);

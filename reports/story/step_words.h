@@ -1,6 +1,7 @@
 // Single steps of a run, and faults, put into words: those of the story where it has a line about the step.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -22,7 +23,7 @@ class StepWords {
   // With `about`, only what concerns this partition, if the step has any.
   std::string what(sim::Cause step, std::optional<model::PartitionId> about = {}) const;
   // The story has a line about it.
-  bool is_told(sim::Cause step) const { return step.is_fault() || !lines_of_[step.event() - 1].empty(); }
+  bool is_told(sim::Cause step) const { return step.is_fault() || lines_of_.contains(step.event()); }
   // What it began with: "Fetch from b1", "timer isr_check", "connected to b2".
   std::string beginning(const sim::CausalEvent& event) const;
 
@@ -38,8 +39,8 @@ class StepWords {
     std::vector<std::size_t> facts;
   };
   std::vector<Told> lines_;
-  std::vector<std::vector<std::size_t>> lines_of_;  // by event - 1
-  std::vector<bool> is_in_line_;                    // by fact
+  std::map<std::uint64_t, std::vector<std::size_t>> lines_of_;  // by event; few have a line
+  std::vector<bool> is_in_line_;                                // by fact
 };
 
 // Returns a fact of the run. A step reports each batch that it appends, so an append is widened to all of them.

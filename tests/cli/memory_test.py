@@ -4,6 +4,8 @@
 from __future__ import annotations
 
 import json
+import os
+import subprocess
 import sys
 from typing import Any
 
@@ -54,6 +56,39 @@ def test_worst() -> None:
     refused = PLACE.run("run", *CRASH, "--worst")
     same(refused.returncode, 64)
     has(refused.err, "--worst needs --format json")
+
+
+def extra_megabytes(command: str, *options: str) -> float:
+    """Returns how much more memory the command needs than `test`, for a busy cluster with 100 partitions."""
+    peaks = []
+    for words in ((command, *options), ("test", "--seed", "1")):
+        scenario = ("--partitions", "100", "--rate", "1500/s", "--until", "40s", *CRASH)
+        with subprocess.Popen([PLACE.program, *words, *scenario], cwd=PLACE.name, stdout=subprocess.DEVNULL) as process:
+            _, status, usage = os.wait4(process.pid, 0)
+        same((words, status), (words, 0))
+        peaks.append(usage.ru_maxrss / 1024)
+    # The sanitizer holds freed memory back.
+    return 0 if "ASAN_OPTIONS" in os.environ else peaks[0] - peaks[1]
+
+
+def test_memory_of_report() -> None:
+    """A report does not keep the routine facts of the partitions that it does not show"""
+    extra = extra_megabytes("report", "-o", "page.html")
+    assert extra < 70, extra
+
+
+def test_harmed_partition_of_report() -> None:
+    """A large report shows the records of a partition that it chooses only for its loss"""
+    scenario = {
+        "cluster": {"brokers": 9, "topics": {"t": {"partitions": [[1, 2]] * 500}}},
+        "clients": [{"producer": "p1", "topic": "t", "partition": 300, "acks": 1, "rate": "20/s"}],
+        "faults": [{"at": "2s", "cut": [["b1"], ["b2"]]}, {"at": "3s", "crash": "b1"}],
+        "until": "20s",
+    }
+    page = PLACE.run("report", PLACE.write("harmed.json", json.dumps(scenario)), "-o", "-").out
+    data, _ = json.JSONDecoder().raw_decode(page, page.index('{"version":1,"title"'))
+    same(data["partitions"][0], "t-300")
+    assert data["texts"].index("records_appended") in data["facts"]["what"]
 
 
 if __name__ == "__main__":
