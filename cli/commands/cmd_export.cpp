@@ -1,3 +1,7 @@
+#include <cerrno>
+#include <cstdio>
+#include <cstring>
+
 #include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
 #include "cli/load.h"
@@ -6,6 +10,7 @@
 #include "reports/export/export.h"
 #include "reports/export/series.h"
 #include "sim/run/story_end.h"
+#include "sim/why/thinned_causes.h"
 
 namespace cli {
 namespace {
@@ -23,24 +28,42 @@ const std::vector<std::string>& export_formats() {
   return kWords;
 }
 
-std::string exported(const sim::Plan& plan, const std::string& format, const reports::PrometheusLabels& labels) {
+void write_export(const sim::Plan& plan, const ExportArguments& arguments, const reports::TextSink& sink) {
+  const std::string& format = arguments.format;
   if (format == "series-csv" || format == "promtool") {
     const sim::Series series = sim::run(plan, {.keep_figures = true, .keep_metrics = true}).impact.series;
-    return format == "promtool" ? reports::promtool_of_series(plan.config, series, labels)
-                                : reports::csv_of_series(plan.config, series);
+    return sink(format == "promtool" ? reports::promtool_of_series(plan.config, series, arguments.labels)
+                                     : reports::csv_of_series(plan.config, series));
   }
-  const sim::CausalRun run = sim::run_with_causes(plan);
-  if (format == "shiviz") return reports::shiviz_of_run(plan, run);
-  if (format == "perfetto") return reports::perfetto_of_run(plan, run);
-  return format == "mermaid" ? reports::mermaid_of_run(plan, run) : reports::csv_of_run(plan, run);
+  if (format == "csv") return reports::write_csv(plan, sink);
+  if (format == "perfetto") return reports::write_perfetto(plan, sim::run_with_causes(plan), sink);
+  // These two formats show no routine step. They mention a routine fact only if it ends a wait in another kind of step,
+  // which is not worth the memory in a large cluster.
+  constexpr std::size_t kFollowedMax = 64;
+  const std::size_t partitions = plan.config.partitions.size();
+  const sim::CausalRun run = sim::run_following(plan, std::vector<bool>(partitions, partitions <= kFollowedMax));
+  if (format == "shiviz") return reports::write_shiviz(plan, run, sink);
+  sink(reports::mermaid_of_run(plan, run));
 }
 
 int export_command(const ExportArguments& arguments) {
   if (!may_write("export", arguments.out, arguments.run)) return kUsage;
   const LoadedPlans loaded = load_plans(arguments.run);
   if (loaded.exit != kGood) return loaded.exit;
-  const std::string text = exported(with_story_end(loaded.plans.front().plan), arguments.format, arguments.labels);
-  return (arguments.out.empty() ? print(text) : write_file(arguments.out, text)) ? kGood : kUsage;
+  const sim::Plan plan = with_story_end(loaded.plans.front().plan);
+  const std::string path = arguments.out.empty() ? "-" : arguments.out;
+  OutputFile file(path);
+  int error = file.stream() == nullptr ? errno : 0;
+  if (file.stream() != nullptr) {
+    write_export(plan, arguments, [&](std::string_view text) {
+      if (error == 0 && std::fwrite(text.data(), 1, text.size(), file.stream()) != text.size()) error = errno;
+    });
+    if (file.close(error == 0)) return kGood;
+    if (error == 0) error = errno;
+  }
+  print_error("fencepost: cannot write to " + (path == "-" ? "standard output" : path) + ": " + std::strerror(error) +
+              "\n");
+  return kUsage;
 }
 
 constexpr const char* kExportHelp = R"(

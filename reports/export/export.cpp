@@ -14,6 +14,7 @@
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"
 #include "sim/why/slice.h"
+#include "sim/why/thinned_causes.h"
 
 namespace reports {
 namespace {
@@ -40,8 +41,14 @@ std::vector<Cause> steps_of(const sim::CausalRun& run) {
 
 using Clock = std::vector<std::int64_t>;  // by host: the nodes, then the faults
 
-void merge(Clock& clock, const Clock& other) {
-  for (std::size_t i = 0; i < other.size(); ++i) clock[i] = std::max(clock[i], other[i]);
+// Returns whether the clock has changed.
+bool merge(Clock& clock, const Clock& other) {
+  bool has_changed = false;
+  for (std::size_t i = 0; i < other.size(); ++i) {
+    has_changed = has_changed || other[i] > clock[i];
+    clock[i] = std::max(clock[i], other[i]);
+  }
+  return has_changed;
 }
 
 std::string host_name(const sim::Plan& plan, std::size_t host) {
@@ -74,27 +81,34 @@ std::string csv_cell(const std::string& text) {
 
 }  // namespace
 
-std::string shiviz_of_run(const sim::Plan& plan, const sim::CausalRun& run) {
+void write_shiviz(const sim::Plan& plan, const sim::CausalRun& run, const TextSink& sink) {
   const StepWords words(plan, run);
   const std::size_t hosts = plan.config.node_count() + 1;
-  std::vector<Clock> now(hosts, Clock(hosts, 0));
-  std::vector<Clock> by_event(run.events.size()), by_fault(run.fault_orders.size());
-  std::string text = "(?<host>\\S*) (?<clock>{.*})\\n(?<event>.*)\n\n";
+  // Few steps change their host's clock, so hosts and steps have indexes into the clocks that have occurred.
+  std::vector<Clock> clocks{Clock(hosts, 0)};
+  std::vector<std::size_t> now(hosts), by_event(run.events.size()), by_fault(run.fault_orders.size());
+  const auto clock_of = [&](Cause step) -> std::size_t& {
+    return step.is_event() ? by_event[step.event() - 1] : by_fault[step.fault() - 1];
+  };
+  sink("(?<host>\\S*) (?<clock>{.*})\\n(?<event>.*)\n\n");
+  Clock clock;
   for (const Cause step : steps_of(run)) {
     const std::size_t host = step.is_event() ? static_cast<std::size_t>(run.event(step.event()).node) : hosts - 1;
     const Cause cause = step.is_event() ? run.event(step.event()).cause : run.fault(step.fault()).applied.cause;
-    Clock& clock = now[host];
-    if (cause.is_event()) merge(clock, by_event[cause.event() - 1]);
-    if (cause.is_fault()) merge(clock, by_fault[cause.fault() - 1]);
+    clock = clocks[now[host]];
+    const bool has_learned = cause != Cause() && merge(clock, clocks[clock_of(cause)]);
     const bool is_shown = step.is_fault() || is_notable(run, run.event(step.event()));
     if (is_shown) {
       ++clock[host];
-      text += fmt::format("{} {}\n{} s {}\n", host_name(plan, host), text_of(clock, plan),
-                          seconds_text(run.at(step).us), words.what(step));
+      sink(fmt::format("{} {}\n{} s {}\n", host_name(plan, host), text_of(clock, plan), seconds_text(run.at(step).us),
+                       words.what(step)));
     }
-    (step.is_event() ? by_event[step.event() - 1] : by_fault[step.fault() - 1]) = clock;
+    if (has_learned || is_shown) {
+      now[host] = clocks.size();
+      clocks.push_back(clock);
+    }
+    clock_of(step) = now[host];
   }
-  return text;
 }
 
 std::string mermaid_of_run(const sim::Plan& plan, const sim::CausalRun& run) {
@@ -130,20 +144,18 @@ std::string mermaid_of_run(const sim::Plan& plan, const sim::CausalRun& run) {
   return diagram.text();
 }
 
-std::string csv_of_run(const sim::Plan& plan, const sim::CausalRun& run) {
-  std::string text = "event,t_us,node,fact,fields\n";
-  for (std::size_t i = 0; i < run.outcome.facts.size(); ++i) {
-    const sim::RecordedFact& told = run.outcome.facts[i];
+void write_csv(const sim::Plan& plan, const TextSink& sink) {
+  sink("event,t_us,node,fact,fields\n");
+  sim::stream_facts(plan, [&](const sim::RecordedFact& told, Cause teller) {
     std::vector<std::string> fields;
     for (const model::FieldText& field : model::fields_of(told.fact, plan.config)) {
       fields.push_back(fmt::format("{}={}", field.name, field.text));
     }
-    const std::string event = run.told_by[i].is_event() ? std::to_string(run.told_by[i].event()) : "";
+    const std::string event = teller.is_event() ? std::to_string(teller.event()) : "";
     const std::string node = told.node == model::kNoNode ? "" : plan.config.name_of(told.node);
-    text += fmt::format("{},{},{},{},{}\n", event, told.at.us, csv_cell(node), model::name_of(told.fact),
-                        csv_cell(joined(fields, "; ")));
-  }
-  return text;
+    sink(fmt::format("{},{},{},{},{}\n", event, told.at.us, csv_cell(node), model::name_of(told.fact),
+                     csv_cell(joined(fields, "; "))));
+  });
 }
 
 }  // namespace reports

@@ -22,9 +22,10 @@ constexpr int kPartitions = 10;  // from here on by partition
 
 class Perfetto {
  public:
-  Perfetto(const sim::Plan& plan, const sim::CausalRun& run) : plan_(plan), run_(run), words_(plan, run) {}
+  Perfetto(const sim::Plan& plan, const sim::CausalRun& run, const TextSink& sink)
+      : plan_(plan), run_(run), sink_(sink), words_(plan, run) {}
 
-  std::string write() {
+  void write() {
     json_.begin_object();
     json_.member("displayTimeUnit", "ms");
     json_.key("otherData");
@@ -42,7 +43,7 @@ class Perfetto {
     counters();
     json_.end_array();
     json_.end_object();
-    return out_ + "\n";
+    sink_(out_ + "\n");
   }
 
  private:
@@ -53,6 +54,8 @@ class Perfetto {
   };
 
   void begin(const char* phase, std::string_view name, int pid, int tid) {
+    sink_(out_);
+    out_.clear();
     json_.begin_object();
     json_.member("ph", phase);
     json_.member("name", name);
@@ -202,8 +205,9 @@ class Perfetto {
 
   const sim::Plan& plan_;
   const sim::CausalRun& run_;
+  const TextSink& sink_;
   StepWords words_;
-  std::string out_;
+  std::string out_;  // what the sink has not got yet
   JsonWriter json_{out_, 2};
   std::map<Track, Role> open_;
   std::size_t next_fault_ = 0;
@@ -211,6 +215,8 @@ class Perfetto {
 
 }  // namespace
 
-std::string perfetto_of_run(const sim::Plan& plan, const sim::CausalRun& run) { return Perfetto(plan, run).write(); }
+void write_perfetto(const sim::Plan& plan, const sim::CausalRun& run, const TextSink& sink) {
+  Perfetto(plan, run, sink).write();
+}
 
 }  // namespace reports

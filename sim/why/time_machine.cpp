@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "model/base/ensure.h"
+#include "sim/why/thinned_causes.h"
 
 namespace sim {
 namespace {
@@ -16,19 +17,22 @@ class FaultCounter final : public Observer {
 
 }  // namespace
 
-TimeMachine::TimeMachine(Plan plan) : plan_(std::move(plan)), run_(run_with_causes(plan_)) {
+TimeMachine::TimeMachine(Plan plan) : plan_(std::move(plan)) {
   FaultCounter faults;
-  World world(plan_, &faults);
+  world_ = std::make_unique<World>(plan_, &faults);
   Move last;
-  while (world.step()) {
+  while (world_->step()) {
     ++last.kernel_steps;
-    const auto events = static_cast<std::size_t>(world.events());
+    const auto events = static_cast<std::size_t>(world_->events());
     if (events == last.events && faults.count == last.faults) continue;
-    last.at = world.now();
+    last.at = world_->now();
     last.events = events;
     last.faults = faults.count;
     moves_.push_back(last);
   }
+  // Two large worlds do not exist at once, and the number of events is known before they are kept.
+  world_.reset();
+  run_ = run_following(plan_, std::vector<bool>(plan_.config.partitions.size(), true), last.events);
   ENSURE(last.events == run_.events.size());
   world_ = std::make_unique<World>(plan_);
 }

@@ -91,5 +91,12 @@ def test_harmed_partition_of_report() -> None:
     assert data["texts"].index("records_appended") in data["facts"]["what"]
 
 
+def test_memory_of_exports() -> None:
+    """An export keeps neither its text nor a vector clock for each event, and CSV keeps no event"""
+    for name, limit in (("csv", 10), ("shiviz", 70), ("perfetto", 250)):
+        extra = extra_megabytes("export", "--format", name)
+        assert extra < limit, (name, extra)
+
+
 if __name__ == "__main__":
     sys.exit(tap.main(tap.cases_of(globals())))
