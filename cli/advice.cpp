@@ -53,8 +53,7 @@ remedies::Advice advice_for(const RunArguments& arguments, const LoadedPlan& loa
   };
   const scenarios::Value scenario =
       edited_scenario(base_text(loaded.path, arguments).value.value(), load_options(arguments));
-  Progress progress(0);
-  request.experiment = experiment_with(arguments.moment_jobs, progress);
+  request.experiment = {.jobs = arguments.moment_jobs};
   return remedies::find_remedies({loaded.plan, outcome, scenario, load}, request);
 }
 

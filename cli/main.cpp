@@ -11,12 +11,14 @@
 #include "cli/output.h"
 #include "cli/paths.h"
 #include "cli/process/signals.h"
+#include "cli/progress.h"
 #include "cli/version.h"
 
 namespace {
 
 extern "C" void leave_on_signal(int number) {
   cli::remove_unfinished_file();
+  cli::erase_progress_at_exit();
   if (number == SIGINT) _exit(cli::kInterrupted);
   std::signal(number, SIG_DFL);
   std::raise(number);
@@ -49,6 +51,7 @@ int main(int argc, char** argv) {
   }
   if (argc == 2 && std::string_view(argv[1]) == "--junit-jar") return print_junit_jar();
   try {
+    const cli::ProgressLine progress;
     return cli::run_command_line(cli::kCommands, argc, argv);
   } catch (const std::bad_alloc&) {
     return lack_of_memory();

@@ -89,6 +89,7 @@ cli_sources = with_nodes + with_rules + files(
   'process/process.cpp',
   'process/signals.cpp',
   'progress.cpp',
+  'progress_tally.cpp',
   'question.cpp',
   'scenario_file.cpp',
   'serve/error_line.cpp',

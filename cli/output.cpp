@@ -28,8 +28,8 @@ std::string variable(const char* name) {
 }
 
 bool fill(std::FILE* file, std::string_view text) {
-  const bool is_written = std::fwrite(text.data(), 1, text.size(), file) == text.size();
-  // The last bytes may fail only here.
+  const bool is_written = write_beside_progress(file, text);
+  // Some file systems report a failure only here.
   return std::fclose(file) == 0 && is_written;
 }
 
@@ -72,16 +72,13 @@ constexpr std::size_t kColumnsMin = 40, kColumnsMax = 100;
 }  // namespace
 
 bool print(std::string_view text) {
-  const bool is_written = std::fwrite(text.data(), 1, text.size(), stdout) == text.size() && std::fflush(stdout) == 0;
+  const bool is_written = write_beside_progress(stdout, text);
   if (!is_written)
     print_error(std::string("fencepost: cannot write to standard output: ") + std::strerror(errno) + "\n");
   return is_written;
 }
 
-void print_error(std::string_view text) {
-  const std::string lines = reports::plain_lines(text);
-  std::fwrite(lines.data(), 1, lines.size(), stderr);
-}
+void print_error(std::string_view text) { write_beside_progress(stderr, reports::plain_lines(text)); }
 
 bool write_file(const std::string& path, std::string_view text) {
   return is_replaceable(path) ? replace_file(path, text) : put(path, text, "wb");
@@ -110,6 +107,7 @@ OutputFile::OutputFile(const std::string& path, OldFile old_file) : old_file_(ol
   namespace fs = std::filesystem;
   if (old_file == OldFile::replaced_or_overwritten && !is_replaceable(path)) {
     stream_ = path == "-" ? stdout : std::fopen(path.c_str(), "wb");
+    if (stream_ != nullptr && may_meet_progress(stream_)) pause_.emplace();
     return;
   }
   std::error_code error;
@@ -141,6 +139,7 @@ void remove_unfinished_file() {
 bool OutputFile::close(bool is_complete) {
   std::FILE* stream = std::exchange(stream_, nullptr);
   const bool is_closed = stream != nullptr && (stream == stdout ? std::fflush(stream) : std::fclose(stream)) == 0;
+  pause_.reset();
   if (!is_closed || !is_complete) return false;
   if (old_file_ == OldFile::kept) {
     // Unlike rename(), link() fails if the name is taken. Some file systems have no links.

@@ -4,10 +4,12 @@
 #include <cstddef>
 #include <cstdint>
 #include <cstdio>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "cli/arguments.h"
+#include "cli/progress.h"
 
 namespace cli {
 
@@ -45,6 +47,7 @@ class OutputFile {
   std::string target_, beside_;  // empty: the file is written in place
   OldFile old_file_;
   std::FILE* stream_ = nullptr;
+  std::optional<ProgressPause> pause_;  // while the stream may lead to the terminal
 };
 
 // Removes what an OutputFile has written beside its target. A signal handler may call this.

@@ -47,11 +47,6 @@ std::optional<sim::Plan> movable_plan(const RunArguments& arguments, sim::Plan p
 
 }  // namespace
 
-sim::Experiment experiment_with(int jobs, Progress& progress) {
-  return {.jobs = jobs,
-          .on_progress = [&progress](std::uint64_t done, std::uint64_t all) { progress.count(done, all); }};
-}
-
 std::optional<std::uint64_t> seeds_of(const RunArguments& arguments, const sim::Plan& plan) {
   if (arguments.seeds) return arguments.seeds->second - arguments.seeds->first + 1;
   if (arguments.seed || !arguments.trace.empty() || !has_windows(plan) || plan.config.has_application()) return 1;

@@ -7,7 +7,6 @@
 #include <vector>
 
 #include "cli/load.h"
-#include "cli/progress.h"
 #include "reports/run/text_run.h"
 #include "sim/run/experiment/experiment.h"
 
@@ -18,8 +17,6 @@ struct Question {
   LoadedPlan loaded;
   sim::Summary summary{};
 };
-
-sim::Experiment experiment_with(int jobs, Progress& progress);
 
 // Returns how many seeds the options ask for. nullopt: the plan has windows, so the budget decides.
 std::optional<std::uint64_t> seeds_of(const RunArguments& arguments, const sim::Plan& plan);

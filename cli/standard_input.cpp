@@ -5,6 +5,8 @@
 #include <map>
 #include <mutex>
 
+#include "cli/progress.h"
+
 namespace cli {
 
 scenarios::Result<std::string> read_input(const std::string& path, std::size_t most, scenarios::Unmarked unmarked) {
@@ -16,6 +18,7 @@ scenarios::Result<std::string> read_input(const std::string& path, std::size_t m
   static std::map<std::string, scenarios::Result<std::string>> pipes;
   const std::lock_guard lock(mutex);
   if (!pipes.contains(path)) {
+    const ProgressPause pause;  // the user may be typing
     pipes[path] = path == kStandardInput ? scenarios::read_file(stdin, shown_name(path), most, unmarked)
                                          : scenarios::read_file(path, most, unmarked);
   }

@@ -71,13 +71,12 @@ bool take_hit(const sim::Hit& hit, const Campaign& campaign, const std::string& 
 }
 
 std::string best_so_far(const sim::SearchRecord& record, const sim::Goal& goal, std::int64_t nearest) {
-  const std::string text = fmt::format(", {} h simulated, ", record.simulated_us / 3'600'000'000);
   if (!record.discoveries.empty())
-    return text + reports::counted(static_cast<std::int64_t>(sim::findings_in(record).size()), "finding");
-  if (goal.least.us > 0) return text + "longest so far " + reports::tenths({goal.least.us * nearest / 100});
+    return reports::counted(static_cast<std::int64_t>(sim::findings_in(record).size()), "finding");
+  if (goal.least.us > 0) return "longest so far " + reports::tenths({goal.least.us * nearest / 100});
   if (goal.kind == sim::Goal::Kind::lost && nearest > 0)
-    return text + fmt::format("smallest ISR so far {}", 100 / nearest - 1);
-  return text + "nothing so far";
+    return fmt::format("smallest ISR so far {}", 100 / nearest - 1);
+  return "nothing so far";
 }
 
 void print_statistics(const sim::Block& all) {
@@ -260,7 +259,6 @@ bool continue_search(const SearchArguments& arguments, const Campaign& campaign,
   if (!arguments.finds_all && !record.discoveries.empty()) return true;
   sim::Block all;
   bool is_written = true;
-  Progress progress(static_cast<std::uint64_t>(std::max<std::int64_t>(record.budget / record.shards - record.runs, 0)));
   sim::SearchOptions options = options_of(arguments, record.budget, record.blocks);
   Baseline baseline(arguments.baseline, folder);
   scenarios::IsKnownFailure is_known;
@@ -286,11 +284,11 @@ bool continue_search(const SearchArguments& arguments, const Campaign& campaign,
       all.gaps[gap].suspended += runs.suspended;
     }
     all.nearest = std::max(all.nearest, block.nearest);
-    progress.add(block.runs, best_so_far(record, campaign.goal, all.nearest));
+    note_progress(best_so_far(record, campaign.goal, all.nearest));
     return is_written =
                is_written && (path.empty() || replace_in_folder(path, reports::json_of_search(record, folder)));
   });
-  progress.clear();
+  note_progress("");
   if (arguments.run.verbose && all.events > 0) {
     print_error(reports::table_of_coverage(record.coverage));
     print_statistics(all);

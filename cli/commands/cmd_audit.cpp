@@ -4,7 +4,6 @@
 #include "cli/commands/commands.h"
 #include "cli/load.h"
 #include "cli/output.h"
-#include "cli/progress.h"
 #include "tools/audit/report/audit_report.h"
 #include "tools/audit/report/finding_words.h"
 
@@ -37,13 +36,11 @@ int audit_command(const AuditArguments& arguments) {
   const std::optional<scenarios::AuditInput> input = load_audit_input(arguments, *files, exit);
   if (!input) return exit;
   if (!folder.claim(*input)) return kUsage;
-  Progress progress(0);
   const sim::WorstOptions options{
       .repair = arguments.repair, .pairs = static_cast<std::size_t>(arguments.pairs), .jobs = run.jobs};
   if (shows_wall_clock(false) && input->knowledge.not_understood.empty())
     print_preview(scenarios::preview_audit(*input, options));
-  sim::Audit audit = scenarios::audit(*input, options, [&](std::size_t runs) { progress.add(runs, ""); });
-  progress.clear();
+  sim::Audit audit = scenarios::audit(*input, options);
   reports::AuditContext context{run.program, "", connection_of(arguments.collect), shell_word, arguments.rule};
   if (!folder.save(audit, context)) return kUsage;
   if (!print(audit_output(audit, context, run))) return kUsage;

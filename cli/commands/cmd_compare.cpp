@@ -124,8 +124,7 @@ reports::Comparison run_comparison(const RunArguments& run, const std::string& p
     comparison.modes.push_back({&sides.plans[i].plan, comparison.is_of_sides ? sides.changes[i] : ""});
     seeds = std::min(seeds, seeds_of(run, sides.plans[i].plan));  // one side with windows gives all a range
   }
-  Progress progress(0);
-  reports::run_sides(experiment_with(run.moment_jobs, progress), comparison.modes, seeds, true);
+  reports::run_sides({.jobs = run.moment_jobs}, comparison.modes, seeds, true);
   comparison.last_seed += comparison.modes.front().shown.moments - 1;
   for (std::size_t i = 0; i < sides.plans.size(); ++i) {
     reports::ComparedMode& side = comparison.modes[i];

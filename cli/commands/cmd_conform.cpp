@@ -7,7 +7,6 @@
 #include "cli/commands/searching.h"
 #include "cli/output.h"
 #include "cli/paths.h"
-#include "cli/progress.h"
 #include "model/rules/defect.h"
 #include "reports/conform/conform.h"
 #include "scenarios/json/json_value.h"
@@ -16,6 +15,7 @@
 #include "scenarios/recording/recordings.h"
 #include "scenarios/write/replay_writer.h"
 #include "scenarios/write/writer.h"
+#include "sim/kernel/progress.h"
 #include "sim/replay/conform.h"
 
 namespace cli {
@@ -133,12 +133,11 @@ int conform_command(const ConformArguments& arguments) {
 
   const sim::ConformOptions options = options_of(arguments);
   std::vector<sim::Conformance> found;
-  Progress progress(options.seeds * recordings.size());
+  sim::expect_runs(options.seeds * recordings.size());
   for (const sim::Recording& recording : recordings) {
     found.push_back(sim::conform(recording, options));
-    progress.add(options.seeds);
+    sim::count_runs(options.seeds);
   }
-  progress.clear();
   std::vector<reports::ConformedRecording> rows;
   bool is_refuted = false;
   for (std::size_t i = 0; i < found.size(); ++i) {

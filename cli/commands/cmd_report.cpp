@@ -37,8 +37,7 @@ int report_command(const ReportArguments& arguments) {
   if (!may_write("report", arguments.out, arguments.run)) return kUsage;
   std::string repeat = repeat_command(arguments.run, "run", one.path, one.plan.seed), range;
   if (!seeds_of(arguments.run, one.plan)) {
-    Progress progress(0);
-    ask(arguments.run, {&question, 1}, experiment_with(arguments.run.moment_jobs, progress));
+    ask(arguments.run, {&question, 1}, {.jobs = arguments.run.moment_jobs});
     const sim::Summary& summary = question.summary;
     range = fmt::format("This is the worst of {}. {}", reports::runs_text(summary),
                         reports::range_sentences(one.plan, summary));

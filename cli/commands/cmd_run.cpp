@@ -43,22 +43,17 @@ struct RunCommandArguments {
 
 struct Runs {
   const RunArguments& arguments;
-  Progress progress{0};
   Meter meter{};
   bool is_written = true;
 
-  void print_text(const std::string& text) {
-    progress.clear();
-    is_written = is_written && print(text);
-  }
+  void print_text(const std::string& text) { is_written = is_written && print(text); }
 };
 
 // For a story or, as JSON has them, with every fact but those that come with each record.
-sim::Outcome run_with_facts(Runs& runs, const sim::Plan& plan, sim::Observer* trace) {
-  RunProgress progress(runs.progress, plan, trace);
+sim::Outcome run_with_facts(const Runs& runs, const sim::Plan& plan, sim::Observer* trace) {
   return runs.arguments.format == Format::text
-             ? sim::run_for_story(plan, &progress)
-             : sim::run(plan, {.keep_facts = true, .observer = &progress, .decides_liveness = true});
+             ? sim::run_for_story(plan, trace)
+             : sim::run(plan, {.keep_facts = true, .observer = trace, .decides_liveness = true});
 }
 
 // Only the run that decides the verdict is traced.
@@ -84,13 +79,12 @@ void run_single(Runs& runs, Question& question) {
   } else {
     run_traced(runs, question);
   }
-  runs.progress.clear();
 }
 
 // `line_of` returns what to print about a run, which the reader gets at once.
 template <typename LineOf>
 void run_several(Runs& runs, Question& question, const LineOf& line_of) {
-  sim::Experiment experiment = experiment_with(runs.arguments.jobs, runs.progress);
+  sim::Experiment experiment{.jobs = runs.arguments.jobs};
   if (runs.arguments.format == Format::text) {
     experiment.caveats_of = reports::range_caveats;
   } else {
@@ -108,7 +102,6 @@ void run_several(Runs& runs, Question& question, const LineOf& line_of) {
     return runs.is_written;
   };
   ask(runs.arguments, {&question, 1}, experiment);
-  runs.progress.clear();
 }
 
 // Explains each broken invariant. That takes a second run, which is the same but keeps every fact. A known gap of a

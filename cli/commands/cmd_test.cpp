@@ -134,8 +134,7 @@ std::optional<std::vector<reports::TestedScenario>> test_files(const RunArgument
     questions.push_back({{path, *std::move(file.plan), {}, {}, {}}});
     asked_by.push_back(scenarios.size() - 1);
   }
-  Progress progress(0);
-  sim::Experiment experiment = experiment_with(run.jobs, progress);
+  sim::Experiment experiment{.jobs = run.jobs};
   if (events_most > 0) experiment.run = [&](const sim::Plan& plan) { return limited_outcome(events_most, plan); };
   experiment.caveats_of = reports::range_caveats;
   experiment.on_run = [&](const sim::Variant& /*variant*/, const sim::Plan& /*plan*/, const sim::RunResult& /*result*/,

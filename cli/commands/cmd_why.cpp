@@ -320,8 +320,7 @@ void choose_run(WhyArguments& arguments, Question& question) {
   arguments.repeat_options = options_for({plan.seed});
   if (is_range && !is_about_trouble) plan.notes.sentences.push_back(one_moment_note(plan));
   if (!is_about_trouble || !is_range) return;
-  Progress progress(0);
-  ask(arguments.run, {&question, 1}, experiment_with(arguments.run.moment_jobs, progress));
+  ask(arguments.run, {&question, 1}, {.jobs = arguments.run.moment_jobs});
   const sim::Summary& summary = question.summary;
   const sim::Moment moment = harm ? worst_run_for(summary, *harm).moment : summary.worst_moment;
   arguments.repeat_options = options_for(moment);

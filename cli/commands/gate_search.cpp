@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "cli/commands/baseline.h"
-#include "cli/progress.h"
 #include "scenarios/write/critical_situation.h"
 #include "scenarios/write/triage.h"
 #include "scenarios/write/writer.h"
@@ -111,12 +110,7 @@ std::optional<GateSearch> run_gate_search(const FindArguments& find, bool has_ba
                                    .finds_all = true,
                                    .jobs = find.search.run.jobs,
                                    .lists_every_hit = true};
-  Progress progress(options.runs);
-  campaign->run(options, [&](const sim::Block& block) {
-    progress.add(block.runs);
-    return sorter.take(block);
-  });
-  progress.clear();
+  campaign->run(options, [&](const sim::Block& block) { return sorter.take(block); });
   return sorter.result();
 }
 

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "cli/output.h"
+#include "cli/progress.h"
 
 #if FENCEPOST_LIBEDIT
 #include <histedit.h>
@@ -103,7 +104,10 @@ LineReader::LineReader(std::FILE* file, const std::string& name, bool is_termina
 LineReader::~LineReader() = default;
 
 std::optional<std::string> LineReader::next(const std::string& prompt) {
-  return is_terminal_ ? editor_->next(prompt) : lines_.next();
+  const ProgressPause pause;
+  std::optional<std::string> line = is_terminal_ ? editor_->next(prompt) : lines_.next();
+  restart_progress();
+  return line;
 }
 
 }  // namespace cli

@@ -7,6 +7,7 @@
 #include "cli/kafka/folders.h"
 #include "cli/kafka/play_queue.h"
 #include "cli/output.h"
+#include "cli/progress.h"
 #include "cli/scenario_file.h"
 #include "reports/text/words.h"
 
@@ -114,6 +115,7 @@ void announce_plays(const std::vector<KafkaCase>& cases) {
   std::int64_t plays = 0;
   for (const KafkaCase& one : cases) plays += static_cast<std::int64_t>(one.plays);
   if (plays == 0) return;
+  expect_plays(static_cast<std::uint64_t>(plays));
   print_error("starting " + reports::counted(plays, "play") +
               " on Kafka's code; the first play of a build also prepares its classes\n");
 }

@@ -10,6 +10,7 @@
 #include "cli/kafka/play_orders.h"
 #include "cli/load.h"
 #include "cli/output.h"
+#include "cli/progress.h"
 #include "kafka/search/smaller_plays.h"
 #include "kafka/search/worlds.h"
 #include "reports/search/kafka_search.h"
@@ -85,10 +86,12 @@ class SearchOnKafka {
       const std::int64_t number = number_after(started++);
       return goes_on() && number <= record_.budget ? std::optional(prepared_.plays.at(number)) : std::nullopt;
     };
+    expect_plays(static_cast<std::uint64_t>(std::max<std::int64_t>(record_.budget / record_.shards - record_.runs, 0)));
     const int exit = play_orders(prepared_.player, prepared_.kafka, next, [&](const scenarios::SearchedPlay& play) {
       is_written = take(play) && files_.save_record();
       return is_written && goes_on();
     });
+    expect_plays(0);
     return is_written ? exit : kUsage;
   }
 
@@ -170,6 +173,7 @@ class SearchOnKafka {
       std::erase_if(smaller,
                     [&](const auto& one) { return tried.contains(one.change) || !plan_of_tree(one.scenario); });
       smaller.resize(std::min(smaller.size(), static_cast<std::size_t>(kShrinkingPlays) - tried.size()));
+      expect_plays(smaller.size());
       std::size_t started = 0, taken = 0;
       const auto next = [&]() -> std::optional<scenarios::PlayOrder> {
         if (started == smaller.size()) return std::nullopt;
@@ -187,6 +191,7 @@ class SearchOnKafka {
                     "\n");
         return false;
       });
+      expect_plays(0);
       if (exit != kGood) return exit;
     }
     return kGood;

@@ -2,16 +2,20 @@
 
 #include <algorithm>
 #include <csignal>
+#include <cstdlib>
 #include <filesystem>
 #include <utility>
 
 #include "cli/output.h"
+#include "cli/progress.h"
 #include "kafka/script/requests.h"
 
 namespace cli {
 namespace {
 
 constexpr model::Duration kSupervisionInterval = model::milliseconds(10);
+// On a captured standard error, the player's progress.py writes this byte, the second and the end (or -1) as a line.
+constexpr char kTickMark = '\x1e';
 
 // A player prints each request of the user's program as one line, and waits for the answer.
 void answer_requests(Process& player) {
@@ -40,7 +44,10 @@ void PlayQueue::start(reports::Play play) {
   if (jobs_ == 1) announce(play);
   if (!signals_) signals_.emplace();
   ProcessOptions options = play_call(player_, play.folder, play.virtual_seed);
-  if (jobs_ > 1 || player_.inspects) options.err = ProcessOutput::captured;
+  if (holds_messages_back() || has_progress_line()) {
+    options.err = ProcessOutput::captured;
+    options.variables["FENCEPOST_TICKS"] = "1";
+  }
   if (!player_.programs.client.empty()) {
     options.takes_answers = true;
     options.out = ProcessOutput::captured;
@@ -67,11 +74,13 @@ std::optional<EndedPlay> PlayQueue::poll() {
     if (signal->number != SIGINT) std::raise(signal->number);
     return EndedPlay{{}, kInterrupted};
   }
-  for (const Entry& entry : entries_) {
-    entry.process->supervise(kSupervisionInterval);
+  for (Entry& entry : entries_) {
+    supervise(entry);
     answer_requests(*entry.process);
   }
+  reach_in_play(entries_.front().now, entries_.front().until);
   if (!entries_.front().process->has_ended()) return std::nullopt;
+  count_play();
 
   Entry oldest = std::move(entries_.front());
   entries_.pop_front();
@@ -84,9 +93,28 @@ void PlayQueue::announce(const reports::Play& play) const {
   if (play.preparation) print_error(reports::text_before_play(play, columns(), arguments_.run.verbose));
 }
 
+// Takes the ticks out of the player's messages, and passes the rest on unless it is held back.
+void PlayQueue::supervise(Entry& entry) const {
+  entry.process->supervise(kSupervisionInterval);
+  std::string& messages = entry.process->result().err;
+  for (std::size_t mark = messages.find(kTickMark); mark != std::string::npos; mark = messages.find(kTickMark, mark)) {
+    const std::size_t end = messages.find('\n', mark);
+    if (end == std::string::npos) break;
+    char* rest = nullptr;
+    entry.now = model::seconds(std::strtol(&messages[mark + 1], &rest, 10));
+    const auto until = std::strtol(rest, nullptr, 10);
+    entry.until = until < 0 ? std::nullopt : std::optional(model::seconds(until));
+    messages.erase(mark, end + 1 - mark);
+  }
+  if (holds_messages_back()) return;
+  const std::size_t whole = entry.process->has_ended() ? messages.size() : messages.rfind('\n') + 1;
+  print_error(std::string_view(messages).substr(0, whole));
+  messages.erase(0, whole);
+}
+
 void PlayQueue::await_players() {
-  for (const Entry& entry : entries_) {
-    while (!entry.process->has_ended()) entry.process->supervise(kSupervisionInterval);
+  for (Entry& entry : entries_) {
+    while (!entry.process->has_ended()) supervise(entry);
   }
 }
 

@@ -41,10 +41,13 @@ class PlayQueue {
   struct Entry {
     reports::Play play;
     std::unique_ptr<Process> process;
-    int job = 0;  // counts from 0; no two running plays share one
+    int job = 0;                                    // counts from 0; no two running plays share one
+    std::optional<model::Duration> now{}, until{};  // as the player has last reported them
   };
 
   void announce(const reports::Play& play) const;
+  bool holds_messages_back() const { return jobs_ > 1 || player_.inspects; }
+  void supervise(Entry& entry) const;
   void await_players();
 
   Player player_;

@@ -12,6 +12,7 @@
 #include "cli/output.h"
 #include "cli/paths.h"
 #include "cli/process/process.h"
+#include "cli/progress.h"
 #include "scenarios/json/json_edits.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/source.h"
@@ -42,6 +43,7 @@ ProcessOptions python_call(const Player& player, std::vector<std::string> words,
 }
 
 ProcessResult run_python(ProcessOptions options) {
+  const ProgressPause pause;  // the player writes to the terminal
   ProcessResult result = run_process(std::move(options));
   if (result.end == ProcessEnd::interrupted && result.interruption != SIGINT) std::raise(result.interruption);
   return result;

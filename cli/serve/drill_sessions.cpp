@@ -98,7 +98,7 @@ class DrillSessions {
       if (!obstacle.empty()) report_.left_out.emplace_back(row.name, obstacle);
     }
     run_rows(rows);
-    progress_.clear();
+    note_progress("");
     files_.print_kept();
     const int exit = exit_.value_or(sim::exit_code(verdict_of(report_)));
     const bool is_printed = print(arguments_.format == Format::json ? json_of_drill(report_, exit)
@@ -138,7 +138,6 @@ class DrillSessions {
     if (!plan || result.start_error != 0 || result.fatal_signal != 0 || result.exit_code == kUsage) {
       row.text = "the session ended without a result";
       if (drilled.failure != wire::Failure::none || result.exit_code != kUsage) return;
-      progress_.clear();
       print_error(scenarios::read_file(row.log, kDrillFileBytesMax).value.value_or(""));
       exit_ = kUsage;
       return;
@@ -151,7 +150,6 @@ class DrillSessions {
   // Rows appear in their order. With JSON or JUnit, they are the progress on standard error.
   void show_rows(std::size_t end) {
     for (; shown_ < end && exit_ != kUsage; ++shown_) {
-      progress_.clear();
       const bool is_text = arguments_.format == Format::text;
       const std::string text = text_of_row(report_.rows[shown_], is_text && is_coloured(arguments_.colour), columns());
       is_text ? void(print(text)) : print_error(text);
@@ -192,7 +190,7 @@ class DrillSessions {
       if (running.empty()) return;
       const std::size_t oldest = first + running.begin()->first;
       while (shown_ < oldest && !(may_repeat && report_.rows[shown_].is_slow)) show_rows(shown_ + 1);
-      progress_.tell(
+      note_progress(
           fmt::format("{} ({} running, {} waiting)", report_.rows[oldest].title, running.size(), rows.size() - next));
       const std::optional<Signal> signal = signals_.take();
       if (signal) exit_ = kInterrupted;
@@ -214,7 +212,6 @@ class DrillSessions {
   wire::DrillSettings settings_;
   reports::DrillReport report_;
   HeldSignals signals_;
-  Progress progress_{0};
   std::size_t shown_ = 0;
   std::optional<int> exit_;  // the drill cannot go on
 };

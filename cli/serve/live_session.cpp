@@ -11,6 +11,7 @@
 
 #include "cli/output.h"
 #include "cli/process/process.h"
+#include "cli/progress.h"
 #include "cli/serve/console.h"
 #include "cli/serve/served_command.h"
 #include "cli/serve/session_file.h"
@@ -335,6 +336,7 @@ class LiveSession {
 }  // namespace
 
 LiveResult serve_live(wire::LiveCluster& cluster, const LiveOptions& options, const RunArguments& arguments) {
+  const ProgressPause pause;  // the console and the user's command have the terminal
   Sockets sockets;
   LiveOptions chosen = options;
   for (int i = 0; i < std::ssize(cluster.plan().config.brokers); ++i) {

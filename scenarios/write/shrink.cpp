@@ -9,6 +9,7 @@
 #include "scenarios/write/cuts.h"
 #include "scenarios/write/writer.h"
 #include "sim/kernel/boot.h"
+#include "sim/kernel/progress.h"
 #include "sim/run/event_limit.h"
 
 namespace scenarios {
@@ -40,6 +41,7 @@ class Shrinker {
         run_events_most_(std::max(kShrinkEvents / 10, events * 4)) {}
 
   Shrunk shrink(Shrinks how_far, FaultsAre origin, std::size_t fixed_faults) {
+    sim::ProgressSteps steps(how_far == Shrinks::faults ? 1 : 6);
     fixed_faults_ = fixed_faults;
     needs_defects_ = !best_.plan.defects.empty() && !fails_without_defects(best_.scenario);
     drop_items("expect", Change::of_faults);
@@ -47,16 +49,21 @@ class Shrinker {
     keep_needed_faults();
     if (how_far != Shrinks::faults) {
       keeps_faults_ = origin == FaultsAre::kept;
+      steps.next();
       simplify_faults();
       drop_faults();
       end_earlier();
+      steps.next();
       drop_topics();
+      steps.next();
       drop_items("clients", Change::of_cluster);
+      steps.next();
       drop_partitions();
       if (how_far == Shrinks::cluster) {
         drop_brokers();
         reset_settings();
       }
+      steps.next();
       simplify_faults();
       drop_faults();
       drop_records();

@@ -20,6 +20,7 @@ sim_kernel_sources = files(
   'operator_acts.cpp',
   'plan.cpp',
   'prefetch.cpp',
+  'progress.cpp',
   'publication.cpp',
   'real_writes.cpp',
   'retransmission.cpp',
@@ -41,7 +42,7 @@ sim_kernel_lib = static_library(
   include_directories: root,
   implicit_include_directories: false,
   # One group: the loop of engine.cpp inlines connections and timers.
-  override_options: ['unity_size=32'],
+  override_options: ['unity_size=40'],
   dependencies: [model_dep],
 )
 sim_kernel_dep = declare_dependency(

@@ -4,20 +4,35 @@
 
 #include "sim/kernel/engine.h"
 #include "sim/kernel/faults.h"
+#include "sim/kernel/progress.h"
 #include "sim/kernel/roles.h"
 
 namespace sim {
+namespace {
+
+bool advance_and_report(Engine& engine, std::int64_t limit_us) {
+  constexpr std::uint64_t kEventsBetweenReports = 4'096;
+  if (!engine.advance(limit_us)) return false;
+  if (engine.events % kEventsBetweenReports == 0) [[unlikely]] {
+    if (ProgressSink* sink = progress_sink()) sink->reach(&engine, engine.now(), engine.plan.until);
+  }
+  return true;
+}
+
+}  // namespace
 
 World::World(const Plan& plan, Observer* observer) : engine_(std::make_unique<Engine>(plan, observer)) {}
-World::~World() = default;
+World::~World() {
+  if (ProgressSink* sink = progress_sink(); sink != nullptr && engine_ != nullptr) sink->leave(engine_.get(), now());
+}
 
-bool World::step() { return engine_->advance(engine_->plan.until.us); }
-bool World::step_until(Time t) { return engine_->advance(std::min(t, engine_->plan.until).us); }
+bool World::step() { return advance_and_report(*engine_, engine_->plan.until.us); }
+bool World::step_until(Time t) { return advance_and_report(*engine_, std::min(t, engine_->plan.until).us); }
 
 void World::run_until(Time t) { run_past_end(std::min(t, engine_->plan.until)); }
 
 void World::run_past_end(Time t) {
-  while (engine_->advance(t.us)) {
+  while (advance_and_report(*engine_, t.us)) {
   }
   engine_->now_us = std::max(engine_->now_us, t.us);
 }

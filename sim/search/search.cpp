@@ -5,6 +5,7 @@
 #include <map>
 #include <mutex>
 
+#include "sim/kernel/progress.h"
 #include "sim/run/threads.h"
 #include "sim/search/aim.h"
 #include "sim/search/reactive_faults.h"
@@ -123,6 +124,7 @@ void count_run(Block& block, const Plan& plan, const Future& future) {
   }
   if (is_undecided) ++block.coverage.undecided_runs;
   ++block.runs;
+  count_runs(1);
   block.events += future.outcome.events;
   block.events_shared += future.events_shared;
   block.simulated = block.simulated + future.outcome.simulated;
@@ -153,6 +155,7 @@ void run_blocks(std::uint64_t runs, const SearchOptions& options,
   std::mutex turn;
   std::map<std::uint64_t, Block> early;  // done before one that comes first
   std::uint64_t taken = options.blocks_done;
+  expect_runs(runs / options.shards - std::min(runs / options.shards, options.blocks_done * kBlockRuns));
   on_threads(static_cast<std::size_t>(std::max(options.jobs, 1)), [&](std::size_t) {
     while (!is_over) {
       const std::uint64_t own = next++, first = (own * options.shards + options.shard - 1) * kBlockRuns;
@@ -162,10 +165,12 @@ void run_blocks(std::uint64_t runs, const SearchOptions& options,
       early.emplace(own, std::move(block));
       for (; !is_over && early.contains(taken); early.erase(taken++)) {
         if (!options.finds_all && !early[taken].hits.empty()) is_over = true;
+        if (is_over) expect_runs(0);  // `take` may need long for the finding
         if (!take(early[taken])) is_over = true;
       }
     }
   });
+  expect_runs(0);
 }
 
 }  // namespace sim

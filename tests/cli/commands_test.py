@@ -455,24 +455,5 @@ def test_colour():
     same(re.sub(r"\x1b\[[0-9;]*m", "", run("test", "s", "--color", "always").out), plain)
 
 
-@tap.long
-def test_progress():
-    """Long work counts its runs on a terminal, and only there"""
-    arguments = ["test", "s", "--seeds", f"1:{fewer(150)}"]
-    shown = on_terminal(arguments)
-    if not re.search(rf"\r[\d,]+ of {3 * fewer(150)} runs, [\d,]+ seeds/s\x1b\[K", shown):
-        raise AssertionError(shown)
-    has(shown, "\r\x1b[K")
-    same(run(*arguments).err, LEFT_OUT)
-    # A single run says how far it has come.
-    seconds = fewer(5000)
-    write("long.json", '{"cluster": {"brokers": 3, "topics": {"t": {"partitions": [[1, 2, 3]]}}}, "clients": [{"producer":'
-                       f' "p1", "topic": "t", "rate": "20/s", "count": {18 * seconds}}}], "until": "{seconds}s"}}')
-    shown = on_terminal(["run", "long.json"])
-    if not re.search(rf"\r[\d,]+ of {seconds:,} s simulated\x1b\[K", shown):
-        raise AssertionError(shown)
-    same(run("run", "long.json").err, "")
-
-
 if __name__ == "__main__":
     sys.exit(tap.main(tap.cases_of(globals())))

@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import math
+import os
 import sys
 
 
 class Progress:
     def __init__(self, until: float) -> None:
         self.events: list[tuple[float, str]] = []
-        self._total = f" of {until:g}" if math.isfinite(until) else ""
+        self._until = until
+        self._reports_ticks = "FENCEPOST_TICKS" in os.environ
         self._is_terminal = sys.stderr.isatty()
         self._shown_second = -1
 
@@ -24,12 +26,17 @@ class Progress:
         self.say(f"{t:8.3f}  {text}")
 
     def tick(self, t: float) -> None:
-        """On a terminal, keeps a clock in the last line."""
-        if self._is_terminal and int(t) != self._shown_second:
-            self._shown_second = int(t)
-            print(f"\r{int(t)}{self._total} s\033[K", end="", file=sys.stderr, flush=True)
+        """Reports each second to the program (cli/kafka/play_queue.cpp), or keeps a clock in a terminal's last line."""
+        if int(t) == self._shown_second:
+            return
+        self._shown_second, has_end = int(t), math.isfinite(self._until)
+        if self._reports_ticks:
+            sys.stderr.write(f"\x1e{int(t)} {math.ceil(self._until) if has_end else -1}\n")
+        elif self._is_terminal:
+            total = f" of {self._until:g}" if has_end else ""
+            print(f"\r{int(t)}{total} s\033[K", end="", file=sys.stderr, flush=True)
 
     def clear(self) -> None:
-        if self._shown_second >= 0:
+        if self._is_terminal and self._shown_second >= 0:
             print("\r\033[K", end="", file=sys.stderr, flush=True)
             self._shown_second = -1

@@ -4,6 +4,7 @@
 #include <map>
 
 #include "sim/kernel/fault_moment.h"
+#include "sim/kernel/progress.h"
 #include "sim/run/experiment/aimed_races.h"
 #include "sim/run/story_end.h"
 #include "sim/run/threads.h"
@@ -22,7 +23,7 @@ struct PlannedRun {
 };
 
 // Carries out runs in batches. A batch is large enough to keep the threads busy, and small enough to bound the memory
-// of its outcomes and the time between two reports of progress.
+// of its outcomes.
 class RunQueue {
  public:
   explicit RunQueue(const Experiment& experiment) : experiment_(experiment) {}
@@ -34,6 +35,7 @@ class RunQueue {
     });
     for (std::size_t i = 0; i < variants.size(); ++i)
       planned_ += moments - std::min<std::uint64_t>(moments, variants[i].summary->moments) + races[i].size();
+    expect_runs(planned_ - done_);
     for (std::size_t i = 0; i < variants.size(); ++i) {
       for (std::uint64_t nth = variants[i].summary->moments; nth < moments && !is_stopped_; ++nth)
         add({variants[i], nth});
@@ -50,6 +52,7 @@ class RunQueue {
       races[i] = further_races(*variants[i].plan, *variants[i].summary, kVariantBudget);
     });
     for (const std::vector<AimedRace>& own : races) planned_ += own.size();
+    expect_runs(planned_ - done_);
     for (std::size_t i = 0; i < variants.size(); ++i) {
       for (const AimedRace& race : races[i]) add({variants[i], 0, race});
     }
@@ -87,6 +90,7 @@ class RunQueue {
     if (experiment_.caveats_of && outcome.has_figures) planned.caveats = experiment_.caveats_of(plan, outcome);
     if (experiment_.keeps_tallies)
       planned.result.tally.emplace(tally_of(outcome)).messages = counters[plan.until].messages();
+    count_runs(1);
   }
 
   void finish_batch() {
@@ -103,7 +107,7 @@ class RunQueue {
     done_ += batch_.size();
     batch_.clear();
     cost_ = 0;
-    if (experiment_.on_progress && done_ < planned_) experiment_.on_progress(done_, planned_);
+    if (is_stopped_) expect_runs(0);
   }
 
   const Experiment& experiment_;

@@ -30,10 +30,9 @@ struct Experiment {
   std::function<Outcome(const Plan&)> run{};
   std::function<void(const Plan&, Outcome&)> explain{};
   std::function<std::vector<std::string>(const Plan&, const Outcome&)> caveats_of{};
-  // These two are called on the caller's thread, in the order of the runs. The summary does not have the run yet.
-  // `on_run` gets the plan of the run too, and returns whether the experiment goes on.
+  // This is called on the caller's thread, in the order of the runs. The summary does not have the run yet.
+  // It gets the plan of the run too, and returns whether the experiment goes on.
   std::function<bool(const Variant&, const Plan&, const RunResult&, const Outcome&)> on_run{};
-  std::function<void(std::uint64_t done, std::uint64_t planned)> on_progress{};
 };
 
 // Returns how many moments fit the budget of each variant, from kFewestMoments to kManyMoments. All have run once.

@@ -7,6 +7,7 @@
 #include <fmt/ranges.h>
 #include "model/rules/rules.h"
 #include "scenarios/json/quantities.h"
+#include "sim/kernel/progress.h"
 #include "tools/audit/findings/failover.h"
 #include "tools/audit/findings/fixes.h"
 #include "tools/audit/findings/known_bugs.h"
@@ -139,7 +140,7 @@ std::vector<FoundRisk> wanted_findings(const AuditCases& cases, const AuditInput
 
 sim::Audit preview_audit(const AuditInput& input, sim::WorstOptions options) {
   options.pairs = 0;
-  Surveyor surveyor(options, input.judges_acks1, [](std::size_t) {});
+  Surveyor surveyor(options, input.judges_acks1);
   const AuditedCluster& cluster = input.releases[input.usual];
   const AuditCases cases{{{input.usual, {}, 0, Depth::screening, surveyor.survey(cluster, Depth::screening).value()}}};
   sim::Audit result;
@@ -150,7 +151,7 @@ sim::Audit preview_audit(const AuditInput& input, sim::WorstOptions options) {
   return result;
 }
 
-sim::Audit audit(const AuditInput& input, const sim::WorstOptions& options, const CountRuns& count) {
+sim::Audit audit(const AuditInput& input, const sim::WorstOptions& options) {
   ENSURE(!input.releases.empty() && input.releases.size() <= 64);
   sim::Audit result;
   result.repair = options.repair;
@@ -160,7 +161,8 @@ sim::Audit audit(const AuditInput& input, const sim::WorstOptions& options, cons
     result.not_tried = {"any failure, because the files that were read do not describe the brokers"};
     return result;
   }
-  Surveyor surveyor(options, input.judges_acks1, count);
+  sim::ProgressSteps steps(5);
+  Surveyor surveyor(options, input.judges_acks1);
   const AuditCases cases = try_cases(input, surveyor);
   const AuditCase& worst = cases.all[cases.worst];
   const sim::Plan& cluster = input.releases[worst.release].plan;
@@ -171,6 +173,7 @@ sim::Audit audit(const AuditInput& input, const sim::WorstOptions& options, cons
         text_of(options.repair), text_of(notice)));
     result.scope.emplace_back("The --repair is too short to show every harm.");
   }
+  steps.next();
   std::vector<FoundRisk> findings = wanted_findings(cases, input, surveyor, result);
   // With unclean elections, the model elects a leader that the real partition does not have.
   if (const std::string& assumption = input.knowledge.offline_assumption;
@@ -178,10 +181,12 @@ sim::Audit audit(const AuditInput& input, const sim::WorstOptions& options, cons
     if (!model::has_any(findings, [](const FoundRisk& found) { return found.finding.risk.failures == 0; }))
       result.not_understood.push_back(assumption);
   }
+  steps.next();
   for (FoundRisk& found : findings) {
     if (!found.is_accepted) find_fix(found, input, surveyor);
   }
   result.all_fixes = all_fixes_together(findings, worst, input, surveyor);
+  steps.next();
   AuditCases of_next_topic;
   std::vector<FoundRisk> advice = audit_next_topic(input, worst.release, of_next_topic, surveyor);
   SourceChanges changes = patch_sources(findings, advice, worst.release, input, surveyor);
@@ -190,6 +195,7 @@ sim::Audit audit(const AuditInput& input, const sim::WorstOptions& options, cons
   for (FoundRisk& found : advice) result.advice.push_back(std::move(found.finding));
   for (FoundRisk& found : findings)
     (found.is_accepted ? result.accepted : result.findings).push_back(std::move(found.finding));
+  steps.next();
   if (!input.judges_acks1) result.acks1_losses = acks1_losses_in(worst.survey, surveyor);
   result.everyday = everyday_cost(worst.survey, surveyor);
   result.timeouts = shorter_timeouts(worst.survey, surveyor);

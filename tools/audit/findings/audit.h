@@ -42,7 +42,7 @@ struct AuditInput {
   std::function<std::optional<AuditInput>(const FileTexts&, const sim::Plan&)> reread{};
 };
 
-sim::Audit audit(const AuditInput& input, const sim::WorstOptions& options, const CountRuns& count);
+sim::Audit audit(const AuditInput& input, const sim::WorstOptions& options);
 // A quick first look: the findings of single failures in the usual release, without fixes.
 sim::Audit preview_audit(const AuditInput& input, sim::WorstOptions options);
 

@@ -61,9 +61,6 @@ std::optional<Survey> Surveyor::survey(const AuditedCluster& cluster, Depth dept
   return survey;
 }
 
-void Surveyor::count(std::size_t runs) {
-  runs_ += static_cast<std::int64_t>(runs);
-  tell_(runs);
-}
+void Surveyor::count(std::size_t runs) { runs_ += static_cast<std::int64_t>(runs); }
 
 }  // namespace scenarios

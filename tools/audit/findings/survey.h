@@ -3,7 +3,6 @@
 
 #include <cstdint>
 #include <deque>
-#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -14,9 +13,6 @@
 #include "tools/audit/search/risks.h"
 
 namespace scenarios {
-
-// Is told how many runs were just made.
-using CountRuns = std::function<void(std::size_t)>;
 
 struct TriedProbe {
   std::string partition;  // of the cluster: "orders-3"
@@ -49,8 +45,7 @@ enum class Depth : std::uint8_t {
 // Except for a table, the surveyor tries no shape again that it has tried at least as deeply.
 class Surveyor {
  public:
-  Surveyor(sim::WorstOptions options, bool judges_acks1, CountRuns tell)
-      : options_(std::move(options)), judges_acks1_(judges_acks1), tell_(std::move(tell)) {}
+  Surveyor(sim::WorstOptions options, bool judges_acks1) : options_(std::move(options)), judges_acks1_(judges_acks1) {}
 
   // `only` selects partitions by their id, and selects all if it is empty. nullopt: as for probe_of().
   std::optional<Survey> survey(const AuditedCluster& cluster, Depth depth, const std::vector<bool>& only = {});
@@ -66,7 +61,6 @@ class Surveyor {
   sim::WorstOptions options_;
   bool judges_acks1_;
   bool repeats_races_of_racks_ = false;
-  CountRuns tell_;
   std::int64_t runs_ = 0;
   std::deque<TriedProbe> tried_;  // they must not move
   std::map<std::string, std::pair<Depth, const TriedProbe*>> by_shape_;
