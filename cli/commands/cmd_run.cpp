@@ -45,21 +45,16 @@ struct RunCommandArguments {
 
 struct Runs {
   const RunArguments& arguments;
-  Progress progress{0};
   Meter meter{};
   bool is_written = true;
 
-  void print_text(const std::string& text) {
-    progress.clear();
-    is_written = is_written && print(text);
-  }
+  void print_text(const std::string& text) { is_written = is_written && print(text); }
 };
 
 // Keeps the facts of a story, or those that JSON lists.
-sim::Outcome run_with_facts(Runs& runs, const sim::Plan& plan, sim::Observer* trace) {
-  RunProgress progress(runs.progress, plan, trace);
-  return runs.arguments.format == Format::text ? sim::run_for_story(plan, &progress)
-                                               : sim::run_for_json(plan, runs.arguments.verbose, &progress);
+sim::Outcome run_with_facts(const Runs& runs, const sim::Plan& plan, sim::Observer* trace) {
+  return runs.arguments.format == Format::text ? sim::run_for_story(plan, trace)
+                                               : sim::run_for_json(plan, runs.arguments.verbose, trace);
 }
 
 // Only the run that decides the verdict is traced.
@@ -85,13 +80,12 @@ void run_single(Runs& runs, Question& question) {
   } else {
     run_traced(runs, question);
   }
-  runs.progress.clear();
 }
 
 // `line_of` returns what to print about a run, which the reader gets at once.
 template <typename LineOf>
 void run_several(Runs& runs, Question& question, const LineOf& line_of) {
-  sim::Experiment experiment = experiment_with(runs.arguments.jobs, runs.progress);
+  sim::Experiment experiment{.jobs = runs.arguments.jobs};
   if (runs.arguments.format == Format::text) {
     experiment.caveats_of = reports::range_caveats;
   } else {
@@ -107,7 +101,6 @@ void run_several(Runs& runs, Question& question, const LineOf& line_of) {
     return runs.is_written;
   };
   ask(runs.arguments, {&question, 1}, experiment);
-  runs.progress.clear();
 }
 
 // Explains each broken invariant. That takes a second run, which is the same but keeps every fact. A known gap of a
@@ -245,7 +238,7 @@ void run_to_json(Runs& runs, Question& question, JsonRuns& kept) {
 
 // Only the worst run so far is kept, and only the printed run has its causes proven.
 void run_worst_to_json(Runs& runs, Question& question) {
-  sim::Experiment experiment = experiment_with(runs.arguments.jobs, runs.progress);
+  sim::Experiment experiment{.jobs = runs.arguments.jobs};
   experiment.run = [&](const sim::Plan& plan) { return sim::run_for_json(plan, runs.arguments.verbose); };
   experiment.on_run = [&](const sim::Variant& /*variant*/, const sim::Plan& /*plan*/, const sim::RunResult& /*result*/,
                           const sim::Outcome& outcome) {
