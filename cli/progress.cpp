@@ -54,15 +54,16 @@ struct Work {
   double started = wall_seconds();
   ProgressTally runs{"run", "simulated"}, plays{"play", "played"};
   bool is_playing = false, is_kafka_starting = false;
-  int step = 0, steps = 0;
+  int step = 0, steps = 0, step_depth = 0;
   std::string note{};
 };
 
 std::string text_of(const Work& work, double wall) {
-  std::vector<std::string> parts{
-      work.step > 0 && !work.runs.expects_more() ? fmt::format("step {} of {}", work.step, work.steps) : "",
-      (work.is_playing ? work.plays : work.runs).text(wall),
-      work.is_playing && work.is_kafka_starting ? "starting Kafka" : work.note};
+  std::vector<std::string> parts{work.step > 0 && work.steps > 1 && !work.runs.expects_more()
+                                     ? fmt::format("step {} of {}", work.step, work.steps)
+                                     : "",
+                                 (work.is_playing ? work.plays : work.runs).text(wall),
+                                 work.is_playing && work.is_kafka_starting ? "starting Kafka" : work.note};
   std::erase(parts, "");
   const std::string text = reports::joined(parts, ", ");
   return fmt::format("{} s: {}", static_cast<std::int64_t>(wall - work.started), text.empty() ? "working" : text);
@@ -136,8 +137,13 @@ class TerminalLine final : public sim::ProgressSink {
   }
   void begin_step(int step, int steps) override {
     change([&](Work& work) {
-      work.step = step;
-      work.steps = steps;
+      if (step == 1) ++work.step_depth;
+      // An audit shrinks its findings, and only the outer steps are shown.
+      if (work.step_depth == 1) {
+        work.step = step;
+        work.steps = steps;
+      }
+      if (step == 0) --work.step_depth;
     });
   }
 
