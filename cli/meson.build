@@ -14,7 +14,6 @@ with_rules = files(
   'load.cpp',
 )
 cli_sources = with_nodes + with_rules + files(
-  'advice.cpp',
   'arguments/completion.cpp',
   'arguments/feed.cpp',
   'arguments/parser.cpp',
@@ -24,6 +23,7 @@ cli_sources = with_nodes + with_rules + files(
   'collect/collect.cpp',
   'collect/kept_output.cpp',
   'collect/tool_failure.cpp',
+  'commands/advice.cpp',
   'commands/audit_folder.cpp',
   'commands/audit_patch.cpp',
   'commands/baseline.cpp',

@@ -5,8 +5,8 @@
 #include <functional>
 #include <optional>
 
-#include "cli/advice.h"
 #include "cli/arguments/shared_options.h"
+#include "cli/commands/advice.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/event_name.h"
 #include "cli/known_words.h"

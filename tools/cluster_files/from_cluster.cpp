@@ -94,7 +94,7 @@ class Builder {
     settle_clients(nodes_, sketch_, clients, input_);
     doubt_inherited_values(nodes_, decision->release, topics, input_);
     note_unmodelled_settings(nodes_, sketch_, topics, input_);
-    assume_topics(nodes_, topics, input_);
+    assume_topics(nodes_, std::ssize(sketch_.brokers), topics, input_);
     // Kafka places replicas by racks only if the brokers have broker.rack. --broker-racks describes the brokers before
     // any change.
     const bool knows_racks = !sketch_.racks.empty() || !input_.knowledge.unknown_racks.empty() ||

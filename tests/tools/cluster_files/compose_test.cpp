@@ -45,7 +45,8 @@ services:
   const Read read = read_texts({text});
   CHECK(values_of(read, "process.roles") == "a=broker,controller b=controller");
   CHECK(values_of(read, "broker.rack") == "a=west b=east");
-  CHECK(assumptions_of(read) == "");
+  CHECK(assumptions_of(read) ==
+        "Nobody replaces the containers of a and b, whose logs are on no volume; mount a volume at log.dirs.\n");
   for (const auto& process : read.value.value_or(scenarios::Deployment{}).processes) {
     for (const scenarios::Property& property : process.properties) {
       CHECK(text.substr(property.value_begin, property.value_end - property.value_begin) == property.value);
@@ -226,7 +227,7 @@ TEST_CASE("KAFKA_CREATE_TOPICS gives topics") {
   };
   CHECK(topics_of(with("wurstmeister/kafka", "orders:6:3, state:1:2:compact,plain")) ==
         "orders 6x3 state 1x2 plain -x-");
-  CHECK(assumptions_of(with("wurstmeister/kafka", "a:1:1")) == "");
+  CHECK_FALSE(assumes(with("wurstmeister/kafka", "a:1:1"), "KAFKA_CREATE_TOPICS"));
   CHECK(assumes(with("bitnami/kafka", "a:1:1"), "ignores KAFKA_CREATE_TOPICS"));
   CHECK(errors_of(with("wurstmeister/kafka", "a:0:1")) == "1.yml:2 bad-value");
   CHECK(errors_of(with("wurstmeister/kafka", "a/b:1:1")) == "1.yml:2 bad-value");

@@ -49,14 +49,12 @@ constexpr std::int32_t kInternalPartitions = 3, kInternalReplicas = 3, kTransact
 
 // Returns whether it has added the topic.
 bool assume_internal_topic(const std::string& name, const std::string& key, std::optional<std::int32_t> factor,
-                           const std::vector<NodeFile>& nodes, std::vector<DescribedTopic>& topics,
-                           ClusterInput& input) {
+                           std::int64_t brokers, std::vector<DescribedTopic>& topics, ClusterInput& input) {
   const auto is_listing = [](const TopicList& list) { return list.source != TopicSource::deployment; };
   const std::int32_t replicas = factor.value_or(kInternalReplicas);
   const auto known = std::ranges::find(topics, name, &DescribedTopic::name);
   const bool is_needed = known == topics.end() && name == sim::kConsumerOffsets && input.has_consumer;
   if (std::ranges::any_of(input.topic_lists, is_listing) && !is_needed) {
-    const std::int64_t brokers = std::ranges::count_if(nodes, &NodeFile::is_broker);
     if (known != topics.end() || replicas >= std::min<std::int64_t>(kInternalReplicas, brokers)) return false;
     const std::string sentence = "No file lists " + name + ", so it is not tried, although " + key + " is only " +
                                  std::to_string(replicas) + ".";
@@ -80,7 +78,8 @@ bool assume_internal_topic(const std::string& name, const std::string& key, std:
 
 }  // namespace
 
-void assume_topics(const std::vector<NodeFile>& nodes, std::vector<DescribedTopic>& topics, ClusterInput& input) {
+void assume_topics(const std::vector<NodeFile>& nodes, std::int64_t brokers, std::vector<DescribedTopic>& topics,
+                   ClusterInput& input) {
   constexpr std::int32_t kPartitionsMax = 1'000;  // a topic that nobody has need not be larger
   const auto is_own = [](const DescribedTopic& topic) { return !is_internal(topic.name); };
   if (std::ranges::any_of(nodes, &NodeFile::has_settings))
@@ -95,12 +94,12 @@ void assume_topics(const std::vector<NodeFile>& nodes, std::vector<DescribedTopi
                                 "); give your topics with --topics.");
   }
   assume_internal_topic("__consumer_offsets", "offsets.topic.replication.factor",
-                        least_default(nodes, &NodeFile::offsets_replicas), nodes, topics, input);
+                        least_default(nodes, &NodeFile::offsets_replicas), brokers, topics, input);
   // Many clusters never create this topic, so it is tried only if its settings are weaker than Kafka's defaults.
   const std::optional<std::int32_t> factor = least_default(nodes, &NodeFile::transactions_replicas);
   const std::int32_t least = least_default(nodes, &NodeFile::transactions_min_isr).value_or(kTransactionsMinIsr);
   if (factor.value_or(kInternalReplicas) >= kInternalReplicas && least >= kTransactionsMinIsr) return;
-  if (assume_internal_topic("__transaction_state", "transaction.state.log.replication.factor", factor, nodes, topics,
+  if (assume_internal_topic("__transaction_state", "transaction.state.log.replication.factor", factor, brokers, topics,
                             input))
     topics.back().configs.push_back({"min.insync.replicas", std::to_string(least), 0, 0, 0, topics.back().problems});
 }

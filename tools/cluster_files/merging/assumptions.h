@@ -14,7 +14,8 @@ namespace scenarios {
 
 // Adds the topics that stand in for missing ones: `t` if there is no topic of an application, and __consumer_offsets if
 // no file lists the topics of a running cluster. They have no partitions yet.
-void assume_topics(const std::vector<NodeFile>& nodes, std::vector<DescribedTopic>& topics, ClusterInput& input);
+void assume_topics(const std::vector<NodeFile>& nodes, std::int64_t brokers, std::vector<DescribedTopic>& topics,
+                   ClusterInput& input);
 
 // Places the partitions whose replicas no file names, as Kafka does for a new topic. The brokers and racks of `sketch`
 // are known. Returns the names of these topics.

@@ -1,4 +1,4 @@
-#include "cli/advice.h"
+#include "cli/commands/advice.h"
 
 #include <algorithm>
 #include <utility>
