@@ -1,0 +1,266 @@
+"""The calls that `fencepost rehearse` makes.
+
+check SCRIPT...  starts nothing, and prints {"refused": [...]} with one list of sentences for each script
+play FOLDER      plays FOLDER/script.json, and writes FOLDER/recording.json and FOLDER/logs
+                 (FOLDER/result.json instead of the recording, if the script has an application,
+                 FOLDER/searched.json if it is a part of a search,
+                 and FOLDER/failure.txt if the play has failed)
+
+With --virtual, both calls are about the virtual clock, and `play` takes a --seed. With --inspect as well, `play`
+checks invariants, and writes FOLDER/findings.json even if the play fails. A virtual play has two more options:
+
+--log LOGGER=LEVEL  adds that logger's lines to the logs, and removes none
+--keep-disks        copies each server's data folder to FOLDER/disks/NODE, even if the play fails
+
+With --inspect, --client and --check name the user's Java programs, whose paths are relative to --client-folder. `check`
+then also prints "programs", which changes with their classes. Three more options concern those programs:
+
+--instances N  runs N copies of --client
+--feed FILE    names a JSON file with "topic", "values" in hexadecimal, and "interval_us"
+--debug PORT   waits for a debugger
+"""
+
+from __future__ import annotations
+
+import argparse
+import contextlib
+import dataclasses
+import json
+import struct
+import sys
+from collections.abc import Iterator
+from datetime import datetime, timezone
+from pathlib import Path
+
+from fencepost_player.application.cluster_defaults import with_offsets_topic
+from fencepost_player.application.command import parse_command
+from fencepost_player.application.diagnosis import note_on_levels
+from fencepost_player.application.hosts import judged_logs
+from fencepost_player.application.refusals import refusals_of_options
+from fencepost_player.cluster.cluster import Cluster, hosts_of
+from fencepost_player.cluster.settings import data_folders
+from fencepost_player.errors import RehearsalError, WrongArgumentError
+from fencepost_player.faults.table import needs_mounts
+from fencepost_player.inspection.inspection import Inspection
+from fencepost_player.invariants.judge import Judge
+from fencepost_player.machines import tools
+from fencepost_player.machines.real import isolation
+from fencepost_player.machines.real.machine import RealMachine
+from fencepost_player.machines.virtual import launch
+from fencepost_player.machines.virtual.jdk import Jdk, find_jdk, installed_homes
+from fencepost_player.machines.virtual.kept_disks import keep_disks
+from fencepost_player.machines.virtual.machine import VirtualMachine
+from fencepost_player.player import Play, Player
+from fencepost_player.progress import Progress
+from fencepost_player.recordings.recording import make_recording, save_final_logs, text_of
+from fencepost_player.refusals import refusals_of
+from fencepost_player.releases import distribution
+from fencepost_player.releases.log_levels import LogLevel, parse_log_level
+from fencepost_player.script import Script, Search, read_feed
+from fencepost_player.search.searched_play import searched_play
+from fencepost_player.stage import Code, Stage, prepare_stage, read_played_script, releases_of
+from fencepost_player.workloads.application import play_application
+
+_DELAYED_CODE = ["kafka.", "org.apache.kafka.", "org.apache.zookeeper.", "scala.", "Clients"]
+
+
+def _refusals_of_code(script: Script, code: Code) -> list[str]:
+    refusals = [*refusals_of_options(script, bool(code.commands))]
+    if code.home and script.upgrades:
+        release, target = distribution.from_home(code.home).release, script.upgrades[0].release
+        if not f"{release}.".startswith(f"{target}."):
+            refusals.append(f'"upgrade": --kafka-home must have the target, Kafka {target}, but has {release}')
+    return refusals
+
+
+def _check(paths: list[Path], code: Code, is_virtual: bool) -> int:
+    scripts = [read_played_script(path, code) for path in paths]
+    own_release = distribution.from_home(code.home).release if code.home else None
+
+    def refusals_for(script: Script, can_mount_disks: bool) -> list[str]:
+        release = script.version if script.upgrades else own_release or script.version
+        return [*refusals_of(script, release, can_mount_disks, is_virtual), *_refusals_of_code(script, code)]
+
+    refused = [refusals_for(script, can_mount_disks=True) for script in scripts]
+    playable = [script for script, sentences in zip(scripts, refused) if not sentences]
+    versions = {version for script in playable for version in code.fetched_versions(script)}
+    if playable and is_virtual:
+        launch.require_tools(versions)
+    elif playable:
+        needed = [] if all(map(distribution.is_cached, versions)) else ["mvn"]
+        if any(needs_mounts(script) for script in playable):
+            needed.append("mkfs.ext4")
+        tools.require_tools(needed)
+        can_mount_disks = tools.can_mount_disks(tools.isolating_command())
+        refused = [refusals_for(script, can_mount_disks) for script in scripts]
+    for note in (note for command in code.commands for note in command.notes()):
+        print(note, file=sys.stderr)
+    keys = [program.key() for script in playable[:1] for program in code.programs(script)]
+    print(json.dumps({"refused": refused, **({"programs": " ".join(keys)} if keys else {})}))
+    return 0
+
+
+def _play(folder: Path, code: Code) -> int:
+    releases_of(read_played_script(folder / "script.json", code), code)  # Maven needs the machine's own network
+    options = ["--kafka-home", str(code.home)] if code.home else []
+    options += [f"--classpath={entry}" for entry in code.own_classes]
+    return isolation.run_inside(tools.isolating_command(), ["play-inside", *options, str(folder)], folder)
+
+
+def _play_inside(stage: Stage) -> None:
+    script = stage.script
+    real = RealMachine(script, hosts_of(script), stage.kafka, needs_mounts(script))
+    cluster = stage.start_cluster(with_offsets_topic(script) if script.application else script, real)
+    if script.application:
+        cluster.boot()
+        result = play_application(script.application, cluster, stage.progress, stage.logs)
+        (stage.folder / "result.json").write_text(text_of({"kafka_version": stage.kafka.release, **result}))
+    else:
+        _record(stage, _boot(cluster, stage.progress).run())
+
+
+@contextlib.contextmanager
+def _launched(
+    stage: Stage, jdk: Jdk, seed: int, inspects: bool, log_levels: list[LogLevel]
+) -> Iterator[VirtualMachine]:
+    script = stage.script
+    # A rehearsal is compared with the model, whose power loss takes every unsynced write.
+    log, tears_writes = stage.logs / "jvm.log", inspects and script.on_kafka.get("torn_writes", True)
+    hosts = hosts_of(script)
+    with launch.launched(jdk, stage.kafka, hosts, seed, log, log_levels, tears_writes, stage.debug_port) as virtual:
+        if script.delays_threads:
+            virtual.watch_locks(_DELAYED_CODE)
+        yield virtual
+
+
+def _search(stage: Stage, search: Search, seed: int) -> None:
+    launch.keep_to_one_cpu()
+    play, has_machine = searched_play(stage.script, search, seed), False
+    try:
+        with _launched(stage, find_jdk(installed_homes()), seed, True, []) as virtual:
+            has_machine = True
+            play.run(stage.start_cluster(stage.script, virtual), virtual, stage.logs)
+    # A changed Kafka can write files that no reader expects.
+    except (RehearsalError, LookupError, ValueError, struct.error) as error:
+        if not has_machine:
+            raise
+        play.cut_off(error)
+    (stage.folder / "searched.json").write_text(json.dumps(play.result()))
+
+
+def _play_virtual(stage: Stage, seed: int, inspects: bool, log_levels: list[LogLevel], keeps_disks: bool) -> None:
+    script, jdk = stage.script, find_jdk(installed_homes())
+    with _launched(stage, jdk, seed, inspects, log_levels) as virtual:
+        with _disks_kept(stage) if keeps_disks else contextlib.nullcontext():
+            cluster = stage.start_cluster(script, virtual, f" on a virtual clock, with seed {seed}")
+            if inspects:
+                play, script = _inspect(cluster, stage, log_levels)
+            else:
+                play = _boot(cluster, stage.progress).run()
+        play.virtual = {"seed": seed, "jdk": jdk.version, **virtual.identity()}
+        _record(dataclasses.replace(stage, script=script), play)
+
+
+@contextlib.contextmanager
+def _disks_kept(stage: Stage) -> Iterator[None]:
+    folders = {
+        name if number == 1 else f"{name}.{number}": folder
+        for name in stage.script.processes
+        for number, folder in enumerate(data_folders(stage.script, name), 1)
+    }
+    try:
+        yield
+    except Exception:
+        with contextlib.suppress(OSError):  # the play's own failure matters more
+            keep_disks(folders, stage.folder / "disks")
+        raise
+    keep_disks(folders, stage.folder / "disks")
+
+
+def _inspect(cluster: Cluster, stage: Stage, log_levels: list[LogLevel]) -> tuple[Play, Script]:
+    """Also returns the script with the end that the play has had."""
+    judge = Judge(cluster.script)
+    inspection = Inspection(cluster, stage.logs, judge)
+    try:
+        return inspection.play(_boot(cluster, stage.progress)), inspection.played_script
+    finally:
+        if note := note_on_levels(log_levels, [stage.logs / f"{name}.log" for name in judged_logs(cluster.script)]):
+            judge.findings.report("--log", note)
+        (stage.folder / "findings.json").write_text(text_of({"release": stage.kafka.release, **inspection.findings()}))
+
+
+def _boot(cluster: Cluster, progress: Progress) -> Player:
+    cluster.boot()
+    player, script = Player(cluster, progress), cluster.script
+    zero = datetime.fromtimestamp(player.zero, timezone.utc).time().isoformat("milliseconds")
+    length = f"{'at least ' if script.aftermath_ms else ''}{script.until_ms / 1000:g} s"
+    progress.say(f"playing {script.name} for {length}; 0 s is {zero} in the logs")
+    progress.event(0, f"  {cluster.state.controller} is the controller")
+    return player
+
+
+def _record(stage: Stage, play: Play) -> None:
+    save_final_logs(stage.script, stage.logs)
+    (stage.logs / "play.json").write_text(json.dumps(dataclasses.asdict(play)) + "\n")
+    recording = make_recording(stage.script, stage.kafka.release, play, stage.logs)
+    if stage.replaced:
+        recording["recorded_from"] += ", with replaced classes"
+        recording["replaced_classes"] = stage.replaced
+    (stage.folder / "recording.json").write_text(text_of(recording))
+
+
+def _call(arguments: argparse.Namespace) -> int:
+    log_levels = [parse_log_level(text) for text in arguments.log]
+    if (log_levels or arguments.keep_disks) and not arguments.virtual:
+        raise WrongArgumentError("--log and --keep-disks need --virtual")
+    texts = {"--client": arguments.client, "--check": arguments.check}
+    commands = [parse_command(name, text, arguments.client_folder) for name, text in texts.items() if text is not None]
+    of_programs = arguments.instances, arguments.feed and read_feed(arguments.feed), arguments.debug
+    code = Code(arguments.kafka_home, arguments.classpath, commands, arguments.client_folder, *of_programs)
+    folder = arguments.paths[0]
+    if arguments.call == "check":
+        return _check(arguments.paths, code, arguments.virtual)
+    if arguments.virtual:
+        isolation.interrupt_at_end_of_parent()
+        stage = prepare_stage(folder, code)
+        if stage.script.search:
+            _search(stage, stage.script.search, arguments.seed)
+        else:
+            _play_virtual(stage, arguments.seed, arguments.inspect, log_levels, arguments.keep_disks)
+    elif arguments.call == "play-inside":
+        isolation.settle_inside(folder)
+        _play_inside(prepare_stage(folder, code))
+    else:
+        return _play(folder, code)
+    return 0
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(prog="python -m fencepost_player", description="Use `fencepost rehearse`.")
+    parser.add_argument("call", choices=["check", "play", "play-inside"])
+    parser.add_argument("--virtual", action="store_true")
+    parser.add_argument("--inspect", action="store_true")
+    parser.add_argument("--log", action="append", default=[], metavar="LOGGER=LEVEL")
+    parser.add_argument("--keep-disks", action="store_true")
+    parser.add_argument("--seed", type=int, default=1)
+    parser.add_argument("--kafka-home", type=lambda text: Path(text).absolute())
+    parser.add_argument("--classpath", action="append", default=[], type=lambda text: Path(text).absolute())
+    parser.add_argument("--client", metavar="COMMAND")
+    parser.add_argument("--check", metavar="COMMAND")
+    parser.add_argument("--client-folder", type=Path, default=Path.cwd())
+    parser.add_argument("--instances", type=int, choices=range(1, 10), default=1)
+    parser.add_argument("--feed", type=Path, metavar="FILE")
+    parser.add_argument("--debug", type=int, metavar="PORT")
+    parser.add_argument("paths", nargs="+", type=lambda text: Path(text).absolute())
+    arguments = parser.parse_intermixed_args()
+    tools.extend_path()
+    try:
+        return _call(arguments)
+    except (RehearsalError, OSError) as error:
+        print(f"fencepost{'' if arguments.inspect else ' rehearse'}: {error}", file=sys.stderr)
+        if arguments.call != "check":
+            with contextlib.suppress(OSError):
+                (arguments.paths[0] / "failure.txt").write_text(f"{error}\n", encoding="utf-8", errors="replace")
+        return error.exit_code if isinstance(error, RehearsalError) else RehearsalError.exit_code
+    except KeyboardInterrupt:
+        return isolation.INTERRUPTED
