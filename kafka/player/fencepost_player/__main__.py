@@ -1,8 +1,10 @@
 """`python -m fencepost_player`. calls.py describes the arguments."""
 
+import importlib
 import sys
 
-from fencepost_player.calls import main
+from fencepost_player import bytecode
 
 if __name__ == "__main__":
-    sys.exit(main())
+    bytecode.use_cache()
+    sys.exit(importlib.import_module("fencepost_player.calls").main())
