@@ -37,6 +37,7 @@ from fencepost_player.application.command import parse_command
 from fencepost_player.application.diagnosis import note_on_levels
 from fencepost_player.application.hosts import judged_logs
 from fencepost_player.application.refusals import refusals_of_options
+from fencepost_player.cluster import bounded_log
 from fencepost_player.cluster.cluster import Cluster, hosts_of
 from fencepost_player.cluster.settings import data_folders
 from fencepost_player.errors import RehearsalError, WrongArgumentError
@@ -222,14 +223,14 @@ def _call(arguments: argparse.Namespace) -> int:
         return _check(arguments.paths, code, arguments.virtual)
     if arguments.virtual:
         isolation.interrupt_at_end_of_parent()
-        stage = prepare_stage(folder, code)
+        stage = prepare_stage(folder, code, bounded_log.VERBOSE_LIMIT if log_levels else bounded_log.USUAL_LIMIT)
         if stage.script.search:
             _search(stage, stage.script.search, arguments.seed)
         else:
             _play_virtual(stage, arguments.seed, arguments.inspect, log_levels, arguments.keep_disks)
     elif arguments.call == "play-inside":
         isolation.settle_inside(folder)
-        _play_inside(prepare_stage(folder, code))
+        _play_inside(prepare_stage(folder, code, bounded_log.REAL_LIMIT))
     else:
         return _play(folder, code)
     return 0

@@ -88,6 +88,7 @@ class Stage:
     replaced: dict[str, str]
     progress: Progress
     debug_port: int | None
+    log_limit: int  # in bytes, for each log
 
     @property
     def kafka(self) -> Kafka:
@@ -99,7 +100,7 @@ class Stage:
 
     def start_cluster(self, script: Script, machine: Machine, how: str = "") -> Cluster:
         self.progress.say(f"starting Kafka {self.kafka.release}{how}: {' '.join(script.processes)}")
-        cluster = Cluster(script, self.releases, machine, self.logs)
+        cluster = Cluster(script, self.releases, machine, self.logs, self.log_limit)
         cluster.targets = self.targets
         if self.programs:
             assert isinstance(machine, VirtualMachine)
@@ -118,12 +119,11 @@ def read_played_script(path: Path, code: Code) -> Script:
     return with_topic_defaults(script)
 
 
-def prepare_stage(folder: Path, code: Code) -> Stage:
+def prepare_stage(folder: Path, code: Code, log_limit: int) -> Stage:
     script = read_played_script(folder / "script.json", code)
     releases, targets = releases_of(script, code), _targets_of(script, code)
     replaced = replaced_classes(next(iter(targets.values()), releases[None]))
-    stage = Stage(
-        folder, script, releases, targets, code.programs(script), replaced, Progress(script.end), code.debug_port
-    )
+    programs, progress = code.programs(script), Progress(script.end)
+    stage = Stage(folder, script, releases, targets, programs, replaced, progress, code.debug_port, log_limit)
     stage.logs.mkdir()
     return stage

@@ -13,6 +13,7 @@ from fencepost_player.application.diagnosis import whereabouts
 from fencepost_player.application.feed import FeedWriter
 from fencepost_player.application.hosts import CHECK, label_of, log_of, words_for
 from fencepost_player.application.last_error import last_error, shortened
+from fencepost_player.cluster.bounded_log import Moved
 from fencepost_player.facts import Fact
 from fencepost_player.faults.agenda import Agenda, Effect
 from fencepost_player.invariants.looks import ApplicationEnded
@@ -83,6 +84,11 @@ class Application:
 
     def log_path(self, host: str) -> Path:
         return self._logs / f"{log_of(host)}.log"
+
+    def note_shortening(self, log: Path, moved: Moved) -> None:
+        for host, run in self._runs.items():
+            if self.log_path(host) == log:
+                run.log_start = moved(run.log_start)
 
     def whereabouts(self, host: str) -> str:
         """Says where a program that does not end is waiting. Empty if a fault keeps it down."""

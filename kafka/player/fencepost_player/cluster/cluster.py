@@ -10,6 +10,7 @@ from pathlib import Path
 from fencepost_player.application.hosts import side_hosts
 from fencepost_player.application.processes import Application
 from fencepost_player.cluster import wire
+from fencepost_player.cluster.bounded_log import USUAL_LIMIT
 from fencepost_player.cluster.error_names import error_name
 from fencepost_player.cluster.observer import Observer
 from fencepost_player.cluster.servers import Servers
@@ -50,15 +51,23 @@ def _text_of(log: Path) -> str:
 class Cluster:
     """Creates its files in the working directory. Its processes end with the machine."""
 
-    def __init__(self, script: Script, releases: Mapping[str | None, Kafka], machine: Machine, logs: Path) -> None:
+    def __init__(
+        self,
+        script: Script,
+        releases: Mapping[str | None, Kafka],
+        machine: Machine,
+        logs: Path,
+        log_limit: int = USUAL_LIMIT,
+    ) -> None:
         """`releases` has the jars of the servers under None, and those of clients under their versions."""
-        self.script, self._logs = script, logs
+        self.script, self._logs, self.log_limit = script, logs, log_limit
         self.machine, self.network, self._clock = machine, machine.network, machine.clock
         self.hosts = _hosts_of_nodes(script)
         self.set_delays([])
         self.clients = Clients(script, releases, machine, logs)
         self.servers = Servers(script, releases[None], machine, logs)
-        self.observer = Observer(script, self.servers, machine, logs)
+        self.observer = Observer(script, self.servers, machine, logs, log_limit)
+        self.observer.on_shortening = lambda log, moved: self.application.note_shortening(log, moved)
         self.state = self.observer.state
         # The caller provides these two, if the script needs them.
         self.application = Application(script, logs, {})

@@ -11,6 +11,7 @@ from pathlib import Path
 from fencepost_player.application.ending import Ending
 from fencepost_player.application.requests import Requests
 from fencepost_player.application.watch import ApplicationWatch
+from fencepost_player.cluster.bounded_log import BoundedLog
 from fencepost_player.cluster.cluster import Cluster
 from fencepost_player.cluster.error_names import error_name
 from fencepost_player.errors import RehearsalError
@@ -53,7 +54,8 @@ class Inspection:
         self._after_look = after_look
         self._appends = AppendTimes(cluster.script)
         self._unread_lines: list[tuple[str, list[str]]] = []
-        self._errors = LogWatch(cluster.script, logs)
+        self._errors = LogWatch(cluster.script)
+        self._saved_looks = BoundedLog(logs / "looks.jsonl", cluster.log_limit)
         self._commits = CommitWatch(cluster.script)
         self._application = ApplicationWatch(cluster, judge.stored)
         self._directories = DirectoryWatch(cluster)
@@ -235,7 +237,7 @@ class Inspection:
             *([looks.MetadataCommitted(entries)] if entries else []),
             *(fact for node, lines in self._cluster.observer.new_lines for fact in logged_starts(node, lines)),
         ]
-        self._unread_lines += self._cluster.observer.new_lines
+        self._unread_lines += [*self._cluster.observer.new_lines, *self._cluster.observer.other_lines]
         errors: list[Fact] = []
         if self._player:  # a failed boot explains itself, and decides nothing
             errors, self._unread_lines = list(self._errors.changes(self._unread_lines)), []
@@ -255,8 +257,7 @@ class Inspection:
         ):
             look = looks.Look(round(self._cluster.machine.clock.time(), 4), facts)
             if self._after_look is None:
-                with (self._logs / "looks.jsonl").open("a", encoding="utf-8") as file:
-                    file.write(look.line())
+                self._saved_looks.append(look.line())
             self._judge.look(look)
             if self._after_look is not None:
                 self._after_look(facts)

@@ -17,7 +17,7 @@ from fencepost_player.invariants.looks import ClientFailed, Clue, ErrorLogged, H
 from fencepost_player.invariants.transaction_facts import Happening, TransactionClue
 from fencepost_player.kafka_files.logged_errors import entries_of, exception_in, quote
 from fencepost_player.kafka_files.stack_traces import Thrown, programming_errors
-from fencepost_player.kafka_files.text_log import GrowingFile, time_of_line
+from fencepost_player.kafka_files.text_log import time_of_line
 from fencepost_player.script import Script
 from fencepost_player.workloads.clients import hosts_of_clients
 
@@ -158,22 +158,21 @@ def client_failure(client: str, exception: str, message: str) -> Fact:
 
 
 class LogWatch:
-    def __init__(self, script: Script, logs: Path) -> None:
-        self._client_files = {host: GrowingFile(logs / f"{host}.log") for host in hosts_of_clients(script).values()}
-        self._program_files = {name: GrowingFile(logs / f"{name}.log") for name in judged_logs(script)}
+    def __init__(self, script: Script) -> None:
+        self._servers, self._clients = {*script.processes}, {*hosts_of_clients(script).values()}
+        self._programs = {*judged_logs(script)}
         self._folder = f"{Path.cwd()}/"  # it differs between two plays, and is gone afterwards
 
-    def changes(self, lines_of_servers: list[tuple[str, list[str]]]) -> Iterator[Fact]:
-        for node, lines in lines_of_servers:
-            yield from logged_facts(node, [line.replace(self._folder, "") for line in lines])
-        for host, file in self._client_files.items():
-            lines = file.new_lines()
-            yield from logged_programming_errors(host, lines)
-            yield from logged_commits(lines)
-            if lines := [line for line in lines if " INFO " in line]:
-                yield from logged_resets(lines)
-                yield from _clues(host, "\n".join(lines))
-        for name, file in self._program_files.items():
-            if lines := file.new_lines():
+    def changes(self, lines_of_logs: list[tuple[str, list[str]]]) -> Iterator[Fact]:
+        for name, lines in lines_of_logs:
+            if name in self._servers:
+                yield from logged_facts(name, [line.replace(self._folder, "") for line in lines])
+            elif name in self._clients:
+                yield from logged_programming_errors(name, lines)
+                yield from logged_commits(lines)
+                if informing := [line for line in lines if " INFO " in line]:
+                    yield from logged_resets(informing)
+                    yield from _clues(name, "\n".join(informing))
+            elif name in self._programs:
                 yield from logged_programming_errors(name, lines)
                 yield from transaction_clues(name, "\n".join(lines))

@@ -74,6 +74,11 @@ def recovery_starts(node: str, lines: Iterable[str]) -> Iterator[facts.Timed]:
             yield facts.Timed(time, facts.LogRecoveryStarted(node))
 
 
+def may_have_fact(line: str) -> bool:
+    """`node_facts` ignores every other line."""
+    return _ANY_MARKER.search(line) is not None
+
+
 def node_facts(node: str, lines: Iterable[str]) -> Iterator[facts.Timed]:
     for line in filter(_ANY_MARKER.search, lines):
         rules = [rule for rule in _RULES if rule.marker in line]

@@ -25,6 +25,7 @@ _FETCH = re.compile(
     r"fetch request for partition (\S+) at position FetchPosition\{offset=(\d+).* to node \S+ \(id: (\d+)"
 )
 _LIBRDKAFKA_FETCH = re.compile(r"/(\d+): Fetch topic (\S+) \[(\d+)\] at offset (\d+)")
+_CLIENT = re.compile(r"clientId=([^,]+),")
 _PREFERRED = re.compile(r"Updating preferred read replica for partition (\S+) to (-?\d+)")
 
 
@@ -34,6 +35,23 @@ def _fetch_in(line: str) -> dict[str, Any] | None:
     if found := _LIBRDKAFKA_FETCH.search(line):
         return {"partition": f"{found[2]}-{found[3]}", "asks": int(found[1]), "offset": int(found[4])}
     return None
+
+
+class RecordedLines:
+    """Tells the lines of one log that can change a `consumer_result` from those that cannot."""
+
+    def __init__(self) -> None:
+        self._sources: dict[tuple[str, str], int] = {}  # by client and partition
+
+    def has(self, line: str) -> bool:
+        """Must get the lines in their order."""
+        if time_of_line(line) is None or not (client := _CLIENT.search(line)):
+            return False
+        if not (fetch := _fetch_in(line)):
+            return _PREFERRED.search(line) is not None
+        before = self._sources.get((client[1], fetch["partition"]))
+        self._sources[client[1], fetch["partition"]] = fetch["asks"]
+        return bool(before != fetch["asks"])
 
 
 def consumer_result(events: Sequence[Event], log_lines: Iterable[str], zero: float, end: float) -> dict[str, Any]:
