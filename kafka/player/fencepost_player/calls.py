@@ -43,6 +43,7 @@ from fencepost_player.cluster.settings import data_folders
 from fencepost_player.errors import RehearsalError, WrongArgumentError
 from fencepost_player.faults.table import needs_mounts
 from fencepost_player.inspection.inspection import Inspection
+from fencepost_player.inspection.retry_loops import doubts_about, spins_of
 from fencepost_player.invariants.judge import Judge
 from fencepost_player.machines import tools
 from fencepost_player.machines.real import isolation
@@ -158,6 +159,10 @@ def _play_virtual(stage: Stage, seed: int, inspects: bool, log_levels: list[LogL
                 play, script = _inspect(cluster, stage, log_levels)
             else:
                 play = _boot(cluster, stage.progress).run()
+                spins = spins_of(virtual.slowed_loops(), script)
+                for spin in spins:
+                    stage.progress.say(f"at {spin.start - play.zero:.3f} s, {spin.sentence()}")
+                play.deviations += [each.what for each in doubts_about(spins, script)]
         play.virtual = {"seed": seed, "jdk": jdk.version, **virtual.identity()}
         _record(dataclasses.replace(stage, script=script), play)
 

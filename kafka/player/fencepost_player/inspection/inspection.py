@@ -25,6 +25,7 @@ from fencepost_player.inspection.disk_watch import DiskWatch
 from fencepost_player.inspection.findings_file import findings_of
 from fencepost_player.inspection.log_watch import LogWatch, client_failure
 from fencepost_player.inspection.recovery_watch import RecoveryWatch
+from fencepost_player.inspection.retry_loops import doubts_about, spins_of
 from fencepost_player.inspection.story_end import FaultState, StoryEnd
 from fencepost_player.inspection.topic_generations import TopicGenerations
 from fencepost_player.inspection.upgrade_wait import await_upgrade
@@ -116,8 +117,15 @@ class Inspection:
     def play(self, player: Player) -> Play:
         end = self._play_story(player, self._story) if self._story else self.play_steps(player, self._has_program_ended)
         end = self.complete(player, end, min(end, self._script.until) if self._has_program_ended() else self._until)
+        self._report_spins(player)
         is_exact = end <= self.played_script.end and not self._has_program_ended()
         return player.finish(end if is_exact else round(end + 0.0005, 3))
+
+    def _report_spins(self, player: Player) -> None:
+        spins = spins_of(self._cluster.machine.slowed_loops(), self._script)
+        for spin in spins:
+            self._judge.findings.reports[spin.sentence()] = spin.start, spin.sentence()
+        player.agenda.deviations += doubts_about(spins, self._script)
 
     def _play_story(self, player: Player, story: StoryEnd) -> float:
         """Plays as with the "until" that the story chooses, and returns the time at which those steps have ended."""

@@ -10,6 +10,7 @@ import random
 import signal
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Protocol
 
@@ -90,6 +91,17 @@ class Disk(Protocol):
     def has_refused(self) -> bool: ...
 
 
+@dataclass(frozen=True)
+class RetryLoop:
+    """A host has repeated a request without a pause. Times are wall-clock seconds."""
+
+    client: str
+    server: str
+    start: float
+    end: float
+    request: bytes  # its first bytes; empty for an attempt to connect
+
+
 class Machine(ABC):
     clock: Clock
     network: Network
@@ -121,6 +133,10 @@ class Machine(ABC):
 
         The paths are relative to the working directory. None: anything may have changed."""
         return None
+
+    def slowed_loops(self) -> list[RetryLoop]:
+        """The loops that the machine has slowed down so far, in the order of their starts."""
+        return []
 
     # Only one of the machines has each of the following abilities. refusals.py keeps scripts away from the other.
 

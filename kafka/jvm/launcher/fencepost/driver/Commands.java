@@ -6,6 +6,7 @@ import fencepost.machine.VirtualProcess;
 import fencepost.network.Endpoint;
 import fencepost.network.Link;
 import fencepost.network.Network;
+import fencepost.network.RetryLoop;
 import fencepost.scheduler.LockDelays;
 import fencepost.scheduler.Scheduler;
 import java.io.File;
@@ -55,6 +56,7 @@ final class Commands {
       case "run" -> run(words.number(), words.flag());
       case "locks" -> onLocks(machine.scheduler(), words.text(), words);
       case "count" -> notices.add("switches", "", machine.scheduler().switches());
+      case "loops" -> network.slowedLoops().forEach(loop -> notices.add("loops", "", rowOf(loop)));
       case "describe" -> {
         notices.add("fingerprint", "", machine.scheduler().fingerprint());
         notices.add("slowness", "", machine.scheduler().slowness());
@@ -117,6 +119,11 @@ final class Commands {
     }
     ClassLoader loader = isApplication ? process.application().loader() : loaderOf(classPath);
     process.launch(loader, words.text(), words.rest(), delay);
+  }
+
+  private static String rowOf(RetryLoop.Summary loop) {
+    String hosts = loop.client().getHostAddress() + "," + loop.server().getHostAddress();
+    return hosts + "," + loop.from() + "," + loop.until() + "," + HexFormat.of().formatHex(loop.request()) + ";";
   }
 
   private static String hexOf(String text) {

@@ -2,6 +2,7 @@ package fencepost.machine;
 
 import fencepost.disk.Disk;
 import fencepost.disk.FileTimes;
+import fencepost.network.Host;
 import fencepost.network.Network;
 import fencepost.network.VirtualSelectorProvider;
 import fencepost.scheduler.Scheduler;
@@ -85,8 +86,13 @@ public final class Machine {
   }
 
   /** Makes the folder the disk of the host's later processes. */
-  public void mount(InetAddress host, Path folder) {
-    disks.put(host, new Disk(scheduler, folder, onServerWrite));
+  public void mount(InetAddress address, Path folder) {
+    Host host = network.host(address);
+    host.noteDisk();
+    disks.put(address, new Disk(scheduler, folder, () -> {
+      host.noteDiskWrite();
+      onServerWrite.run();
+    }));
   }
 
   public FileTimes fileTimes() {

@@ -18,6 +18,8 @@ public final class Endpoint {
   private final SendQueue unacknowledged;
   private final Queue<ByteBuffer> unread = new ArrayDeque<>();
   private Runnable observer = () -> {};
+  private RetryLoop attempts; // these two are null unless this is the end of a server's client
+  private RetryLoop requests;
   private long received; // segments, in order
   private long receivedBytes;
   private long readBytes;
@@ -58,6 +60,8 @@ public final class Endpoint {
     if (data.length == 0) return;
     host.calls++;
     host.network.scheduler.fingerprint().add(data);
+    long hold = requests == null || unacknowledged.isHeld() ? 0 : requests.holdOf(data);
+    if (hold > 0) unacknowledged.hold(hold, requests::noteSent);
     unacknowledged.addData(data);
   }
 
@@ -119,6 +123,21 @@ public final class Endpoint {
     unacknowledged.addSyn();
   }
 
+  /** The first loop is shared by all attempts to reach this server. */
+  void connectWatched(RetryLoop ofAttempts, RetryLoop ofRequests) {
+    attempts = ofAttempts;
+    requests = ofRequests;
+    long hold = attempts.holdOf(Packet.NO_DATA);
+    if (hold == 0) {
+      sendSyn();
+      return;
+    }
+    host.network.scheduler.after(hold, () -> {
+      attempts.noteSent();
+      if (error == null) sendSyn();
+    });
+  }
+
   void answerSyn() {
     received = 1;
     sendSyn();
@@ -158,6 +177,7 @@ public final class Endpoint {
   }
 
   void receive(Packet packet) {
+    if (attempts != null && !isEstablished) attempts.noteOutcome(packet.kind() != Packet.Kind.RESET);
     if (packet.kind() == Packet.Kind.RESET) {
       fail(isEstablished ? "Connection reset" : "Connection refused");
     } else if (packet.opensConnection()) {
@@ -178,6 +198,7 @@ public final class Endpoint {
       received++;
       receivedBytes += packet.data().length;
       if (packet.kind() == Packet.Kind.DATA) unread.add(ByteBuffer.wrap(packet.data()));
+      if (packet.kind() == Packet.Kind.DATA && requests != null) requests.noteAnswer(packet.data());
       if (packet.kind() == Packet.Kind.FIN) hasReceivedFin = true;
     }
     unacknowledged.acknowledge(packet);

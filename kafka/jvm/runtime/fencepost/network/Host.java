@@ -19,10 +19,13 @@ public final class Host {
 
   final Network network;
   long calls;
+  boolean hasDisk;
+  long diskWrites;
 
   private final InetAddress address;
   private final Map<Integer, Listener> listeners = new HashMap<>();
   private final Map<List<InetSocketAddress>, Endpoint> endpoints = new LinkedHashMap<>(); // by local and remote address
+  private final Map<InetSocketAddress, RetryLoop> attempts = new HashMap<>(); // to connect, by the server's address
   private boolean hasPower = true;
   private int portsUsed;
 
@@ -40,6 +43,14 @@ public final class Host {
     return calls;
   }
 
+  public void noteDisk() {
+    hasDisk = true;
+  }
+
+  public void noteDiskWrite() {
+    diskWrites++;
+  }
+
   /** Begins to connect. The loopback and the wildcard address mean this host. */
   public Endpoint connect(InetSocketAddress to) {
     return connect(to, new SocketOptions());
@@ -52,7 +63,13 @@ public final class Host {
     while (endpoints.containsKey(List.of(local, remote))) local = nextLocalAddress();
     Endpoint endpoint = addEndpoint(local, remote, options);
     calls++;
-    endpoint.sendSyn();
+    Host server = network.serverAt(remote.getAddress());
+    if (server == null) {
+      endpoint.sendSyn();
+    } else {
+      endpoint.connectWatched(
+          attempts.computeIfAbsent(remote, key -> new RetryLoop(this, server)), new RetryLoop(this, server));
+    }
     return endpoint;
   }
 

@@ -27,6 +27,7 @@ final class SendQueue {
   private final Deque<Packet> segments = new ArrayDeque<>();
   private final Deque<ByteBuffer> unsent = new ArrayDeque<>();
   private boolean isFinUnsent;
+  private boolean isHeld;
   private long nextSequence;
   private long bytes; // unsent or in flight
   private long sentBytes; // since the start of the connection
@@ -47,6 +48,20 @@ final class SendQueue {
 
   long bytes() {
     return bytes;
+  }
+
+  boolean isHeld() {
+    return isHeld;
+  }
+
+  /** New data waits for this time, which is shorter than any timeout. */
+  void hold(long duration, Runnable atRelease) {
+    isHeld = true;
+    scheduler.after(duration, () -> {
+      isHeld = false;
+      atRelease.run();
+      sendWithinWindow();
+    });
   }
 
   void addSyn() {
@@ -93,7 +108,7 @@ final class SendQueue {
   }
 
   private void sendWithinWindow() {
-    while (!unsent.isEmpty() && sentBytes < windowEnd) {
+    while (!isHeld && !unsent.isEmpty() && sentBytes < windowEnd) {
       ByteBuffer oldest = unsent.peek();
       byte[] data = new byte[(int) Math.min(oldest.remaining(), windowEnd - sentBytes)];
       oldest.get(data);

@@ -10,7 +10,7 @@ from functools import partial
 from pathlib import Path
 
 from fencepost_player.errors import RehearsalError, ToolError
-from fencepost_player.machines.contract import Address, Machine
+from fencepost_player.machines.contract import Address, Machine, RetryLoop
 from fencepost_player.machines.real.delay_line import Delays
 from fencepost_player.machines.real.network import Direction, addresses_of
 from fencepost_player.machines.virtual.clock import VirtualClock
@@ -276,6 +276,16 @@ class VirtualMachine(Machine):
         """How often the host's processes have connected or written."""
         self._driver.send("host", self.network.addresses[host], "calls")
         return int(self._driver.notices.pop(("calls", "")))
+
+    def slowed_loops(self) -> list[RetryLoop]:
+        self._driver.send("loops")
+        hosts = {address: host for host, address in self.network.addresses.items()}
+        rows = (row.split(",") for row in self._driver.notices.pop(("loops", ""), "").split(";")[:-1])
+        return [
+            RetryLoop(hosts[client], hosts[server], int(start) / 1e9, int(end) / 1e9, bytes.fromhex(request))
+            for client, server, start, end, request in rows
+            if client in hosts  # the player's own connections have none
+        ]
 
     def take_requests(self) -> list[ProgramRequest]:
         notices, requests = self._driver.notices, []
