@@ -89,7 +89,7 @@ int rehearse_application(const RehearseArguments& arguments) {
   if (!file) return kUsage;
   if (!file->is_valid) return kBadScenario;
   if (!file->refusals.empty()) return refuse_application(file->refusals);
-  const std::optional<Player> player = find_player(arguments.kafka_home, arguments.classpath);
+  std::optional<Player> player = find_player(arguments.kafka_home, arguments.classpath);
   if (!player) return sim::kMissingTool;
   const std::string script = application_script(*file, arguments);
   const PlayerRefusals refusals = check_scripts(*player, {script});

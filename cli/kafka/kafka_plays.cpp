@@ -15,7 +15,7 @@ namespace cli {
 namespace {
 
 // Adds the player's refusals. Returns an exit code other than 0 if this machine can play nothing.
-int ask_about_cases(const Player& player, std::vector<KafkaCase>& cases) {
+int ask_about_cases(Player& player, std::vector<KafkaCase>& cases) {
   std::vector<KafkaCase*> playable;
   std::vector<std::string> scripts;
   for (KafkaCase& one : cases) {

@@ -58,7 +58,7 @@ void PlayQueue::start(reports::Play play) {
   while (std::ranges::any_of(entries_, [&](const Entry& one) { return one.job == job && !one.process->has_ended(); }))
     ++job;
   options.variables["FENCEPOST_JOB"] = std::to_string(job) + "/" + std::to_string(jobs_);
-  entries_.push_back({std::move(play), std::make_unique<Process>(std::move(options)), job});
+  entries_.push_back({std::move(play), start_play(player_, std::move(options)), job});
 }
 
 std::optional<EndedPlay> PlayQueue::poll() {

@@ -1,5 +1,6 @@
 #include "cli/kafka/player.h"
 
+#include <fmt/format.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -7,11 +8,14 @@
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
+#include <span>
+#include <utility>
 
 #include "cli/kafka/folders.h"
 #include "cli/output.h"
 #include "cli/paths.h"
 #include "cli/process/process.h"
+#include "cli/process/signals.h"
 #include "cli/progress.h"
 #include "scenarios/json/json_edits.h"
 #include "scenarios/json/json_value.h"
@@ -26,6 +30,7 @@ std::string absolute_path(const std::string& path) {
 }
 
 // Python looks for modules in its working directory first, so it runs where no file of the user can shadow a module.
+// It writes no bytecode into the installation. The player keeps its bytecode in the cache.
 ProcessOptions python_call(const Player& player, std::vector<std::string> words, ProcessOutput out, ProcessOutput err) {
   words.insert(words.begin(), player.python);
   ProcessOptions options{.words = std::move(words),
@@ -42,11 +47,8 @@ ProcessOptions python_call(const Player& player, std::vector<std::string> words,
   return options;
 }
 
-ProcessResult run_python(ProcessOptions options) {
-  const ProgressPause pause;  // the player writes to the terminal
-  ProcessResult result = run_process(std::move(options));
+void end_by_signal(const ProcessResult& result) {
   if (result.end == ProcessEnd::interrupted && result.interruption != SIGINT) std::raise(result.interruption);
-  return result;
 }
 
 std::vector<std::string> words_of_programs(const ProgramArguments& programs, const std::string& folder) {
@@ -72,31 +74,80 @@ ProcessOptions player_call(const Player& player, const std::string& call, const 
   return python_call(player, std::move(words), out, ProcessOutput::to_error);
 }
 
-// nullopt: the text is no such answer.
-std::optional<PlayerRefusals> refusals_in(const std::string& text, std::size_t scripts) {
+scenarios::Value answer_in(const std::string& text) {
   const scenarios::Source source("", text);
   scenarios::Problems problems(source);
-  const std::optional<scenarios::Value> answer = scenarios::parse_json(problems);
-  const scenarios::Value* refused = answer ? answer->find("refused") : nullptr;
+  return scenarios::parse_json(problems).value_or(scenarios::Value{});
+}
+
+// nullopt: this is no such answer.
+std::optional<PlayerRefusals> refusals_in(const scenarios::Value& answer, std::size_t scripts) {
+  const scenarios::Value* refused = answer.find("refused");
   if (refused == nullptr || refused->items.size() != scripts) return std::nullopt;
   std::vector<std::vector<std::string>> all(scripts);
   for (std::size_t i = 0; i < scripts; ++i) {
     for (const scenarios::Value& sentence : refused->items[i].items) all[i].push_back(sentence.text);
   }
-  return PlayerRefusals{kGood, std::move(all), part_or_null(*answer, "programs").text};
+  return PlayerRefusals{kGood, std::move(all), part_or_null(answer, "programs").text};
 }
 
-PlayerRefusals check_in_folder(const Player& player, const std::vector<std::string>& scripts,
-                               const std::string& folder) {
+// A path need not be UTF-8, and may have any separator.
+std::string hex_of(const std::string& bytes) {
+  std::string text;
+  for (const char byte : bytes) text += fmt::format("{:02x}", static_cast<unsigned char>(byte));
+  return text;
+}
+
+bool lacks_package(const ProcessResult& result) {
+  return result.err.find("No module named fencepost_player") != std::string::npos;
+}
+
+// Passes signals and messages on, until the check has ended or waits for a play.
+void await_check(Process& check, HeldSignals& signals) {
+  ProcessResult& result = check.result();
+  for (bool has_answered = false; !check.has_ended();) {
+    if (const std::optional<Signal> signal = signals.take()) check.interrupt(*signal);
+    const std::size_t known = result.err.size();
+    check.supervise(model::milliseconds(has_answered ? 0 : 10));
+    if (has_answered && result.err.size() == known && !check.is_stopping()) return;
+    if (!lacks_package(result)) {
+      const std::size_t whole = check.has_ended() ? result.err.size() : result.err.rfind('\n') + 1;
+      print_error(std::string_view(result.err).substr(0, whole));
+      result.err.erase(0, whole);
+    }
+    has_answered = result.out.ends_with('\n') && part_or_null(answer_in(result.out), "goes_on").boolean;
+  }
+}
+
+std::unique_ptr<Process> run_check(ProcessOptions call) {
+  call.err = ProcessOutput::captured;
+  call.takes_answers = true;
+  call.variables["FENCEPOST_GOES_ON"] = "1";
+  HeldSignals signals;
+  auto check = std::make_unique<Process>(std::move(call));
+  await_check(*check, signals);
+  return check;
+}
+
+PlayerRefusals check_in_folder(Player& player, const std::vector<std::string>& scripts, const std::string& folder) {
   std::vector<std::string> paths;
   for (const std::string& script : scripts) {
     paths.push_back(folder + "/" + std::to_string(paths.size() + 1) + ".json");
     if (!write_file(paths.back(), script)) return {kUsage, {}};
   }
-  const ProcessResult answer = run_python(player_call(player, "check", folder, paths, ProcessOutput::captured));
+  std::unique_ptr<Process> check = run_check(player_call(player, "check", folder, paths, ProcessOutput::captured));
+  ProcessResult& answer = check->result();
+  end_by_signal(answer);
+  if (lacks_package(answer)) {
+    print_error(
+        "fencepost rehearse: this command needs Python 3 with Fencepost's Python package; install Fencepost's wheel "
+        "with pip (docs/guide/install.md), or run ./fencepost in a clone\n");
+    return {sim::kMissingTool, {}};
+  }
   const int exit = exit_of(player, answer);
   if (exit == sim::kMissingTool || exit == kUsage || exit == kInterrupted) return {exit, {}};
-  auto refusals = refusals_in(answer.out, scripts.size());
+  auto refusals = refusals_in(answer_in(std::exchange(answer.out, "")), scripts.size());
+  if (!check->has_ended()) player.idle = std::make_shared<IdlePlayer>(IdlePlayer{std::move(check)});
   if (exit == kGood && refusals) return *std::move(refusals);
   print_error("fencepost rehearse: the Python package gave no usable answer (exit code " + std::to_string(exit) +
               "); install the package that belongs to this program\n");
@@ -120,25 +171,22 @@ std::optional<Player> find_player(const std::string& kafka_home, const std::vect
     player.python = std::strchr(named, '/') == nullptr ? named : absolute_path(named);
     return player;
   }
-  if (!player.packages.empty()) return player;
-  if (const std::string beside = program_folder() + "/python3"; access(beside.c_str(), X_OK) == 0)
-    player.python = beside;
-  const ProcessResult imported = run_python(
-      python_call(player, {"-c", "import fencepost_player"}, ProcessOutput::captured, ProcessOutput::captured));
-  if (imported.end == ProcessEnd::succeeded) return player;
-  print_error(
-      "fencepost rehearse: this command needs Python 3 with Fencepost's Python package; install Fencepost's wheel with "
-      "pip (docs/guide/install.md), or run ./fencepost in a clone\n");
-  return std::nullopt;
+  const std::string beside = program_folder() + "/python3";
+  if (player.packages.empty() && access(beside.c_str(), X_OK) == 0) player.python = beside;
+  return player;
 }
 
-PlayerRefusals check_scripts(const Player& player, const std::vector<std::string>& scripts) {
+PlayerRefusals check_scripts(Player& player, const std::vector<std::string>& scripts) {
   const TemporaryFolder folder;
   return folder.path().empty() ? PlayerRefusals{kUsage, {}} : check_in_folder(player, scripts, folder.path());
 }
 
 int play_script(const Player& player, const std::string& folder) {
-  return exit_of(player, run_python(play_call(player, folder, std::nullopt)));
+  if (player.idle) player.idle->process.reset();  // the user's application needs this program's own streams
+  const ProgressPause pause;                      // the player writes to the terminal
+  const ProcessResult result = run_process(play_call(player, folder, std::nullopt));
+  end_by_signal(result);
+  return exit_of(player, result);
 }
 
 ProcessOptions play_call(const Player& player, const std::string& folder, std::optional<std::uint64_t> seed) {
@@ -149,6 +197,18 @@ ProcessOptions play_call(const Player& player, const std::string& folder, std::o
   for (const std::string& log : player.logs) words.insert(words.end(), {"--log", log});
   words.push_back(absolute_path(folder));
   return player_call(player, "play", folder, words, ProcessOutput::to_error);
+}
+
+std::unique_ptr<Process> start_play(const Player& player, ProcessOptions call) {
+  std::unique_ptr<Process> idle = player.idle ? std::move(player.idle->process) : nullptr;
+  if (!idle) return std::make_unique<Process>(std::move(call));
+  constexpr std::size_t kWordsOfPython = 3;  // PYTHON -m fencepost_player
+  std::string lines;
+  for (const std::string& word : std::span(call.words).subspan(kWordsOfPython)) lines += hex_of(word) + " ";
+  lines += "\n";
+  for (const auto& [name, value] : call.variables) lines += hex_of(name + "=" + value.value_or("")) + " ";
+  idle->answer(lines + "\n");
+  return idle;
 }
 
 int exit_of(const Player& player, const ProcessResult& result) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <vector>
@@ -11,6 +12,11 @@
 #include "cli/process/process.h"
 
 namespace cli {
+
+// The Python that has checked the scripts, and waits for the first play. The copies of a Player share it.
+struct IdlePlayer {
+  std::unique_ptr<Process> process{};
+};
 
 struct Player {
   std::string python;                  // the interpreter: an absolute path, or a name on the PATH
@@ -23,10 +29,11 @@ struct Player {
   std::vector<std::string> logs{};  // "LOGGER=LEVEL"
   ProgramArguments programs{};
   int debug_port = 0;
+  std::shared_ptr<IdlePlayer> idle{};
 };
 
 // FENCEPOST_PYTHON names the interpreter. Without that variable, an installed program takes the interpreter beside it.
-// nullopt: Python or the package is missing, or real processes need Linux. Standard error has said what to do.
+// nullopt: real processes need Linux. Standard error has said what to do.
 std::optional<Player> find_player(const std::string& kafka_home, const std::vector<std::string>& classpath,
                                   bool is_virtual = false);
 
@@ -36,7 +43,8 @@ struct PlayerRefusals {
   std::string programs{};  // changes with the classes of Player::programs
 };
 // Asks which of the scripts the player cannot play. `scripts` are their texts. This call starts no Kafka.
-PlayerRefusals check_scripts(const Player& player, const std::vector<std::string>& scripts);
+// It also finds out whether Python and the package exist.
+PlayerRefusals check_scripts(Player& player, const std::vector<std::string>& scripts);
 
 // Plays FOLDER/script.json, and returns the player's exit code. After Ctrl-C it waits until the player has cleaned up,
 // and returns kInterrupted.
@@ -45,6 +53,8 @@ int play_script(const Player& player, const std::string& folder);
 // The process that plays FOLDER/script.json, for a caller that supervises it. A virtual play needs a seed.
 // A feed is written to the folder.
 ProcessOptions play_call(const Player& player, const std::string& folder, std::optional<std::uint64_t> seed);
+// Starts a call of play_call(). If the idle player takes it, both output streams are captured.
+std::unique_ptr<Process> start_play(const Player& player, ProcessOptions call);
 // Returns the exit code of a player that has ended. If it did not start, standard error says what to do.
 int exit_of(const Player& player, const ProcessResult& result);
 

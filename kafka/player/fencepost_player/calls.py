@@ -6,6 +6,10 @@ play FOLDER      plays FOLDER/script.json, and writes FOLDER/recording.json and 
                  FOLDER/searched.json if it is a part of a search,
                  and FOLDER/failure.txt if the play has failed)
 
+If FENCEPOST_GOES_ON is set, `check` says "goes_on" in its answer, and then reads another call from standard
+input: a line of words, and a line of NAME=VALUE for the environment. Each word is hexadecimal, and ends with a space.
+The first play of a command therefore needs no second start of Python.
+
 With --virtual, both calls are about the virtual clock, and `play` takes a --seed. With --inspect as well, `play`
 checks invariants, and writes FOLDER/findings.json even if the play fails. A virtual play has two more options:
 
@@ -26,6 +30,7 @@ import argparse
 import contextlib
 import dataclasses
 import json
+import os
 import struct
 import sys
 from collections.abc import Iterator
@@ -63,6 +68,7 @@ from fencepost_player.search.searched_play import searched_play
 from fencepost_player.stage import Code, Stage, prepare_stage, read_played_script, releases_of
 from fencepost_player.workloads.application import play_application
 
+_GOES_ON = "FENCEPOST_GOES_ON"
 _DELAYED_CODE = ["kafka.", "org.apache.kafka.", "org.apache.zookeeper.", "scala.", "Clients"]
 
 
@@ -98,7 +104,8 @@ def _check(paths: list[Path], code: Code, is_virtual: bool) -> int:
     for note in (note for command in code.commands for note in command.notes()):
         print(note, file=sys.stderr)
     keys = [program.key() for script in playable[:1] for program in code.programs(script)]
-    print(json.dumps({"refused": refused, **({"programs": " ".join(keys)} if keys else {})}))
+    answer = {"refused": refused, **({"programs": " ".join(keys)} if keys else {}), "goes_on": _GOES_ON in os.environ}
+    print(json.dumps(answer), flush=True)
     return 0
 
 
@@ -241,7 +248,7 @@ def _call(arguments: argparse.Namespace) -> int:
     return 0
 
 
-def main() -> int:
+def _arguments_in(words: list[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m fencepost_player", description="Use `fencepost rehearse`.")
     parser.add_argument("call", choices=["check", "play", "play-inside"])
     parser.add_argument("--virtual", action="store_true")
@@ -258,8 +265,10 @@ def main() -> int:
     parser.add_argument("--feed", type=Path, metavar="FILE")
     parser.add_argument("--debug", type=int, metavar="PORT")
     parser.add_argument("paths", nargs="+", type=lambda text: Path(text).absolute())
-    arguments = parser.parse_intermixed_args()
-    tools.extend_path()
+    return parser.parse_intermixed_args(words)
+
+
+def _exit_code_of(arguments: argparse.Namespace) -> int:
     try:
         return _call(arguments)
     except (RehearsalError, OSError) as error:
@@ -268,5 +277,21 @@ def main() -> int:
             with contextlib.suppress(OSError):
                 (arguments.paths[0] / "failure.txt").write_text(f"{error}\n", encoding="utf-8", errors="replace")
         return error.exit_code if isinstance(error, RehearsalError) else RehearsalError.exit_code
+
+
+def _read_words() -> list[str]:
+    return [os.fsdecode(bytes.fromhex(word)) for word in sys.stdin.readline().split(" ")[:-1]]
+
+
+def main() -> int:
+    tools.extend_path()
+    try:
+        arguments = _arguments_in(sys.argv[1:])
+        exit_code = _exit_code_of(arguments)
+        goes_on = os.environ.pop(_GOES_ON, None) is not None and arguments.call == "check"
+        if not (goes_on and exit_code == 0 and (words := _read_words())):
+            return exit_code
+        os.environ.update(each.partition("=")[::2] for each in _read_words())
+        return _exit_code_of(_arguments_in(words))
     except KeyboardInterrupt:
         return isolation.INTERRUPTED
