@@ -72,6 +72,7 @@ cli_sources = with_nodes + with_rules + files(
   'kafka/kafka_run.cpp',
   'kafka/kafka_search.cpp',
   'kafka/kafka_test.cpp',
+  'kafka/low_rate.cpp',
   'kafka/play_orders.cpp',
   'kafka/play_queue.cpp',
   'kafka/play_series.cpp',

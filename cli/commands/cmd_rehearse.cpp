@@ -149,8 +149,10 @@ int parallel_plays(const RehearseArguments& arguments, const std::vector<Rehears
   return arguments.is_virtual && playable * arguments.repeat > 1 ? std::max(arguments.run.jobs, 1) : 1;
 }
 
-int rehearse_command(const RehearseArguments& arguments) {
-  if (!arguments.client.empty()) return rehearse_application(arguments);
+int rehearse_command(const RehearseArguments& given) {
+  if (!given.client.empty()) return rehearse_application(given);
+  RehearseArguments arguments = given;
+  choose_rate(arguments);
   const Found found = scenarios_to_run(arguments.run);
   for (const std::string& mistake : found.mistakes) print_error("fencepost rehearse: " + mistake + "\n");
   if (!found.mistakes.empty() || !may_write("rehearse", arguments.junit, arguments.run, found.files)) return kUsage;

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "cli/kafka/low_rate.h"
 #include "cli/load.h"
 #include "cli/output.h"
 #include "cli/question.h"
@@ -55,14 +56,14 @@ void pursue_races(KafkaCase& one, JudgedPlay& play, const scenarios::PlayEvidenc
 }
 
 // `unchanged` is the plan before --set. Only the warnings that are true of Kafka too are kept or printed.
-void sort_warnings(KafkaCase& one, sim::Plan unchanged, const scenarios::Value& played) {
+void sort_warnings(KafkaCase& one, sim::Plan unchanged, const scenarios::Value& played, Notes notes) {
   const auto is_of_model = [&](const auto& problem) {
     return concerns_only_model(problem.code, problem.message, played);
   };
   std::erase_if(one.tested.problems, is_of_model);
   for (std::vector<scenarios::Problem>& warnings : scenarios::apply_settings(unchanged, one.settings)) {
     std::erase_if(warnings, is_of_model);
-    print_problems(warnings);
+    if (notes == Notes::printed) print_problems(warnings);
   }
 }
 
@@ -81,7 +82,8 @@ std::string kafka_command(const KafkaCase& one, const RehearseArguments& argumen
   sim::Moment worst = one.summary.worst_moment;
   const bool needs_times = needs_moment_option(one.plan, worst);
   if (one.plan.schedule && !has_moved(one.plan, worst)) worst.times.pop_back();
-  const RunArguments run = needs_times ? at_moment(arguments.run, worst) : arguments.run;
+  RunArguments run = needs_times ? at_moment(arguments.run, worst) : arguments.run;
+  if (!one.chosen_rate.empty()) run.edits.rate = one.chosen_rate;
   std::string command =
       repeat_command(run, name, one.path, worst.seed) + on_kafka_words(arguments.kafka_home, arguments.classpath_text);
   for (const std::string& log : arguments.logs) command += " --log " + shell_word(log);
@@ -89,9 +91,7 @@ std::string kafka_command(const KafkaCase& one, const RehearseArguments& argumen
   return command;
 }
 
-}  // namespace
-
-std::optional<KafkaCase> load_kafka_case(const std::string& path, const RunArguments& run, bool is_only_file) {
+std::optional<KafkaCase> read_case(const std::string& path, const RunArguments& run, bool is_only_file, Notes notes) {
   ScenarioFile file = load_file(path, run);
   if (!file.plan && is_only_file && run.describes_scenario() && exit_of_refusal(path, run) == kUsage) {
     print_problems(load_plan(path, run).errors);
@@ -111,11 +111,28 @@ std::optional<KafkaCase> load_kafka_case(const std::string& path, const RunArgum
   one.plays = seeds_of(run, one.plan).value_or(kPlayedMoments);
   one.kafka.version = one.plan.version;
   const scenarios::Value played = scenarios::played_scenario(one.plan, one.origin, one.settings);
-  sort_warnings(one, *std::move(file.plan), played);
+  sort_warnings(one, *std::move(file.plan), played, notes);
   sort_settings(one, played);
   if (const std::string warning = scenarios::warning_of_downgrade(one.plan); !warning.empty() && one.plays > 0)
     one.summary.caveats.insert("warning: " + warning);
   return one;
+}
+
+}  // namespace
+
+std::optional<KafkaCase> load_kafka_case(const std::string& path, const RunArguments& run, bool is_only_file) {
+  return read_case(path, run, is_only_file, Notes::printed);
+}
+
+std::optional<KafkaCase> at_low_rate(const KafkaCase& one, RunArguments run) {
+  if (one.plays == 0 || !allows_low_rate(one.path, run, one.plan)) return std::nullopt;
+  run.edits.rate = kLowRate;
+  std::optional<KafkaCase> low = read_case(one.path, run, false, Notes::left_to_caller);
+  if (!low || low->plays == 0) return std::nullopt;
+  if (one.plan.schedule && !low->plan.schedule) try_other_moments(*low, run);
+  low->chosen_rate = kLowRate;
+  low->plan.notes.sentences.emplace_back(kLowRateNote);
+  return low;
 }
 
 void try_other_moments(KafkaCase& one, const RunArguments& run) {

@@ -18,6 +18,7 @@ struct KafkaCase {
   sim::Plan plan{};  // with the first seed
   scenarios::Value origin{};
   std::vector<std::string> settings{};  // of --set
+  std::string chosen_rate{};            // the --rate that repeats its plays, if the command has chosen one
   std::uint64_t plays = 0;  // with consecutive seeds, and then the races; 0: the scenario is bad, or cannot be played
   std::vector<scenarios::WatchedPlay> watched{};  // the plays of a range so far, without the races
   std::vector<sim::Moment> races{};               // each is played only if the earlier ones have left a limit untested
@@ -31,6 +32,8 @@ std::optional<KafkaCase> load_kafka_case(const std::string& path, const RunArgum
 // Lets the plays of `test` move the faults with exact times, if the scenario has a limit. One play is dear, so other
 // scenarios keep their times.
 void try_other_moments(KafkaCase& one, const RunArguments& run);
+// Returns the same case at the low rate, if that is allowed (low_rate.h). `one` has no plays yet.
+std::optional<KafkaCase> at_low_rate(const KafkaCase& one, RunArguments run);
 // Makes the scenario bad, if there is any reason.
 void refuse_case(KafkaCase& one, const std::vector<std::string>& reasons);
 

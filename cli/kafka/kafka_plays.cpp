@@ -1,10 +1,12 @@
 #include "cli/kafka/kafka_plays.h"
 
+#include <algorithm>
 #include <deque>
 #include <filesystem>
 #include <utility>
 
 #include "cli/kafka/folders.h"
+#include "cli/kafka/low_rate.h"
 #include "cli/kafka/play_queue.h"
 #include "cli/output.h"
 #include "cli/progress.h"
@@ -27,6 +29,12 @@ int ask_about_cases(Player& player, std::vector<KafkaCase>& cases) {
   const PlayerRefusals refusals = check_scripts(player, scripts);
   for (std::size_t i = 0; i < refusals.by_script.size(); ++i) refuse_case(*playable[i], refusals.by_script[i]);
   return refusals.exit;
+}
+
+// make_play_folder() has made this folder for one play.
+void discard(const std::filesystem::path& folder) {
+  std::error_code error;
+  std::filesystem::remove_all(folder, error);
 }
 
 // A method that returns an exit code other than 0 ends the command.
@@ -90,12 +98,6 @@ class KafkaPlays {
     return evidence;
   }
 
-  // make_play_folder() has made this folder for one play.
-  static void discard(const std::filesystem::path& folder) {
-    std::error_code error;
-    std::filesystem::remove_all(folder, error);
-  }
-
   int report_finished() {
     for (; reported_ < cases_.size() && cases_[reported_].summary.runs.size() == cases_[reported_].plays; ++reported_) {
       if (!handlers_.on_case(cases_[reported_])) return kUsage;
@@ -118,6 +120,57 @@ void announce_plays(const std::vector<KafkaCase>& cases) {
   expect_plays(static_cast<std::uint64_t>(plays));
   print_error("starting " + reports::counted(plays, "play") +
               " on Kafka's code; the first play of a build also prepares its classes\n");
+}
+
+// Plays at the low rate that nobody has reported yet, because the full rate may still replace them.
+struct HeldPlays {
+  std::vector<std::pair<scenarios::PlayEvidence, std::string>> plays{};  // with their folders
+  bool need_full_rate = false;
+  int exit = kGood;
+};
+
+HeldPlays hold_plays(const Player& player, const RehearseArguments& arguments, const KafkaCase& low) {
+  HeldPlays held;
+  const auto hold = [&](KafkaCase& one, const scenarios::PlayEvidence& evidence, const std::string& folder) {
+    if (held.need_full_rate) return false;
+    held.plays.emplace_back(evidence, folder);
+    add_kafka_play(one, judge_kafka_play(one, evidence), evidence, folder);
+    held.need_full_rate =
+        one.summary.worst.verdict == sim::Verdict::passed && is_near_limit(one.plan, one.summary.runs.back().harms);
+    if (held.need_full_rate) one.plays = one.summary.runs.size();
+    return true;
+  };
+  std::vector<KafkaCase> cases{low};
+  const PlayHandlers handlers{hold, [](KafkaCase&) { return true; }};
+  held.exit = KafkaPlays(player, arguments, handlers, cases).play_all();
+  return held;
+}
+
+// Chooses the rate of the default cluster too.
+int play_cases(KafkaCases& cases, const RehearseArguments& arguments, const PlayHandlers& handlers) {
+  const auto play_all = [&] { return KafkaPlays(cases.player, arguments, handlers, cases.all).play_all(); };
+  std::optional<KafkaCase> low = cases.all.size() == 1 ? at_low_rate(cases.all.front(), arguments.run) : std::nullopt;
+  if (!low) return play_all();
+  KafkaCase& one = cases.all.front();
+  if (std::ranges::count(one.plan.expectations, sim::Expectation::Form::harm, &sim::Expectation::form) == 0) {
+    one = *std::move(low);
+    return play_all();
+  }
+  const HeldPlays held = hold_plays(cases.player, arguments, *low);
+  const bool is_decided = held.exit == kGood && !held.need_full_rate;
+  if (is_decided) one = *std::move(low);
+  for (const auto& [evidence, folder] : held.plays) {
+    if (!is_decided || !handlers.on_play(one, evidence, folder)) discard(folder);
+  }
+  if (is_decided) return handlers.on_case(one) ? kGood : kUsage;
+  if (held.exit != kGood) return held.exit;
+  one.chosen_rate = kFullRate;
+  if (!arguments.run.quiet) {
+    expect_plays(one.plays);
+    print_error("a play at " + std::string(kLowRate) + " came near a limit, so the plays start again at " +
+                one.chosen_rate + "\n");
+  }
+  return play_all();
 }
 
 }  // namespace
@@ -147,7 +200,7 @@ int play_kafka_cases(KafkaCases& cases, const RehearseArguments& arguments, cons
   if (!arguments.run.quiet) announce_plays(cases.all);
   std::error_code error;
   const bool had_folder = std::filesystem::exists(arguments.out, error);
-  const int exit = KafkaPlays(cases.player, arguments, handlers, cases.all).play_all();
+  const int exit = play_cases(cases, arguments, handlers);
   if (!had_folder) std::filesystem::remove(arguments.out, error);  // only an empty folder goes
   return exit;
 }

@@ -25,6 +25,7 @@ struct PlayHandlers {
   // Follows the last play of a case, and comes for a case without plays too. False: the output cannot be written.
   std::function<bool(KafkaCase&)> on_case;
 };
+// The default cluster may get a lower rate (low_rate.h), and its case is then replaced.
 // Each play gets a folder below `arguments.out`. A result other than 0 is the exit code of a command that has no
 // verdict; standard error has said why.
 int play_kafka_cases(KafkaCases& cases, const RehearseArguments& arguments, const PlayHandlers& handlers);

@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "cli/kafka/low_rate.h"
 #include "cli/load.h"
 #include "cli/output.h"
 #include "cli/paths.h"
@@ -19,6 +20,7 @@
 #include "scenarios/json/value_tree.h"
 #include "scenarios/loader.h"
 #include "scenarios/plan/kafka_clients.h"
+#include "scenarios/plan/settings.h"
 #include "scenarios/recording/recordings.h"
 #include "sim/kernel/fault_moment.h"
 #include "sim/replay/replay.h"
@@ -127,6 +129,17 @@ std::optional<RehearsedFile> read_rehearsed_file(const std::string& path, const 
 
 std::string play_name(const std::string& path) {
   return path.empty() || path == kStandardInput ? "scenario" : name_of(path);
+}
+
+void choose_rate(RehearseArguments& arguments) {
+  RunArguments& run = arguments.run;
+  if (!arguments.is_virtual || arguments.as_written || run.files != std::vector{std::string()}) return;
+  std::optional<sim::Plan> plan = load_plan("", run).value;
+  if (!plan) return;
+  scenarios::apply_settings(*plan, run.settings);  // loading the file reports the problems
+  if (!run.expect.empty() || !run.never.empty() || !allows_low_rate("", run, *plan)) return;
+  run.edits.rate = kLowRate;
+  print_error(shown_name("") + ": note: " + kLowRateNote + "\n");
 }
 
 std::optional<RehearsedFile> load_rehearsed_file(const std::string& path, const RehearseArguments& arguments) {

@@ -39,6 +39,10 @@ struct RehearsedFile {
   std::vector<std::string> scaling;  // how the three members above differ from the file
 };
 
+// Gives the default cluster of a virtual rehearsal the low rate if that is allowed (low_rate.h), and says so. The model
+// predicts for the same rate.
+void choose_rate(RehearseArguments& arguments);
+
 // Prints the file's problems on standard error. nullopt: --set or --defect is wrong, which is printed as well.
 std::optional<RehearsedFile> load_rehearsed_file(const std::string& path, const RehearseArguments& arguments);
 

@@ -18,6 +18,7 @@ called += ['questions', 'rehearse_virtual', 'remedies', 'small_cases', 'timeouts
 called += ['assumptions', 'expert_remedies', 'explanations', 'fair_lessons', 'kafka_only', 'kafka_races', 'kafka_search']
 called += ['client_files', 'file_settings', 'input_effects', 'kafka_words', 'own_files', 'typed_secrets']
 called += ['disagreements', 'drawn_servers', 'quiet_end']
+called += ['low_rate']
 installing = ['docs_commands', 'installed']
 # Of these areas, the cases with `@tap.long` form a test of the suite `long`.
 split_calls = ['answers', 'audit_commands', 'audit_findings', 'audit_folders', 'audit_patch', 'audit_rule', 'audit', 'blame']
