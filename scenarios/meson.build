@@ -88,6 +88,7 @@ scenarios_sources = with_rules + files(
   'write/critical_situation.cpp',
   'write/cuts.cpp',
   'write/finding_limits.cpp',
+  'write/partition_classes.cpp',
   'write/random_cluster.cpp',
   'write/record_file.cpp',
   'write/replay_writer.cpp',

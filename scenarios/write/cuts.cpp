@@ -1,6 +1,7 @@
 #include "scenarios/write/cuts.h"
 
 #include <algorithm>
+#include <numeric>
 #include <set>
 #include <span>
 #include <string>
@@ -18,27 +19,13 @@ Value ids_value(std::span<const model::NodeId> nodes, const model::ClusterConfig
   return list;
 }
 
-// Also within a role: "leader(t-2)".
-void rename_partition(Value& tree, const std::string& from, const std::string& to) {
-  const auto rename = [&](std::string& text) {
-    const std::size_t at = text.find('(') + 1;  // 0 without one
-    if (text.compare(at, from.size(), from) == 0 && !is_digit(text[at + from.size()]))
-      text.replace(at, from.size(), to);
-  };
-  if (tree.is_string()) rename(tree.text);
-  for (Value& item : tree.items) rename_partition(item, from, to);
-  for (Member& member : tree.members) {
-    rename(member.key);
-    rename_partition(member.value, from, to);
-  }
-}
-
-// The partitions from `first` to `end` get the numbers from 0 on.
-void keep_isrs(Value& topic, std::size_t first, std::size_t end) {
+// The partitions get the numbers from 0 on.
+void keep_isrs(Value& topic, const std::vector<std::size_t>& numbers) {
   if (topic.find("isr") == nullptr) return;
+  const auto place = [&](const Member& isr) { return std::ranges::find(numbers, std::stoul(isr.key)); };
   std::vector<Member>& isrs = member_in(topic, "isr").members;
-  std::erase_if(isrs, [&](const Member& isr) { return std::stoul(isr.key) < first || std::stoul(isr.key) >= end; });
-  for (Member& isr : isrs) isr.key = std::to_string(std::stoul(isr.key) - first);
+  std::erase_if(isrs, [&](const Member& isr) { return place(isr) == numbers.end(); });
+  for (Member& isr : isrs) isr.key = std::to_string(place(isr) - numbers.begin());
   if (isrs.empty()) erase_member(topic, "isr");
 }
 
@@ -86,9 +73,16 @@ void keep_brokers(Value& scenario, const model::ClusterConfig& config, const std
 
 void keep_partitions(Value& scenario, const model::ClusterConfig& config, std::size_t topic, std::size_t first,
                      std::size_t end) {
+  std::vector<std::size_t> numbers(end - first);
+  std::iota(numbers.begin(), numbers.end(), first);
+  keep_partitions(scenario, config, topic, numbers);
+}
+
+void keep_partitions(Value& scenario, const model::ClusterConfig& config, std::size_t topic,
+                     const std::vector<std::size_t>& numbers) {
   const model::TopicConfig& was = config.topics[topic];
   Value& topics = member_in(member_in(scenario, "cluster"), "topics");
-  if (first == end) {
+  if (numbers.empty()) {
     erase_member(topics, was.name);
     if (scenario.find("clients") == nullptr) return;
     std::erase_if(member_in(scenario, "clients").items, [&](const Value& client) {
@@ -96,14 +90,40 @@ void keep_partitions(Value& scenario, const model::ClusterConfig& config, std::s
     });
     return;
   }
-  const auto kept = std::span(was.assignment).subspan(first, end - first);
-  erase_member(member_in(topics, was.name), "replicas");
-  member_in(member_in(topics, was.name), "partitions") = partitions_value({kept.begin(), kept.end()}, config);
-  keep_isrs(member_in(topics, was.name), first, end);
-  for (std::size_t p = first; first > 0 && p < end; ++p) {
-    rename_partition(member_in(scenario, "faults"), was.name + "-" + std::to_string(p),
-                     was.name + "-" + std::to_string(p - first));
+  std::vector<model::Replicas> kept;
+  PartitionNames names;
+  for (const std::size_t number : numbers) {
+    names[was.name + "-" + std::to_string(number)] = was.name + "-" + std::to_string(kept.size());
+    kept.push_back(was.assignment[number]);
   }
+  erase_member(member_in(topics, was.name), "replicas");
+  member_in(member_in(topics, was.name), "partitions") = partitions_value(kept, config);
+  keep_isrs(member_in(topics, was.name), numbers);
+  if (scenario.find("faults") != nullptr) rename_partitions(member_in(scenario, "faults"), names);
+}
+
+void rename_partitions(Value& tree, const PartitionNames& names) {
+  const auto rename = [&](std::string& text) {
+    const std::size_t at = text.find('(') + 1;  // 0 without one
+    const auto name = names.find(text.substr(at, text.find_first_of(",) ", at) - at));
+    if (name != names.end()) text.replace(at, name->first.size(), name->second);
+  };
+  if (tree.is_string()) rename(tree.text);
+  for (Value& item : tree.items) rename_partitions(item, names);
+  for (Member& member : tree.members) {
+    rename(member.key);
+    rename_partitions(member.value, names);
+  }
+}
+
+void keep_latencies(Value& cluster, const std::set<std::string_view>& racks) {
+  if (cluster.find("latency") == nullptr) return;
+  std::vector<Value>& rows = member_in(cluster, "latency").items;
+  std::erase_if(rows, [&](const Value& row) {
+    const std::vector<Value>& ends = row.find("between")->items;
+    return !racks.contains(ends[0].text) || !racks.contains(ends[1].text);
+  });
+  if (rows.empty()) erase_member(cluster, "latency");
 }
 
 }  // namespace scenarios

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "scenarios/json/value_tree.h"
+#include "scenarios/write/partition_classes.h"
 #include "sim/kernel/plan.h"
 #include "tools/audit/search/procedure.h"
 
@@ -28,14 +29,6 @@ void move_broker(model::NodeId broker, const std::string& rack, AuditedCluster& 
 std::map<model::PartitionId, model::Replicas> targets_of(const std::vector<sim::Reassignment>& moves,
                                                          const model::ClusterConfig& config);
 
-struct PartitionClass {
-  // What decides their fate: the settings of the topic, which replicas share a rack or are behind, and the settings and
-  // roles of their brokers.
-  std::string shape;
-  std::size_t kind = 0;                        // numbers topics with the same settings and equally exposed partitions
-  std::vector<model::PartitionId> partitions;  // the first stands for all
-};
-std::vector<PartitionClass> classes_of(const sim::Plan& cluster);
 // Partitions of two clusters fare alike if they have the same shape and this text is equal too.
 std::string shape_of(const AuditedCluster& cluster);
 
