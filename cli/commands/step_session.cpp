@@ -6,7 +6,6 @@
 #include <utility>
 #include <variant>
 
-#include "cli/commands/event_name.h"
 #include "model/facts/facts.h"
 #include "reports/text/colour.h"
 #include "reports/text/escape.h"
@@ -60,11 +59,11 @@ StepSession::StepSession(const StepArguments& arguments, sim::Plan plan, std::st
 
 void StepSession::start(sim::Plan plan) {
   machine_ = std::make_unique<sim::TimeMachine>(std::move(plan));
-  words_ = std::make_unique<reports::StepWords>(machine_->plan(), machine_->run());
+  words_ = std::make_unique<reports::StepWords>(machine_->plan(), machine_->story());
 }
 
 std::string StepSession::opening() const {
-  const sim::Outcome& outcome = machine_->run().outcome;
+  const sim::Outcome& outcome = machine_->story().outcome;
   const bool is_kraft = machine_->plan().config.is_kraft();
   return fmt::format(
       "{}  seed {}  {} events and {} from {} to {} s: {}\n"
@@ -144,8 +143,8 @@ StepAnswer StepSession::take(std::string_view line) {
 
 StepAnswer StepSession::arrive(std::size_t place) {
   machine_->go_to(place);
-  std::string text =
-      place == 0 ? reports::text_of_place(*machine_) + "\n" : reports::text_of_move(*machine_, *words_, place, view_);
+  std::string text = place == 0 ? reports::text_of_place(*machine_) + "\n"
+                                : reports::text_of_move(*machine_, *words_, machine_->last_steps(), view_);
   return {StepAnswer::Kind::good, text + changed_watches()};
 }
 
@@ -197,6 +196,26 @@ std::optional<std::size_t> StepSession::find_step(bool forward, IsWanted is_want
   return std::nullopt;
 }
 
+std::optional<std::size_t> StepSession::find_event(bool forward, const IsWantedEvent& is_wanted) const {
+  const std::size_t place = machine_->place(), before = place == 0 ? 0 : place - 1;
+  std::optional<std::size_t> found;
+  const auto take = [&](std::size_t move, const std::vector<sim::WalkedStep>& steps) {
+    if (std::ranges::any_of(steps, [&](const sim::WalkedStep& step) { return step.id.is_event() && is_wanted(step); }))
+      found = move;
+    return !forward || !found;
+  };
+  machine_->visit_moves(forward ? place + 1 : 1, forward ? machine_->moves() : before, take);
+  return found;
+}
+
+std::vector<std::string> StepSession::fact_names() const {
+  std::vector<std::string> names;
+  for (std::size_t kind = 0; kind < model::fact_rows().size(); ++kind) {
+    if (machine_->has_fact(kind)) names.emplace_back(model::fact_rows()[kind].name);
+  }
+  return names;
+}
+
 StepAnswer StepSession::tell(std::string_view) { return search("told", true); }
 StepAnswer StepSession::run(std::string_view words) { return search(words, true); }
 StepAnswer StepSession::back(std::string_view words) { return search(words, false); }
@@ -220,20 +239,14 @@ StepAnswer StepSession::search(std::string_view words, bool forward) {
   } else if (words == "fault") {
     found = find_step(forward, [](sim::Cause step) { return step.is_fault(); });
   } else if (const auto node = node_named(words)) {
-    found = find_step(
-        forward, [&](sim::Cause step) { return step.is_event() && machine_->run().event(step.event()).node == *node; });
+    found = find_event(forward, [&](const sim::WalkedStep& step) { return step.event.node == *node; });
   } else if (is_fact(first)) {
     const auto pattern = scenarios::spoken_fact(words, machine_->plan());
     if (!pattern.ok()) return StepAnswer::refused(scenarios::sentences_of(pattern.errors));
-    const sim::CausalRun& run = machine_->run();
-    found = find_step(forward, [&](sim::Cause step) {
-      if (!step.is_event()) return false;
-      const sim::CausalEvent& event = run.event(step.event());
-      const auto begin = run.outcome.facts.begin();
-      return std::any_of(begin + static_cast<std::ptrdiff_t>(event.facts_begin),
-                         begin + static_cast<std::ptrdiff_t>(event.facts_end), [&](const sim::RecordedFact& told) {
-                           return sim::matches(*pattern.value, machine_->plan().config, told.node, told.fact);
-                         });
+    found = find_event(forward, [&](const sim::WalkedStep& step) {
+      return std::ranges::any_of(step.facts, [&](const sim::RecordedFact& told) {
+        return sim::matches(*pattern.value, machine_->plan().config, told.node, told.fact);
+      });
     });
   } else if (state.size() < words.size() && is_state(state)) {
     const auto condition = scenarios::spoken_condition(words, machine_->plan());
@@ -257,7 +270,7 @@ StepAnswer StepSession::search(std::string_view words, bool forward) {
     found = forward ? machine_->next_change(look, counts) : machine_->last_change(look, counts);
   }
   if (found) return arrive(*found);
-  const std::vector<std::string> told = told_facts(machine_->run());
+  const std::vector<std::string> told = fact_names();
   const bool is_never_told = is_fact(first) && std::find(told.begin(), told.end(), first) == told.end();
   return StepAnswer::not_so(is_never_told
                                 ? fmt::format("this run has no fact {}; it has {}", first, reports::joined(told, ", "))
@@ -265,7 +278,7 @@ StepAnswer StepSession::search(std::string_view words, bool forward) {
 }
 
 StepAnswer StepSession::go(std::string_view words) {
-  const sim::CausalRun& run = machine_->run();
+  const sim::CausalRun& run = machine_->story();
   const auto [first, rest] = split_first(words);
   if (words == "start") return arrive(0);
   if (words == "end") return arrive(machine_->moves());
@@ -289,9 +302,9 @@ StepAnswer StepSession::go(std::string_view words) {
   const std::string_view place = first == "event" ? rest : words;
   if (const auto number = scenarios::grouped_number(place)) {
     if (*number == 0) return arrive(0);
-    if (*number > run.events.size()) {
+    if (*number > machine_->events()) {
       return StepAnswer::refused(
-          fmt::format("there is no event {}: the run has {}", *number, reports::grouped(run.events.size())));
+          fmt::format("there is no event {}: the run has {}", *number, reports::grouped(machine_->events())));
     }
     return arrive(machine_->move_of(sim::Cause::event(*number)));
   }

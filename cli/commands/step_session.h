@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -76,6 +77,10 @@ class StepSession {
   // The move with the next step (or the one before) that `is_wanted`.
   template <typename IsWanted>
   std::optional<std::size_t> find_step(bool forward, IsWanted is_wanted) const;
+  // The same for a question that needs the details of each event, and therefore runs the plan again.
+  using IsWantedEvent = std::function<bool(const sim::WalkedStep&)>;
+  std::optional<std::size_t> find_event(bool forward, const IsWantedEvent& is_wanted) const;
+  std::vector<std::string> fact_names() const;                           // that occur in the run
   std::optional<model::NodeId> node_named(std::string_view word) const;  // also as the story has it: "zk"
   std::optional<reports::Watch> read_watch(std::string_view words, std::string& wrong) const;
   std::string changed_watches();

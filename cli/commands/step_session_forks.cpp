@@ -66,14 +66,15 @@ StepAnswer StepSession::fork(std::string_view words) {
   std::string text = scenarios::with_fault(scenario_, *fault.value), wrong;
   std::optional<sim::Plan> plan = plan_of(text, wrong);
   if (!plan) return StepAnswer::refused(wrong);
-  const std::string before = verdict_of(machine_->plan(), machine_->run().outcome);
+  const std::string before = verdict_of(machine_->plan(), machine_->story().outcome);
   const std::unique_ptr<sim::TimeMachine> trunk = std::move(machine_);
+  trunk->go_to(0);  // frees its world
   start(std::move(*plan));
   forks_.push_back({std::exchange(scenario_, std::move(text)), *fault.value, place});
-  const std::size_t common = sim::common_moves(*trunk, *machine_);
+  const std::size_t common = trunk->common_moves(*machine_);
   StepAnswer answer;
   answer.text = fmt::format("fork {}: {}\n  the run comes to: {}\n  before the fork:  {}\n", forks_.size(),
-                            *fault.value, verdict_of(machine_->plan(), machine_->run().outcome), before);
+                            *fault.value, verdict_of(machine_->plan(), machine_->story().outcome), before);
   if (common < place) {
     answer.text +=
         fmt::format("  this fault changes the run before it comes, from {} s on: some of it is known at the boot\n",

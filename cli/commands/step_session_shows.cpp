@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "cli/commands/event_name.h"
 #include "cli/commands/step_session.h"
 #include "model/facts/facts.h"
 #include "model/node.h"
@@ -62,11 +61,13 @@ StepAnswer StepSession::around(std::string_view words) {
   if (count == 0) return StepAnswer::refused(fmt::format("how many steps? \"{}\" is no number above 0", words));
   StepAnswer answer;
   const std::size_t first = place > count ? place - count : 1;
-  for (std::size_t move = first; move <= std::min(place + count, machine_->moves()); ++move) {
-    std::string text = reports::text_of_move(*machine_, *words_, move, view_);
+  const auto show = [&](std::size_t move, const std::vector<sim::WalkedStep>& steps) {
+    std::string text = reports::text_of_move(*machine_, *words_, steps, view_);
     if (move == place) text.front() = '>';
     answer.text += text;
-  }
+    return true;
+  };
+  machine_->visit_moves(first, std::min(place + count, machine_->moves()), show);
   return answer;
 }
 
@@ -74,7 +75,7 @@ StepAnswer StepSession::why(std::string_view) {
   if (machine_->place() == 0) return StepAnswer::refused("nothing has happened yet: \"next\" takes the first step");
   const std::vector<sim::Cause> steps = machine_->steps_of(machine_->place());
   const sim::Plan& plan = machine_->plan();
-  const sim::CausalRun& run = machine_->run();
+  const sim::CausalRun run = sim::run_with_causes(plan);  // any earlier event may have led to this one
   const sim::Explanation explanation = sim::explain(plan, run, sim::question_of(plan, run, steps.back()));
   const reports::WhyOptions options{view_.colour, view_.columns, "this step", false};
   return {StepAnswer::Kind::good, reports::text_of_why(plan, run, explanation, options)};
@@ -202,7 +203,7 @@ std::vector<std::string> StepSession::completions(std::string_view line) const {
     }
   };
   if (command->name == "run" || command->name == "back") {
-    words = told_facts(machine_->run());
+    words = fact_names();
     words.insert(words.end(), {"to", "fault", "told", "start", "end"});
     add_states();
     add_nodes();

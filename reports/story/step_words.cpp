@@ -55,25 +55,53 @@ bool StepWords::is_about(const std::vector<std::size_t>& facts, model::Partition
   });
 }
 
-std::string StepWords::what_of_event(std::uint64_t number, std::optional<model::PartitionId> about) const {
-  const sim::CausalEvent& event = run_.event(number);
+std::vector<std::string> StepWords::told_parts(std::uint64_t number, model::NodeId node,
+                                               std::optional<model::PartitionId> about) const {
   std::vector<std::string> parts;
   const auto lines = lines_of_.find(number);
   for (const std::size_t line : lines == lines_of_.end() ? std::span<const std::size_t>() : std::span(lines->second)) {
     const Told& told = lines_[line];
     if (about && !is_about(told.facts, *about)) continue;
-    parts.push_back(told.who == name(event.node) ? told.text : told.who + ": " + told.text);
+    parts.push_back(told.who == name(node) ? told.text : told.who + ": " + told.text);
   }
-  // A step with a line in the story needs no other words.
+  return parts;
+}
+
+// Routine facts are worded only if there are no others.
+std::vector<std::string> StepWords::fact_parts(const std::vector<const model::Fact*>& facts) const {
+  std::vector<std::string> parts;
   for (const bool routine : {false, true}) {
-    if (!parts.empty()) break;
-    for (std::size_t f = event.facts_begin; f < event.facts_end && parts.size() < kFactsShown; ++f) {
-      const model::Fact& fact = run_.outcome.facts[f].fact;
-      if (is_in_line_[f] || sim::is_routine(fact) != routine || sim::cuts_nothing(fact)) continue;
-      if (!about || is_about({f}, *about)) parts.push_back(words_of(fact));
+    for (const model::Fact* fact : facts) {
+      if (parts.size() < kFactsShown && sim::is_routine(*fact) == routine && !sim::cuts_nothing(*fact))
+        parts.push_back(words_of(*fact));
     }
+    if (!parts.empty()) break;
+  }
+  return parts;
+}
+
+std::string StepWords::what_of_event(std::uint64_t number, std::optional<model::PartitionId> about) const {
+  const sim::CausalEvent& event = run_.event(number);
+  std::vector<std::string> parts = told_parts(number, event.node, about);
+  // A step with a line in the story needs no other words.
+  if (parts.empty()) {
+    std::vector<const model::Fact*> untold;
+    for (std::size_t f = event.facts_begin; f < event.facts_end; ++f) {
+      if (!is_in_line_[f] && (!about || is_about({f}, *about))) untold.push_back(&run_.outcome.facts[f].fact);
+    }
+    parts = fact_parts(untold);
   }
   if (parts.empty() && about) return "";
+  return parts.empty() ? beginning(event) : joined(parts, "; ");
+}
+
+std::string StepWords::what(std::uint64_t number, const sim::CausalEvent& event,
+                            const std::vector<sim::RecordedFact>& facts) const {
+  std::vector<const model::Fact*> untold;
+  untold.reserve(facts.size());
+  for (const sim::RecordedFact& told : facts) untold.push_back(&told.fact);
+  std::vector<std::string> parts = told_parts(number, event.node, {});
+  if (parts.empty()) parts = fact_parts(untold);
   return parts.empty() ? beginning(event) : joined(parts, "; ");
 }
 

@@ -22,6 +22,9 @@ class StepWords {
   // with. "b3: controller, epoch 2 (was b1, epoch 1)"
   // With `about`, only what concerns this partition, if the step has any.
   std::string what(sim::Cause step, std::optional<model::PartitionId> about = {}) const;
+  // The same for an event that the run has not kept, with the facts that it has reported.
+  std::string what(std::uint64_t number, const sim::CausalEvent& event,
+                   const std::vector<sim::RecordedFact>& facts) const;
   // The story has a line about it.
   bool is_told(sim::Cause step) const { return step.is_fault() || lines_of_.contains(step.event()); }
   // What it began with: "Fetch from b1", "timer isr_check", "connected to b2".
@@ -29,6 +32,9 @@ class StepWords {
 
  private:
   std::string what_of_event(std::uint64_t number, std::optional<model::PartitionId> about) const;
+  std::vector<std::string> told_parts(std::uint64_t number, model::NodeId node,
+                                      std::optional<model::PartitionId> about) const;
+  std::vector<std::string> fact_parts(const std::vector<const model::Fact*>& facts) const;
   bool is_about(const std::vector<std::size_t>& facts, model::PartitionId partition) const;
   std::string words_of(const model::Fact& fact) const;
 

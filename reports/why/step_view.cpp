@@ -69,17 +69,17 @@ std::string padded_line(std::string_view name, std::string_view value, std::size
   return fmt::format("  {}  {}\n", padded(name, width), value);
 }
 
-// Nodes that took a step in the move, each once.
-std::vector<model::NodeId> stepped_in(const sim::TimeMachine& machine, std::size_t move) {
+// Nodes that took a step in the last move, each once.
+std::vector<model::NodeId> stepped_in(const sim::TimeMachine& machine) {
   std::vector<model::NodeId> nodes;
   const auto add = [&](model::NodeId node) {
     if (std::find(nodes.begin(), nodes.end(), node) == nodes.end()) nodes.push_back(node);
   };
-  for (const sim::Cause step : machine.steps_of(move)) {
-    if (step.is_event()) {
-      add(machine.run().event(step.event()).node);
+  for (const sim::WalkedStep& step : machine.last_steps()) {
+    if (step.id.is_event()) {
+      add(step.event.node);
     } else {
-      for (const model::NodeId node : machine.run().fault(step.fault()).applied.who) add(node);
+      for (const model::NodeId node : machine.story().fault(step.id.fault()).applied.who) add(node);
     }
   }
   return nodes;
@@ -87,15 +87,17 @@ std::vector<model::NodeId> stepped_in(const sim::TimeMachine& machine, std::size
 
 }  // namespace
 
-std::string text_of_move(const sim::TimeMachine& machine, const StepWords& words, std::size_t move,
-                         const StepViewOptions& options) {
+std::string text_of_move(const sim::TimeMachine& machine, const StepWords& words,
+                         const std::vector<sim::WalkedStep>& steps, const StepViewOptions& options) {
   std::string text;
-  for (const sim::Cause step : machine.steps_of(move)) {
-    const Ink ink = step.is_fault() ? Ink::yellow : Ink::bold;
-    text += fmt::format("{:>{}}  {:>{}}  {} ", number_of(step), kNumberWidth, seconds_text(machine.run().at(step).us),
-                        kTimeWidth, paint(padded(words.who(step), kWhoWidth), ink, options.colour));
-    const std::string what = words.what(step);
-    const std::string began = step.is_event() ? words.beginning(machine.run().event(step.event())) : what;
+  for (const auto& [step, event, facts] : steps) {
+    const bool is_fault = step.is_fault();
+    const sim::Time at = is_fault ? machine.story().at(step) : event.at;
+    const std::string who = padded(is_fault ? words.who(step) : words.name(event.node), kWhoWidth);
+    text += fmt::format("{:>{}}  {:>{}}  {} ", number_of(step), kNumberWidth, seconds_text(at.us), kTimeWidth,
+                        paint(who, is_fault ? Ink::yellow : Ink::bold, options.colour));
+    const std::string what = is_fault ? words.what(step) : words.what(step.event(), event, facts);
+    const std::string began = is_fault ? what : words.beginning(event);
     append_wrapped(text, what == began ? what : fmt::format("{} → {}", began, what), kIndent, options.columns);
   }
   return text;
@@ -105,9 +107,9 @@ std::string text_of_place(const sim::TimeMachine& machine) {
   if (machine.place() == 0) return fmt::format("before the first event, at {} s", seconds_text(machine.now().us));
   const std::vector<sim::Cause> steps = machine.steps_of(machine.place());
   const sim::Cause last = steps.back();
-  const std::string what =
-      last.is_event() ? fmt::format("event {} of {}", grouped(last.event()), grouped(machine.run().events.size()))
-                      : fmt::format("fault {} of {}", last.fault(), machine.run().outcome.faults.size());
+  const std::string what = last.is_event()
+                               ? fmt::format("event {} of {}", grouped(last.event()), grouped(machine.events()))
+                               : fmt::format("fault {} of {}", last.fault(), machine.story().outcome.faults.size());
   return fmt::format("after {}, at {} s{}", what, seconds_text(machine.now().us),
                      machine.place() == machine.moves() ? ", the last one" : "");
 }
@@ -172,7 +174,7 @@ std::string text_of_change(const sim::TimeMachine& machine, const StepViewOption
   sim::World before(machine.plan());
   machine.advance(before, 0, machine.place() - 1);
   std::string text;
-  for (const model::NodeId node : stepped_in(machine, machine.place())) {
+  for (const model::NodeId node : stepped_in(machine)) {
     const auto i = static_cast<std::size_t>(node);
     for (const FieldDifference& field : differences(before.nodes()[i], machine.world().nodes()[i], config)) {
       text += fmt::format("  {}  {} → {}\n", paint(config.name_of(node) + "." + field.field, Ink::bold, options.colour),

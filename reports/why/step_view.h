@@ -21,8 +21,8 @@ struct StepViewOptions {
 
 // The steps of a move: number, time, who, what.
 //   742    16.205  zk     session of b1 expired: /controller and /brokers/ids/1 are gone
-std::string text_of_move(const sim::TimeMachine& machine, const StepWords& words, std::size_t move,
-                         const StepViewOptions& options);
+std::string text_of_move(const sim::TimeMachine& machine, const StepWords& words,
+                         const std::vector<sim::WalkedStep>& steps, const StepViewOptions& options);
 
 // Where it stands: "after event 742 of 6,141, at 16.205 s".
 std::string text_of_place(const sim::TimeMachine& machine);

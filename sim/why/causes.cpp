@@ -68,6 +68,37 @@ class Gatherer final : public Observer, public FactKeeper {
   std::size_t order_ = 0, facts_ = 0;
 };
 
+// Notes the teller of each fact that it keeps.
+class StoryGatherer final : public Observer, public FactKeeper {
+ public:
+  StoryGatherer(const Plan& plan, CausalRun& run) : story_(plan), run_(run) {}
+
+  bool wants_events() const override { return true; }
+  void on_event(const EventView& event) override {
+    ++order_;
+    current_ = Cause::event(event.number);
+  }
+  void on_fault(const AppliedFault& applied) override {
+    run_.fault_orders.push_back(order_++);
+    current_ = Cause::fault(applied.number);
+  }
+  void take(const RecordedFact& told, std::vector<RecordedFact>& facts) override {
+    // Any of these may end a client's wait, which has a line in the story.
+    constexpr model::FactSet kProgress = model::facts_of<model::RecordsAcknowledged, model::RecordsConsumed>();
+    const bool is_needed = !is_routine(told.fact) || model::contains(kProgress, told.fact.index());
+    const std::size_t before = facts.size();
+    story_.take(told, facts);
+    if (facts.size() == before && is_needed) facts.push_back(told);
+    run_.told_by.resize(facts.size(), current_);
+  }
+
+ private:
+  StoryFacts story_;
+  CausalRun& run_;
+  Cause current_;
+  std::size_t order_ = 0;
+};
+
 // The teller of a fact at the last instant is known only after the run. So those facts are held back, and the lost
 // logs are kept, to which trace_destroyed() may lead them.
 class Streamer final : public Observer, public FactKeeper {
@@ -160,6 +191,15 @@ CausalRun run_with_causes(const Plan& plan) {
 CausalRun run_following(const Plan& plan, std::vector<bool> is_followed, std::uint64_t events) {
   FollowedFacts followed(plan, std::move(is_followed));
   return gather(plan, followed, events);
+}
+
+CausalRun run_with_story(const Plan& plan) {
+  CausalRun run;
+  StoryGatherer gatherer(plan, run);
+  run.outcome = run_keeping(plan, gatherer, &gatherer);
+  part_from_last_event(plan, run);
+  trace_destroyed(plan, run);
+  return run;
 }
 
 void stream_facts(const Plan& plan, const FactSink& sink) {

@@ -13,6 +13,9 @@ namespace sim {
 // its story needs (story_facts.h). `events` is the number of the run's events if the caller knows it, and otherwise 0.
 CausalRun run_following(const Plan& plan, std::vector<bool> is_followed, std::uint64_t events = 0);
 
+// Keeps no event. Of the routine facts, it keeps those that the story needs, and the clients' progress.
+CausalRun run_with_story(const Plan& plan);
+
 // Passes on each fact of the run with its entry of CausalRun::told_by, in order, and keeps no event.
 using FactSink = std::function<void(const RecordedFact& told, Cause teller)>;
 void stream_facts(const Plan& plan, const FactSink& sink);

@@ -77,6 +77,12 @@ def test_memory_of_report() -> None:
     assert extra < 70, extra
 
 
+def test_memory_of_step() -> None:
+    """A walk keeps neither the events nor the routine facts that it does not show"""
+    extra = extra_megabytes("step", "--script", PLACE.write("steps.txt", "goto 30s\nprev\naround\nlook\n"))
+    assert extra < 45, extra
+
+
 def test_harmed_partition_of_report() -> None:
     """A large report shows the records of a partition that it chooses only for its loss"""
     scenario = {

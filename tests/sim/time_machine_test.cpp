@@ -39,7 +39,7 @@ sim::Condition isr_of_first() {
 
 TEST_CASE("every event and fault of a run is part of one move, in order") {
   const sim::TimeMachine machine(library("zombie-controller"));
-  const sim::CausalRun& run = machine.run();
+  const sim::CausalRun run = sim::run_with_causes(machine.plan());
   std::size_t order = 0;
   bool is_in_order = true;
   for (std::size_t move = 1; move <= machine.moves(); ++move) {
@@ -52,6 +52,23 @@ TEST_CASE("every event and fault of a run is part of one move, in order") {
   }
   CHECK(is_in_order);
   CHECK(order == run.events.size() + run.outcome.faults.size());
+}
+
+TEST_CASE("each step has the words that it has in a run that keeps everything") {
+  for (const char* name : {"zombie-controller", "kraft-leader-dies", "all-isr-die-unclean"}) {
+    const sim::TimeMachine machine(library(name));
+    const sim::CausalRun whole = sim::run_with_causes(machine.plan());
+    const reports::StepWords thin(machine.plan(), machine.story()), full(machine.plan(), whole);
+    std::size_t equal = 0;
+    machine.visit_moves(1, machine.moves(), [&](std::size_t, const std::vector<sim::WalkedStep>& steps) {
+      for (const sim::WalkedStep& step : steps) {
+        if (!step.id.is_event() || thin.is_told(step.id) != full.is_told(step.id)) continue;
+        if (thin.what(step.id.event(), step.event, step.facts) == full.what(step.id)) ++equal;
+      }
+      return true;
+    });
+    CHECK(equal == whole.events.size());
+  }
 }
 
 TEST_CASE("going back leads to the states that were there before") {
@@ -126,12 +143,12 @@ TEST_CASE("runs have in common what comes before the fault that only one has") {
   fault.when.reset();
   forked.faults.push_back(fault);
   const sim::TimeMachine trunk(plan), branch(forked);
-  const std::size_t common = sim::common_moves(trunk, branch);
+  const std::size_t common = trunk.common_moves(branch);
   CHECK(common == trunk.place_at(sim::Time{4'999'999}));
-  CHECK(sim::common_moves(trunk, trunk) == trunk.moves());
+  CHECK(trunk.common_moves(trunk) == trunk.moves());
   sim::Plan other = plan;
   other.seed += 1;
-  CHECK(sim::common_moves(trunk, sim::TimeMachine(other)) < common);
+  CHECK(trunk.common_moves(sim::TimeMachine(other)) < common);
 }
 
 TEST_CASE("acknowledged records are counted up to the place") {
@@ -143,7 +160,8 @@ TEST_CASE("acknowledged records are counted up to the place") {
   CHECK(machine.counted(count) == 0);
   machine.go_to(machine.moves());
   std::int64_t all = 0;
-  for (const sim::RecordedFact& told : machine.run().outcome.facts) {
+  const sim::CausalRun whole = sim::run_with_causes(machine.plan());
+  for (const sim::RecordedFact& told : whole.outcome.facts) {
     const auto* acknowledged = std::get_if<model::RecordsAcknowledged>(&told.fact);
     if (acknowledged != nullptr && told.node == producer) all += acknowledged->count;
   }
