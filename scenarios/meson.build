@@ -93,6 +93,7 @@ scenarios_sources = with_rules + files(
   'write/record_file.cpp',
   'write/replay_writer.cpp',
   'write/shrink.cpp',
+  'write/small_cluster.cpp',
   'write/triage.cpp',
   'write/typed_settings.cpp',
   'write/writer.cpp',
