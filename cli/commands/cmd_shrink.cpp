@@ -9,6 +9,7 @@
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
 #include "scenarios/write/shrink.h"
+#include "scenarios/write/small_cluster.h"
 #include "scenarios/write/writer.h"
 
 namespace cli {
@@ -30,9 +31,10 @@ int shrink_command(const SearchArguments& arguments) {
   int exit = kGood;
   std::optional<Searched> searched = load_searched(arguments, exit, SearchedEnd::of_story);
   if (!searched) return exit;
-  extend_to_breach(*searched);
   const sim::Plan& plan = searched->plan;
   const bool is_asked = arguments.goal.count() > 0;
+  // A late breach matters little to another goal, so it is not worth a run of a large scenario.
+  if (!is_asked || !arguments.goal.breaks.empty() || !scenarios::is_large(plan)) extend_to_breach(*searched);
   const std::optional<sim::Goal> goal =
       is_asked ? goal_for(arguments.goal, plan) : sim::goal_shown_by(plan, sim::run(plan, {}));
   if (is_asked && !goal) return kUsage;
@@ -44,6 +46,9 @@ int shrink_command(const SearchArguments& arguments) {
     return kVacuous;
   }
   const std::string scenario = scenarios::file_text(*small);
+  const std::string bound =
+      small->is_cut_short ? "The budget ran out before every simplification was tried; shrink the result again.\n" : "";
+  if (arguments.out == "-") print_error(bound);
   if (arguments.out == "-") return print(scenario) ? kGood : kUsage;
   std::string path = arguments.out.empty() ? searched->name + "-small.json" : arguments.out;
   const bool is_saved =
@@ -51,8 +56,8 @@ int shrink_command(const SearchArguments& arguments) {
   if (!is_saved) return kUsage;
   std::string text = small->reached.sentence + "\n";
   for (const std::string& line : scenarios::fault_lines(small->plan)) text += "  " + line + "\n";
-  text += fmt::format("before  {}\nafter   {}\nwrote {} after {}\nagain: {} run {}\n", size_words(plan),
-                      size_words(small->plan), path, reports::counted(small->runs, "run"),
+  text += fmt::format("before  {}\nafter   {}\nwrote {} after {}\n{}again: {} run {}\n", size_words(plan),
+                      size_words(small->plan), path, reports::counted(small->runs, "run"), bound,
                       shell_word(arguments.run.program), shell_word(path));
   return print(reports::with_broken_lines(text, columns())) ? kGood : kUsage;
 }

@@ -7,6 +7,7 @@
 
 #include "scenarios/json/quantities.h"
 #include "scenarios/write/cuts.h"
+#include "scenarios/write/small_cluster.h"
 #include "scenarios/write/writer.h"
 #include "sim/kernel/boot.h"
 #include "sim/kernel/progress.h"
@@ -41,9 +42,10 @@ class Shrinker {
         run_events_most_(std::max(kShrinkEvents / 10, events * 4)) {}
 
   Shrunk shrink(Shrinks how_far, FaultsAre origin, std::size_t fixed_faults) {
-    sim::ProgressSteps steps(how_far == Shrinks::faults ? 1 : 6);
+    sim::ProgressSteps steps(how_far == Shrinks::faults ? 1 : how_far == Shrinks::times ? 2 : 6);
     fixed_faults_ = fixed_faults;
     needs_defects_ = !best_.plan.defects.empty() && !fails_without_defects(best_.scenario);
+    if (how_far == Shrinks::cluster && fixed_faults == 0 && is_large(best_.plan)) cut_down();
     drop_items("expect", Change::of_faults);
     end_earlier();
     keep_needed_faults();
@@ -53,6 +55,8 @@ class Shrinker {
       simplify_faults();
       drop_faults();
       end_earlier();
+    }
+    if (how_far >= Shrinks::load) {
       steps.next();
       drop_topics();
       steps.next();
@@ -70,12 +74,14 @@ class Shrinker {
       sort_faults();
     }
     end_earlier();
+    best_.is_cut_short = is_cut_short_;
     return std::move(best_);
   }
 
  private:
   // Another number of nodes or records draws other latencies. So a change of the cluster gets more than one seed.
-  enum class Change : std::uint8_t { of_faults, of_cluster };
+  // The first cut of a large cluster comes before the needless faults have gone.
+  enum class Change : std::uint8_t { of_faults, of_cluster, first_cut };
   using Edit = std::function<void(Value&)>;
 
   std::optional<sim::Reached> reach(const sim::Plan& plan) {
@@ -108,7 +114,8 @@ class Shrinker {
   }
 
   bool attempt(Change change, const Edit& edit) {
-    if (events_ > events_most_) return false;
+    is_cut_short_ = events_ > events_most_;
+    if (is_cut_short_) return false;
     Value scenario = best_.scenario;
     edit(scenario);
     // The scenario's expectations are about its own faults and its own cluster.
@@ -119,7 +126,7 @@ class Shrinker {
     std::optional<sim::Plan> plan = plan_of_tree(scenario);
     if (!plan || leaves_limits_of_search(*plan)) return false;
     std::optional<sim::Reached> reached = reach(*plan);
-    for (std::uint64_t seed = 1; !reached && change == Change::of_cluster && seed <= 3; ++seed) {
+    for (std::uint64_t seed = 1; !reached && change != Change::of_faults && seed <= 3; ++seed) {
       plan->seed = seed;
       sim::fit_boot(*plan);
       member_in(scenario, "seed") = integer_value(static_cast<std::int64_t>(seed));
@@ -134,6 +141,48 @@ class Shrinker {
     if (is_known_ && is_known_(smaller)) return false;
     best_ = std::move(smaller);
     return true;
+  }
+
+  // Tries the smallest cluster first. Returns the one that has replaced the scenario.
+  std::optional<SmallCluster> cut(Change change) {
+    std::vector<SmallClusterOptions> cuts;
+    if (best_.reached.partition) cuts = {{best_.reached.partition, true}, {best_.reached.partition, false}};
+    cuts.insert(cuts.end(), {{std::nullopt, true}, {std::nullopt, false}});
+    for (const SmallClusterOptions& options : cuts) {
+      if (options.thins_traffic && can_load_decide(best_.plan, goal_)) continue;
+      std::optional<SmallCluster> small = small_cluster_of(best_.scenario, best_.plan, goal_, options);
+      if (small && attempt(change, [&](Value& scenario) { scenario = small->scenario; })) return small;
+    }
+    return std::nullopt;
+  }
+
+  // Whether the large scenario fails with the faults that the small one has kept, and needs each of them. A single
+  // fault that the same failure needs in the small cluster is not worth a long run.
+  bool needs_same_faults(const Value& large, const SmallCluster& small) {
+    const Value scenario = with_faults_of(large, small, best_.scenario);
+    const std::size_t count = faults_in(best_.scenario).size();
+    if (count < large.find("faults")->items.size()) {
+      const std::optional<sim::Plan> plan = plan_of_tree(scenario);
+      if (!plan || !reach(*plan)) return false;
+    }
+    const bool is_clear = count == 1 && best_.reached.partition && !can_load_decide(best_.plan, goal_);
+    for (std::size_t i = 0; i < count && !is_clear; ++i) {
+      if (!needs_fault(scenario, i)) return false;
+    }
+    return true;
+  }
+
+  void cut_down() {
+    if (faults_in(best_.scenario).size() > 1) end_earlier();  // more long runs will follow
+    Shrunk large = best_;
+    const std::optional<SmallCluster> small = cut(Change::first_cut);
+    if (!small) return;
+    keep_needed_faults();
+    if (needs_same_faults(large.scenario, *small)) return;
+    large.runs = best_.runs;
+    best_ = std::move(large);
+    keep_needed_faults();
+    cut(Change::of_cluster);
   }
 
   // From the last to the first: of two faults that can replace each other, the earlier one was the cause.
@@ -330,6 +379,7 @@ class Shrinker {
   sim::Goal goal_;
   IsKnownFailure is_known_;
   bool needs_defects_ = false;
+  bool is_cut_short_ = false;
   std::size_t fixed_faults_ = 0;
   bool keeps_faults_ = false;  // each that is left has to stay necessary
   std::uint64_t events_ = 0, events_most_;

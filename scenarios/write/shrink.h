@@ -3,6 +3,9 @@
 // The reason is the cause that the goal names (the invariant, or why records were lost) and the faults that it needs,
 // as `why` finds them. First all other faults go. After that a change counts only if the goal still
 // needs every fault that is left: a topic with one replica less may lose records too, but by another story.
+//
+// A large cluster is first cut down to the partition that fails (small_cluster.h). The cut counts only if the large
+// cluster needs the same faults.
 #pragma once
 
 #include <cstdint>
@@ -18,7 +21,8 @@ namespace scenarios {
 // Each includes those before it.
 enum class Shrinks : std::uint8_t {
   faults,   // fewer of them, and an earlier end
-  load,     // shorter faults at rounder times; fewer topics, partitions, clients and records
+  times,    // shorter faults at rounder times
+  load,     // fewer topics, partitions, clients and records
   cluster,  // fewer brokers; settings go back to their defaults
 };
 
@@ -34,6 +38,7 @@ struct Shrunk {
   sim::Plan plan;
   sim::Reached reached;
   std::int64_t runs = 0;
+  bool is_cut_short = false;  // the bound on the work has left some simplifications untried
 };
 
 // Whether an earlier build fails in the same way. May be empty.

@@ -12,6 +12,7 @@ struct Stretch {
   model::Duration lasted;
   Time end;
   std::string whose;
+  std::optional<model::PartitionId> partition{};
 };
 
 std::optional<Reached> first_breach(const Goal& goal, const Outcome& outcome) {
@@ -27,6 +28,8 @@ std::optional<Reached> first_breach(const Goal& goal, const Outcome& outcome) {
   });
   const std::string name(model::invariants()[first].name);
   Reached reached{name, name + " is broken: " + outcome.invariants[first].breach.what, outcome.invariants[first].at};
+  if (const model::Breach& breach = outcome.invariants[first].breach; breach.has_partition)
+    reached.partition = breach.partition;
   for (const std::size_t row : rows) {
     reached.broken.emplace_back(model::invariants()[row].name);
     reached.is_unsafe |= model::invariants()[row].kind == model::InvariantKind::safety;
@@ -52,7 +55,7 @@ std::optional<Reached> first_loss(const Goal& goal, const Plan& plan, const Outc
     const std::string sentence =
         plan.config.name_of(lost.partition) +
         " loses records that were acknowledged with acks=" + (goal.acks == model::Acks::all ? "all" : "1");
-    return Reached{"lost-" + std::string(model::name_of(lost.reason)), sentence, told.at, true};
+    return Reached{"lost-" + std::string(model::name_of(lost.reason)), sentence, told.at, true, {}, lost.partition};
   }
   return std::nullopt;
 }
@@ -65,7 +68,10 @@ std::optional<Reached> first_misplaced(const Plan& plan, const Outcome& outcome,
     const model::ClusterConfig& config = plan.config;
     return Reached{std::string(model::name_of(told.fact)),
                    config.name_of(found->partition) + " has a record of " + config.name_of(found->producer) + how,
-                   told.at};
+                   told.at,
+                   false,
+                   {},
+                   found->partition};
   }
   return std::nullopt;
 }
@@ -98,7 +104,8 @@ Stretch longest_stretch(const Goal& goal, const Plan& plan, const Outcome& outco
   }
   for (const PartitionOutage& outage : outcome.impact.outages) {
     if (goal.kind != Goal::Kind::offline || outage.leaderless.longest <= longest.lasted) continue;
-    longest = {outage.leaderless.longest, outage.from + outage.longest(), plan.config.name_of(outage.partition)};
+    longest = {outage.leaderless.longest, outage.from + outage.longest(), plan.config.name_of(outage.partition),
+               outage.partition};
   }
   return longest;
 }
@@ -110,7 +117,7 @@ std::optional<Reached> long_stretch(const Goal& goal, const Plan& plan, const Ou
   const std::string length = (found.end >= plan.until ? "at least " : "") + std::to_string(tenths / 10) + "." +
                              std::to_string(tenths % 10) + " s";
   if (goal.kind == Goal::Kind::offline)
-    return Reached{"offline", found.whose + " has no leader for " + length, found.end};
+    return Reached{"offline", found.whose + " has no leader for " + length, found.end, false, {}, found.partition};
   return Reached{"silent", found.whose + " has no acknowledgement for " + length + " after the last fault", found.end};
 }
 

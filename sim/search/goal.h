@@ -35,8 +35,9 @@ struct Reached {
   std::string cause;
   std::string sentence;  // what happened, for people
   Time at;
-  bool is_unsafe = false;             // records are lost, or a safety invariant is broken
-  std::vector<std::string> broken{};  // all invariants of the goal that the run breaks
+  bool is_unsafe = false;                         // records are lost, or a safety invariant is broken
+  std::vector<std::string> broken{};              // all invariants of the goal that the run breaks
+  std::optional<model::PartitionId> partition{};  // that it concerns, if that is known
 };
 
 // What a run has to keep for the two functions below.
