@@ -85,6 +85,7 @@ scenarios_sources = with_rules + files(
   'recording/recording_reader.cpp',
   'recording/rehearsed.cpp',
   'schema.cpp',
+  'write/confirmation.cpp',
   'write/critical_situation.cpp',
   'write/cuts.cpp',
   'write/finding_limits.cpp',

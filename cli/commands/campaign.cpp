@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <ctime>
+#include <map>
 #include <set>
 
 #include "cli/commands/baseline.h"
@@ -18,6 +19,7 @@
 #include "reports/search/search_report.h"
 #include "reports/text/words.h"
 #include "scenarios/plan/props.h"
+#include "scenarios/write/confirmation.h"
 #include "scenarios/write/critical_situation.h"
 #include "scenarios/write/finding_limits.h"
 #include "scenarios/write/shrink.h"
@@ -38,10 +40,7 @@ sim::SearchOptions options_of(const SearchArguments& arguments, std::int64_t bud
           wide(arguments.shards), wide(blocks_done), arguments.run.jobs};
 }
 
-// Only a hit that stands for its cause is shrunk. False: its file could not be written.
-bool take_hit(const sim::Hit& hit, const Campaign& campaign, const std::string& folder,
-              const scenarios::IsKnownFailure& is_known, sim::SearchRecord& record) {
-  const sim::Goal& goal = campaign.goal;
+sim::Discovery discovery_of(const sim::Hit& hit, const sim::SearchRecord& record) {
   sim::Discovery found;
   found.cause = hit.reached.cause;
   found.broken = hit.reached.broken;
@@ -49,25 +48,107 @@ bool take_hit(const sim::Hit& hit, const Campaign& campaign, const std::string& 
   found.times = hit.times;
   if (record.has_random_clusters) found.mode = hit.plan.mode;
   found.faults_before = static_cast<std::int64_t>(scenarios::fault_lines(hit.plan).size());
+  return found;
+}
+
+// Saves the scenario of a discovery, and describes it in `found`. False: the file could not be written.
+bool put_discovery(scenarios::Shrunk shrunk, const Campaign& campaign, const std::string& folder,
+                   sim::Discovery& found) {
+  const sim::Goal& goal = campaign.goal;
+  if (goal.kind == sim::Goal::Kind::breaks) shrunk.scenario = scenarios::with_critical_situation(shrunk, goal);
+  shrunk = with_limit_of_goal(std::move(shrunk), goal, campaign.fixed_faults);
+  found.sentence = shrunk.reached.sentence;
+  found.is_unsafe = shrunk.reached.is_unsafe;
+  if (campaign.record.has_random_clusters) found.cluster = reports::cluster_words(shrunk.plan);
+  found.faults = scenarios::fault_lines(shrunk.plan);
+  found.scenario = scenarios::file_text(shrunk);
+  found.file = scenarios::file_name_for(found.cause, found.scenario);
+  return put_finding("find", folder, found.file, found.scenario);
+}
+
+// Only a hit that stands for its cause is shrunk. False: its file could not be written.
+bool take_hit(const sim::Hit& hit, const Campaign& campaign, const std::string& folder,
+              const scenarios::IsKnownFailure& is_known, sim::SearchRecord& record) {
+  const sim::Goal& goal = campaign.goal;
+  sim::Discovery found = discovery_of(hit, record);
   if (sim::is_best(record, found)) {
     // An invariant holds in every cluster. The other goals ask about this one, so it keeps its brokers and settings.
-    const auto how_far = goal.kind == sim::Goal::Kind::breaks ? scenarios::Shrinks::cluster : scenarios::Shrinks::load;
+    auto how_far = goal.kind == sim::Goal::Kind::breaks ? scenarios::Shrinks::cluster : scenarios::Shrinks::load;
+    // Faults that suit a small part of a cluster may be harmless in the whole of it.
+    if (!record.has_random_clusters && scenarios::is_large(hit.plan)) how_far = scenarios::Shrinks::times;
     std::optional<scenarios::Shrunk> small =
         scenarios::shrink(scenarios::scenario_of(hit.plan, campaign.origin_of(hit)), goal, how_far,
                           scenarios::FaultsAre::drawn, campaign.fixed_faults, is_known);
     ENSURE(small.has_value());
-    if (goal.kind == sim::Goal::Kind::breaks) small->scenario = scenarios::with_critical_situation(*small, goal);
-    small = with_limit_of_goal(*std::move(small), goal, campaign.fixed_faults);
-    found.sentence = small->reached.sentence;
-    found.is_unsafe = small->reached.is_unsafe;
-    if (record.has_random_clusters) found.cluster = reports::cluster_words(small->plan);
-    found.faults = scenarios::fault_lines(small->plan);
-    found.scenario = scenarios::file_text(*small);
-    found.file = scenarios::file_name_for(found.cause, found.scenario);
-    if (!put_finding("find", folder, found.file, found.scenario)) return false;
+    if (!put_discovery(*std::move(small), campaign, folder, found)) return false;
   }
   sim::add_discovery(record, std::move(found));
   return true;
+}
+
+// A small cluster cannot show what the size alone causes. False: a file could not be written.
+bool try_large_scenario(const SmallSearch& small, const Campaign& campaign, const std::string& folder,
+                        sim::SearchRecord& record) {
+  const sim::Plan& plan = small.large.plan;
+  const auto reached = sim::reached_by(campaign.goal, plan, sim::run(plan, sim::options_for(campaign.goal)));
+  return !reached || take_hit({plan, *reached, 1}, campaign, folder, {}, record);
+}
+
+// Confirms hits of the small cluster in the large scenario, those with the fewest faults first. That costs several long
+// runs, so a block tries only a few hits of each cause, and counts the others. False: a file could not be written.
+bool take_small_hits(std::vector<sim::Hit> hits, const SmallSearch& small, const Campaign& campaign, bool finds_all,
+                     const std::string& folder, sim::SearchRecord& record) {
+  constexpr int kTriesOfCause = 3;
+  std::stable_sort(hits.begin(), hits.end(), [](const sim::Hit& a, const sim::Hit& b) { return a.faults < b.faults; });
+  std::map<std::string, int> tries;
+  std::map<std::string, std::int64_t> unconfirmed;
+  for (const sim::Hit& hit : hits) {
+    sim::Discovery found = discovery_of(hit, record);
+    if (!sim::is_best(record, found) || (!finds_all && !record.discoveries.empty())) continue;
+    std::optional<scenarios::Shrunk> confirmed;
+    if (++tries[found.cause] <= kTriesOfCause)
+      confirmed = confirmed_in(small.large.scenario, small.cluster, hit.plan, campaign.goal, campaign.fixed_faults);
+    if (!confirmed) {
+      ++unconfirmed[found.cause];
+      continue;
+    }
+    unconfirmed.erase(found.cause);
+    found.cause = confirmed->reached.cause;
+    found.broken = confirmed->reached.broken;
+    if (sim::is_best(record, found) && !put_discovery(*std::move(confirmed), campaign, folder, found)) return false;
+    sim::add_discovery(record, std::move(found));
+  }
+  for (const auto& [cause, runs] : unconfirmed) record.unconfirmed_runs += runs;
+  return true;
+}
+
+// Returns nullopt if the search must run the scenario itself.
+std::optional<SmallSearch> small_search_of(Searched large, const sim::Goal& goal, const SearchArguments& arguments) {
+  // A search of every single failure can pass, and a time that is only similar does not justify that.
+  const bool needs_exact_times = arguments.failures == 1 && scenarios::is_about_time(large.plan, goal);
+  if (scenarios::can_load_decide(large.plan, goal) || needs_exact_times || !arguments.baseline.empty())
+    return std::nullopt;
+  if (!goal.is_about_expectations()) {
+    large.plan.expectations.clear();
+    erase_member(large.scenario, "expect");
+  }
+  std::optional<scenarios::SmallCluster> cluster = scenarios::small_cluster_of(large.scenario, large.plan, goal, {});
+  if (!cluster) return std::nullopt;
+  sim::Space space = sim::space_of(cluster->plan, goal, sim::StruckPartitions::all);
+  return SmallSearch{std::move(large), std::move(*cluster), std::move(space)};
+}
+
+void fit_to_large_scenario(const Searched& large, const SearchArguments& arguments, Campaign& campaign) {
+  campaign.small = small_search_of(large, campaign.goal, arguments);
+  sim::SearchRecord& record = campaign.record;
+  if (!campaign.small || scenarios::is_large(campaign.small->cluster.plan)) record.block_runs = sim::kShortBlockRuns;
+  if (!campaign.small) return;
+  const model::ClusterConfig& config = campaign.small->cluster.plan.config;
+  record.small_cluster =
+      reports::listed({reports::counted(std::ssize(config.brokers), "broker"),
+                       reports::counted(std::ssize(config.partitions), "partition"),
+                       reports::counted(std::ssize(config.producers) + std::ssize(config.consumers), "client")});
+  record.is_exhaustive = sim::is_exhaustive(campaign.small->space, options_of(arguments, arguments.runs, 0));
 }
 
 std::string best_so_far(const sim::SearchRecord& record, const sim::Goal& goal, std::int64_t nearest) {
@@ -211,6 +292,7 @@ std::optional<Campaign> campaign_of_file(const FindArguments& arguments, int& ex
   campaign.run = [space = std::move(space)](const auto& options, const auto& take) {
     sim::search(space, options, take);
   };
+  if (scenarios::is_large(searched->plan)) fit_to_large_scenario(*searched, arguments.search, campaign);
   return campaign;
 }
 
@@ -260,6 +342,7 @@ bool continue_search(const SearchArguments& arguments, const Campaign& campaign,
   sim::Block all;
   bool is_written = true;
   sim::SearchOptions options = options_of(arguments, record.budget, record.blocks);
+  options.block_runs = static_cast<std::uint64_t>(record.block_runs);
   Baseline baseline(arguments.baseline, folder);
   scenarios::IsKnownFailure is_known;
   if (!arguments.baseline.empty()) {
@@ -267,8 +350,15 @@ bool continue_search(const SearchArguments& arguments, const Campaign& campaign,
     if (!baseline.works()) return false;
     options.is_known = [&](const sim::Hit& hit) { return baseline.has(hit, campaign.origin_of(hit)); };
   }
-  campaign.run(options, [&](const sim::Block& block) {
-    for (const sim::Hit& hit : block.hits) is_written = is_written && take_hit(hit, campaign, folder, is_known, record);
+  const SmallSearch* small = campaign.small && !record.small_cluster.empty() ? &*campaign.small : nullptr;
+  const auto take = [&](const sim::Block& block) {
+    if (small != nullptr) {
+      if (record.blocks == 0 && arguments.shard == 1) is_written = try_large_scenario(*small, campaign, folder, record);
+      is_written = is_written && take_small_hits(block.hits, *small, campaign, arguments.finds_all, folder, record);
+    } else {
+      for (const sim::Hit& hit : block.hits)
+        is_written = is_written && take_hit(hit, campaign, folder, is_known, record);
+    }
     ++record.blocks;
     record.coverage.add(block.coverage);
     for (const auto& [cause, runs] : block.known) record.known[cause] += runs;
@@ -285,9 +375,16 @@ bool continue_search(const SearchArguments& arguments, const Campaign& campaign,
     }
     all.nearest = std::max(all.nearest, block.nearest);
     note_progress(best_so_far(record, campaign.goal, all.nearest));
-    return is_written =
-               is_written && (path.empty() || replace_in_folder(path, reports::json_of_search(record, folder)));
-  });
+    is_written = is_written && (path.empty() || replace_in_folder(path, reports::json_of_search(record, folder)));
+    return is_written && (arguments.finds_all || record.discoveries.empty());
+  };
+  if (small != nullptr) {
+    options.finds_all = options.lists_every_hit = true;  // only a confirmed hit ends the search
+    options.strikes_single_copies = campaign.goal.kind != sim::Goal::Kind::breaks;
+    sim::search(small->space, options, take);
+  } else {
+    campaign.run(options, take);
+  }
   note_progress("");
   if (arguments.run.verbose && all.events > 0) {
     print_error(reports::table_of_coverage(record.coverage));

@@ -7,6 +7,7 @@
 
 #include "cli/commands/random_clusters.h"
 #include "cli/commands/searching.h"
+#include "scenarios/write/small_cluster.h"
 #include "sim/search/search.h"
 
 namespace cli {
@@ -21,6 +22,13 @@ struct FindArguments {
   bool has_file() const { return !search.run.files.empty() || search.run.describes_scenario(); }
 };
 
+// The search of a small cluster in place of a large scenario.
+struct SmallSearch {
+  Searched large;
+  scenarios::SmallCluster cluster;
+  sim::Space space;
+};
+
 // One of the three kinds of search, ready to run.
 struct Campaign {
   std::string name;  // of the default folder, without "-found"
@@ -32,6 +40,8 @@ struct Campaign {
   std::string opening, closing;                                // text before and after the result
   std::size_t fixed_faults = 0;                                // that shrinking must keep
   int own_exit = kGood;                                        // --exhaustive: of the scenario's own run
+  // It replaces `run`, unless a stored record has begun without it.
+  std::optional<SmallSearch> small;
 };
 
 // These two return nullopt after printing the problem and setting `exit`.

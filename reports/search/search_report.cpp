@@ -99,6 +99,17 @@ std::string exhaustive_ending(const sim::SearchRecord& record) {
   return text;
 }
 
+std::string text_of_small_cluster(const sim::SearchRecord& record) {
+  if (record.small_cluster.empty()) return "";
+  std::string text = "The search used a smaller cluster with each kind of partition and client that matters (" +
+                     one_line(record.small_cluster) + ").";
+  if (record.discoveries.empty()) return text + "\n";
+  text += " Each finding is a run of the whole scenario.";
+  if (record.unconfirmed_runs > 0)
+    text += " Not confirmed there: " + counted(record.unconfirmed_runs, "other run") + ".";
+  return text + "\n";
+}
+
 std::string window_bound(const sim::ElectionWindow& window, const model::ClusterConfig& config) {
   constexpr std::size_t kPartitionsNamed = 4;
   std::vector<std::string> elected, partitions;
@@ -230,7 +241,11 @@ std::string text_of_search(const sim::SearchRecord& record,
     text += "\n";
   }
   text += text_of_known_hits(record);
-  if (findings.empty() && sim::is_vacuous(record)) {
+  if (findings.empty() && record.unconfirmed_runs > 0) {
+    text += "VACUOUS  On a smaller cluster, " + grouped(static_cast<std::uint64_t>(record.unconfirmed_runs)) + " of " +
+            tried_words(record) + " reached the goal, but the scenario itself did not when it was tried with such " +
+            "faults. It may need other timing, so search again with another --seed.\n";
+  } else if (findings.empty() && sim::is_vacuous(record)) {
     const model::Invariant* row = model::find_invariant(record.invariant);
     text += "VACUOUS  None of " + tried_words(record) + " exercised " +
             one_line(joined(sim::asked_invariants(record), " or ")) + "." +
@@ -248,6 +263,7 @@ std::string text_of_search(const sim::SearchRecord& record,
             " could not decide the limit. It needs clients that work during the faults, and a late enough --until; "
             "`fencepost run` names what is missing.\n";
   }
+  text += text_of_small_cluster(record);
   if (record.unrelated_runs > 0) {
     text += "Not counted: " + counted(record.unrelated_runs, "run") +
             " that broke the same invariant without the planted defect. To see such runs, search without --defect.\n";
@@ -273,7 +289,12 @@ std::string json_of_search(const sim::SearchRecord& record, const std::string& f
   json.list("shards_seen", record.shards_seen);
   json.list("shards_done", record.shards_done);
   json.member("blocks", record.blocks);
+  if (record.block_runs != sim::kBlockRuns) json.member("block_runs", record.block_runs);
   json.member("runs", record.runs);
+  if (!record.small_cluster.empty()) {
+    json.member("small_cluster", record.small_cluster);
+    json.member("unconfirmed_runs", record.unconfirmed_runs);
+  }
   json.member("unrelated_runs", record.unrelated_runs);
   json.member("events", record.events);
   json.member("simulated_us", record.simulated_us);

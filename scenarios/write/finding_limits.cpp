@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "scenarios/write/small_cluster.h"
 #include "scenarios/write/writer.h"
 #include "sim/run/losses.h"
 #include "sim/run/story_end.h"
@@ -82,6 +83,8 @@ void allow_excused_losses(Value& scenario) {
 Value with_loss_limit(Value scenario, model::Acks acks) {
   if (!allow_weaker_producers(plan_of_tree(scenario).value(), acks, scenario))
     add_limit(sim::harm_index("records_lost"), "at_most", integer_value(0), scenario);
+  // Among thousands of partitions, one consumer may wait for many minutes, and every run would wait with it.
+  if (is_large(plan_of_tree(scenario).value())) return scenario;
   Value open = scenario;
   erase_member(open, "until");
   // A loss can also follow a long calm, at a preferred election.

@@ -10,8 +10,8 @@
 namespace scenarios {
 
 // Forbids the loss of records that were acknowledged with `acks` or a stronger setting, and allows the losses of weaker
-// producers. The end becomes open if the run still has its loss, because a cured cluster may have no leader at the time
-// of the former loss.
+// producers. The end of a small scenario becomes open if the run still has its loss, because a cured cluster may have
+// no leader at the time of the former loss.
 Value with_loss_limit(Value scenario, model::Acks acks);
 
 // Limits the first of these times (sim::kHarmMeasures) that the run shows, to three quarters of its length. That is the

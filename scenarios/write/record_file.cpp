@@ -131,6 +131,9 @@ Result<sim::SearchRecord> read_search_record(std::string_view file_name, std::st
     if (fields.has("unrelated_runs")) record.unrelated_runs = fields.number("unrelated_runs");
     if (fields.has("checked")) read_coverage(fields, record);
     if (fields.has("kafka")) record.kafka = read_kafka_search({fields.get("kafka", Value::Kind::object), problems});
+    if (fields.has("block_runs")) record.block_runs = fields.number("block_runs", 1, sim::kBlockRuns);
+    if (fields.has("small_cluster")) record.small_cluster = fields.text("small_cluster");
+    if (fields.has("unconfirmed_runs")) record.unconfirmed_runs = fields.number("unconfirmed_runs");
     record.blocks = fields.number("blocks");
     record.runs = fields.number("runs");
     record.events = fields.number("events");

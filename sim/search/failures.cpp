@@ -21,11 +21,14 @@ model::Duration whole_seconds(model::Duration time) { return model::seconds((tim
 
 class Catalogue {
  public:
-  explicit Catalogue(const Plan& plan) : plan_(plan), config_(plan.config), partitions_(used_partitions(plan.config)) {
+  Catalogue(const Plan& plan, StruckPartitions struck)
+      : plan_(plan), config_(plan.config), partitions_(used_partitions(plan.config)) {
     if (config_.controllers == 0) deciders_.assign(config_.voters.begin(), config_.voters.end());
     for (std::int32_t i = 1; i <= config_.controllers; ++i) deciders_.push_back(config_.controller(i));
     std::set<model::NodeId> machines(deciders_.begin(), deciders_.end());
     for (const model::PartitionId p : partitions_) machines.insert(replicas_of(p).begin(), replicas_of(p).end());
+    for (std::size_t p = 0; struck == StruckPartitions::all && p < config_.partitions.size(); ++p)
+      machines.insert(replicas_of(model::partition_id(p)).begin(), replicas_of(model::partition_id(p)).end());
     if (!config_.is_kraft()) {
       deciders_ = {model::kZooKeeper};
       machines.insert(first_to_boot(plan));
@@ -253,8 +256,10 @@ std::vector<model::NodeId> servers_of(const model::ClusterConfig& config) {
   return servers;
 }
 
-std::vector<Failure> single_failures(const Plan& plan) { return Catalogue(plan).singles(); }
-std::vector<Failure> other_failures(const Plan& plan) { return Catalogue(plan).others(); }
+std::vector<Failure> single_failures(const Plan& plan, StruckPartitions struck) {
+  return Catalogue(plan, struck).singles();
+}
+std::vector<Failure> other_failures(const Plan& plan) { return Catalogue(plan, StruckPartitions::used).others(); }
 
 Time end_of(const Schedule& schedule) {
   Time end;

@@ -33,8 +33,11 @@ std::vector<model::PartitionId> used_partitions(const model::ClusterConfig& conf
 // Whether the scenario has flush settings, log recovery, or a failed or hung disk. Only then does a search fail and
 // hang disks, so that stored seeds of other scenarios keep their runs.
 bool is_about_disks(const Plan& plan);
-// Of the controllers, of the brokers with used partitions, and of their racks. The commonest come first.
-std::vector<Failure> single_failures(const Plan& plan);
+// The partitions whose brokers fail. In a cluster that stands for a large one, an unused partition may be alone on its
+// broker, whereas every broker of the large cluster has used partitions too.
+enum class StruckPartitions : std::uint8_t { used, all };
+// Of the controllers, of the brokers with those partitions, and of their racks. The commonest come first.
+std::vector<Failure> single_failures(const Plan& plan, StruckPartitions struck = StruckPartitions::used);
 // What else can be done to a cluster: elections, changed settings and voters, and the failures of a whole ZooKeeper.
 std::vector<Failure> other_failures(const Plan& plan);
 

@@ -68,8 +68,8 @@ bool is_vacuous(const SearchRecord& record) {
 
 bool is_undecided(const SearchRecord& record) {
   const std::int64_t undecided = record.coverage.undecided_runs;
-  return undecided > 0 && (record.is_exhaustive || undecided == record.runs) &&
-         std::cmp_equal(record.shards_done.size(), record.shards);
+  const bool has_open_limit = undecided > 0 && (record.is_exhaustive || undecided == record.runs);
+  return (has_open_limit || record.unconfirmed_runs > 0) && std::cmp_equal(record.shards_done.size(), record.shards);
 }
 
 bool is_best(const SearchRecord& record, const Discovery& found) {
@@ -102,6 +102,11 @@ void add_cut_off_plays(KafkaSearch& search, const std::vector<CutOffPlay>& plays
 void merge_records(SearchRecord& record, const SearchRecord& other) {
   unite(record.shards_seen, other.shards_seen);
   unite(record.shards_done, other.shards_done);
+  // Shards of an older release number their runs in another way, so together they may have left out some runs.
+  if (record.small_cluster != other.small_cluster || record.block_runs != other.block_runs)
+    record.is_exhaustive = false;
+  if (record.small_cluster.empty()) record.small_cluster = other.small_cluster;
+  record.unconfirmed_runs += other.unconfirmed_runs;
   record.blocks += other.blocks;
   record.runs += other.runs;
   record.unrelated_runs += other.unrelated_runs;

@@ -10,6 +10,7 @@
 namespace sim {
 
 inline constexpr std::int64_t kShardsMax = 10'000;
+inline constexpr std::uint64_t kBlockRuns = 100;  // search.h
 
 // What only a finding in Kafka's own code has.
 struct KafkaDiscovery {
@@ -85,6 +86,9 @@ struct SearchRecord {
   std::string invariant;                      // that the goal names; may be empty
   std::map<std::string, std::int64_t> known;  // by cause: the runs whose hit the baseline has too
   std::optional<KafkaSearch> kafka;
+  std::int64_t block_runs = kBlockRuns;
+  std::string small_cluster;          // in words, if the runs had a small cluster in place of the scenario's
+  std::int64_t unconfirmed_runs = 0;  // that reached the goal there, while no run of the scenario itself did
 };
 
 // 2: committed records are lost or changed; 1: another safety invariant is broken; 0: neither.
@@ -104,7 +108,8 @@ std::vector<Discovery> findings_in(const SearchRecord& record);
 std::vector<std::string> asked_invariants(const SearchRecord& record);
 // Whether there are such invariants, and no run has exercised any of them.
 bool is_vacuous(const SearchRecord& record);
-// Whether no run has decided the limits, or an exhaustive search has left them undecided in some run.
+// Whether no run has decided the limits, or an exhaustive search has left them undecided in some run. A hit that was
+// not confirmed also leaves the question open.
 bool is_undecided(const SearchRecord& record);
 int exit_code(const SearchRecord& record);
 

@@ -32,7 +32,10 @@ void Scout::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
     detail = changed->state.isr.size();
     smallest_isr = std::min(smallest_isr, detail);
   }
-  if (const auto* answered = std::get_if<AcksAllAnswered>(&fact)) detail = static_cast<std::size_t>(answered->isr);
+  if (const auto* answered = std::get_if<AcksAllAnswered>(&fact)) {
+    detail = static_cast<std::size_t>(answered->isr);
+    if (detail == 1 && !single_copy) single_copy = opening;
+  }
   if (const auto* fenced = std::get_if<RequestFenced>(&fact)) detail = static_cast<std::size_t>(fenced->error);
   if (const auto* refused = std::get_if<IsrChangeRefused>(&fact)) detail = static_cast<std::size_t>(refused->error);
   if (const auto* role = std::get_if<QuorumRoleChanged>(&fact)) detail = static_cast<std::size_t>(role->role);

@@ -27,8 +27,9 @@ class Scout final : public Observer {
   void on_fact(Time at, model::NodeId node, const model::Fact& fact) override;
   void on_fault(const AppliedFault& applied) override;
 
-  std::vector<Opening> openings;     // the first few of each feature, from second 0 on
-  std::size_t smallest_isr = 1'000;  // of a partition with a leader: how few copies a committed record had
+  std::vector<Opening> openings;       // the first few of each feature, from second 0 on
+  std::size_t smallest_isr = 1'000;    // of a partition with a leader: how few copies a committed record had
+  std::optional<Opening> single_copy;  // the first answer to acks=all from a leader that was alone in its ISR
 
  private:
   void add(Opening opening, std::size_t kind, std::size_t detail);

@@ -8,16 +8,32 @@
 #include "sim/kernel/progress.h"
 #include "sim/run/threads.h"
 #include "sim/search/aim.h"
+#include "sim/search/draw.h"
 #include "sim/search/reactive_faults.h"
 
 namespace sim {
 namespace {
 
+// Returns the hit of `schedule` with a power loss of the leader that has the only copy.
+std::optional<Hit> strike_single_copy(const Space& space, Schedule schedule, const Opening& copy, Futures& futures) {
+  Fault fault;
+  fault.kind = FaultKind::power_loss;
+  fault.who = {node_target(space.plan, copy.node)};
+  // With another seed, the ISR shrinks at another time. A late fault finds it short in most runs.
+  fault.at = std::max(copy.at, std::min(copy.at + space.pace.notice / 2, end_of(schedule) - model::seconds(1)));
+  fault.lasts = space.pace.session;
+  schedule.faults.push_back(std::move(fault));
+  Plan plan = plan_in(space, schedule, false);
+  std::optional<Reached> reached = reached_by(space.goal, plan, futures.run(plan).outcome);
+  if (!reached) return std::nullopt;
+  return Hit{std::move(plan), std::move(*reached), 0, std::ssize(schedule.faults)};
+}
+
 Block search_block(const Space& space, const SearchOptions& options, const BlockRuns& runs) {
   Block block;
-  const std::uint64_t listed = count_enumerated(space), number = runs.first / kBlockRuns;
+  const std::uint64_t listed = count_enumerated(space), number = runs.first / options.block_runs;
   // Two failures come before three. Then every other block may take all that are allowed.
-  const auto drawn = static_cast<std::int64_t>(number - std::min(number, listed / kBlockRuns));
+  const auto drawn = static_cast<std::int64_t>(number - std::min(number, listed / options.block_runs));
   const bool is_full = drawn >= options.failures && drawn % 2 == 1;
   const auto failures =
       is_full ? options.failures : 2 + static_cast<std::int32_t>(drawn / 2 % std::max(options.failures - 1, 1));
@@ -40,6 +56,12 @@ Block search_block(const Space& space, const SearchOptions& options, const Block
       add_hit(block, options,
               {std::move(plan), std::move(*reached), i + 1, static_cast<std::int64_t>(schedule.faults.size())});
       continue;
+    }
+    if (options.strikes_single_copies && scout.single_copy && std::ssize(schedule.faults) < options.failures) {
+      if (std::optional<Hit> hit = strike_single_copy(space, schedule, *scout.single_copy, futures)) {
+        hit->run = i + 1;
+        add_hit(block, options, std::move(*hit));
+      }
     }
     const std::int64_t near = space.goal.kind == Goal::Kind::lost
                                   ? 100 / static_cast<std::int64_t>(1 + scout.smallest_isr)
@@ -155,12 +177,12 @@ void run_blocks(std::uint64_t runs, const SearchOptions& options,
   std::mutex turn;
   std::map<std::uint64_t, Block> early;  // done before one that comes first
   std::uint64_t taken = options.blocks_done;
-  expect_runs(runs / options.shards - std::min(runs / options.shards, options.blocks_done * kBlockRuns));
+  expect_runs(runs / options.shards - std::min(runs / options.shards, options.blocks_done * options.block_runs));
   on_threads(static_cast<std::size_t>(std::max(options.jobs, 1)), [&](std::size_t) {
     while (!is_over) {
-      const std::uint64_t own = next++, first = (own * options.shards + options.shard - 1) * kBlockRuns;
+      const std::uint64_t own = next++, first = (own * options.shards + options.shard - 1) * options.block_runs;
       if (first >= runs) return;
-      Block block = run_block({first, std::min(first + kBlockRuns, runs), options.finds_all, &is_over});
+      Block block = run_block({first, std::min(first + options.block_runs, runs), options.finds_all, &is_over});
       const std::lock_guard lock(turn);
       early.emplace(own, std::move(block));
       for (; !is_over && early.contains(taken); early.erase(taken++)) {

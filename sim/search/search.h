@@ -15,7 +15,9 @@
 
 namespace sim {
 
-inline constexpr std::uint64_t kBlockRuns = 100;
+// A search saves its progress after each block, so expensive runs come in short blocks. Those still leave an Aim some
+// runs to learn from.
+inline constexpr std::uint64_t kShortBlockRuns = 20;
 // Most runs end when the cluster has recovered. One run in this many goes on, to show what appears long after that.
 inline constexpr std::uint64_t kPatientEvery = 25;
 
@@ -31,6 +33,10 @@ struct SearchOptions {
   // If it returns true, the hit is only counted. Several threads call it. It may be empty.
   std::function<bool(const Hit&)> is_known{};
   bool lists_every_hit = false;  // Block::hits has every run that reaches the goal, with or without the defects
+  std::uint64_t block_runs = kBlockRuns;
+  // If a run acknowledges a record that has one copy, one more run cuts the power of its broker. Random pairs of
+  // faults seldom do that to the one weak partition among many.
+  bool strikes_single_copies = false;
 };
 
 struct Hit {

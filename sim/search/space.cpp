@@ -30,7 +30,7 @@ model::Duration time_to_settle(const Plan& plan, const Goal& goal, bool is_patie
 
 }  // namespace
 
-Space space_of(const Plan& plan, const Goal& goal) {
+Space space_of(const Plan& plan, const Goal& goal, StruckPartitions struck) {
   Space space;
   space.plan = plan;
   space.plan.exposes.clear();
@@ -40,7 +40,7 @@ Space space_of(const Plan& plan, const Goal& goal) {
   }
   space.goal = goal;
   space.pace = pace_of(plan.config);
-  space.failures = single_failures(plan);
+  space.failures = single_failures(plan, struck);
   // The protocol promises nothing without the only copy of the metadata.
   std::erase_if(space.failures, [&](const Failure& failure) {
     return failure.fault.kind == FaultKind::wipe && plan.config.voters.size() == 1 &&

@@ -22,7 +22,7 @@ struct Space {
   model::Duration settles;       // after the last fault, until the goal's liveness invariants can be judged...
   model::Duration recovers;      // ...and those of them that are not periodic
 };
-Space space_of(const Plan& plan, const Goal& goal);
+Space space_of(const Plan& plan, const Goal& goal, StruckPartitions struck = StruckPartitions::used);
 
 // The plan as it is, then each failure with three lengths at two moments.
 std::uint64_t count_enumerated(const Space& space);
