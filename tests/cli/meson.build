@@ -11,6 +11,7 @@ called += ['docs_links', 'impact', 'incidents', 'own_invariants', 'protocol', 'r
 called += ['docs_copies', 'site']
 called += ['answers', 'blame', 'laws', 'set_owners', 'guards', 'one_input', 'what_if', 'groups', 'gate', 'teachers']
 called += ['audit_patch', 'drill', 'from_files', 'equal_answers', 'gate_script', 'outputs', 'group_promises', 'memory']
+called += ['large_search']
 called += ['blind_spots', 'boot', 'model_limits', 'limits', 'measures', 'moments', 'on_kafka', 'one_answer', 'races']
 called += ['ci_turns', 'client_options', 'drawn_remedies', 'history', 'known_cures', 'layout_options']
 called += ['first_moves', 'last_replica', 'last_setting', 'operator_cures']
