@@ -166,7 +166,9 @@ def documents_of(section):
             ["--from", *with_weak_defaults(), "--kafka-version", "3.9"]])),
         "find": lambda: each(["find", "s/good.json", "--defect", "controller-epoch-reused", "--shard", "1/1"],
                              ["merge", "good-found"], ["find", "--defect", "controller-epoch-skips"],
-                             ["find", "election-of-controller", "--exhaustive"])
+                             ["find", "election-of-controller", "--exhaustive"],
+                             ["find", "--partitions", "120", "--lost", "--runs", "1"],
+                             ["find", "--partitions", "120", "--silent", "1h", "--runs", "1"])
                         + [json.loads(find(MIXED, *CHANGED, "--all", "--runs=12", "--format=json").out)],
         "twice": lambda: each(["twice", "s/good.json"]),
         "serve": lambda: served() + served_lines()[-1:],
