@@ -31,6 +31,7 @@ impact_sources = number_words_source + files(
   'run/application_checks.cpp',
   'run/blind_spots.cpp',
   'run/boot_check.cpp',
+  'run/budget.cpp',
   'run/checks.cpp',
   'run/event_limit.cpp',
   'run/experiment/aimed_races.cpp',

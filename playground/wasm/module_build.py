@@ -23,6 +23,8 @@ LEFT_OUT = (
 )  # fmt: skip
 # The page writes a remedy into the scenario with these.
 WRITERS = ("scenarios/write/cuts.cpp", "scenarios/write/typed_settings.cpp", "scenarios/write/writer.cpp")
+# The reruns that prove a cause share their beginning.
+FUTURES = ("sim/search/futures.cpp", "sim/search/scout.cpp")
 HEADER_LIBRARIES = ("fmt", "nlohmann", "utf8cpp")
 
 COMPILE = [
@@ -53,7 +55,7 @@ LINK = [
 def sources() -> list[str]:
     """Returns the module's source files, relative to the root."""
     found = (path.relative_to(ROOT).as_posix() for layer in LAYERS for path in (ROOT / layer).rglob("*.cpp"))
-    return sorted(name for name in found if name in WRITERS or not name.startswith(LEFT_OUT))
+    return sorted(name for name in found if name in WRITERS + FUTURES or not name.startswith(LEFT_OUT))
 
 
 def version_definition() -> str:

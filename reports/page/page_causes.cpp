@@ -8,6 +8,7 @@
 #include "reports/scene/moments.h"
 #include "reports/story/step_words.h"
 #include "reports/why/why.h"
+#include "sim/run/budget.h"
 #include "sim/why/explain.h"
 
 namespace reports {
@@ -16,18 +17,18 @@ namespace {
 using sim::Cause;
 
 constexpr std::size_t kStepsShown = 8;
-// A slice may cover much of the run, so only the beginning of a long run with a long story is explained.
-constexpr std::size_t kEventsLookedAt = 20'000'000;
 
 // What is to be explained, by event. For a broken invariant that includes the step that put it to the test.
-std::map<std::uint64_t, std::vector<Cause>> questions_of(const StepWords& words, const sim::CausalRun& run) {
+std::map<std::uint64_t, std::vector<Cause>> questions_of(const sim::Plan& plan, const StepWords& words,
+                                                         const sim::CausalRun& run) {
   std::map<std::uint64_t, std::vector<Cause>> questions;
   for (std::size_t i = 0; i < run.outcome.invariants.size(); ++i) {
     const std::uint64_t event = run.outcome.invariants[i].event;
     const std::vector<Cause> causes = sim::question_of_breach(run, i).targets;
     if (event != 0 && !causes.empty()) questions.emplace(event, causes);
   }
-  std::size_t left = kEventsLookedAt / std::max<std::size_t>(1, run.events.size());
+  // A slice may cover much of the run, so only the beginning of a long run with a long story is explained.
+  std::uint64_t left = sim::Budget(sim::Work::slices, plan, 0).left() / std::max<std::size_t>(1, run.events.size());
   for (std::uint64_t event = 1; event <= run.events.size() && left > 0; ++event) {
     if (run.event(event).at < sim::Time{0} || !words.is_told(Cause::event(event))) continue;
     questions.emplace(event, std::vector<Cause>{Cause::event(event)});
@@ -115,7 +116,7 @@ std::string causes_json(const sim::Plan& plan, const sim::CausalRun& run, const 
   const LineFinder lines(plan, run, narrate(plan, run.outcome));
   std::vector<std::uint64_t> events;
   std::vector<std::vector<Cause>> questions;
-  for (const auto& [event, targets] : questions_of(words, run)) {
+  for (const auto& [event, targets] : questions_of(plan, words, run)) {
     if (!focus.has_row(run.event(event).order)) continue;
     events.push_back(event);
     questions.push_back(targets);

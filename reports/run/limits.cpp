@@ -20,6 +20,12 @@ std::vector<ModelLimit> limits_of(const sim::Plan& plan, const sim::Outcome& out
   return limits;
 }
 
+std::string skipped_proofs_note(const sim::Outcome& outcome) {
+  return outcome.has_skipped_proofs
+             ? "note: some causes are unproven, because their reruns take long; --no-budget runs them"
+             : "";
+}
+
 std::vector<std::string> caveat_lines(const sim::Plan& plan, const sim::Outcome& outcome) {
   std::vector<std::string> lines = session_caveats(plan, outcome);
   for (const ModelLimit& limit : limits_of(plan, outcome))
@@ -28,6 +34,7 @@ std::vector<std::string> caveat_lines(const sim::Plan& plan, const sim::Outcome&
     if (std::ranges::count(outcome.checks, spot.reason, &sim::Check::reason) == 0)
       lines.push_back("note: " + spot.reason);
   }
+  if (outcome.has_skipped_proofs) lines.push_back(skipped_proofs_note(outcome));
   if (!outcome.impact.imbalances.empty())
     lines.push_back("Warning: the counts of records do not add up, which is a bug in Fencepost: " +
                     joined(outcome.impact.imbalances, "; ") + ".");

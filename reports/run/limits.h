@@ -17,8 +17,10 @@ struct ModelLimit {
 
 // Returns the limits that the run touches. The outcome has its figures.
 std::vector<ModelLimit> limits_of(const sim::Plan& plan, const sim::Outcome& outcome);
-// Returns a line for each of them and for each blind spot that no check names, and a warning if the totals of the run
-// do not add up.
+// Returns "" unless the budget has left a cause unproven.
+std::string skipped_proofs_note(const sim::Outcome& outcome);
+// Returns a line for each model limit and for each blind spot that no check names, that note, and a warning if the
+// totals of the run do not add up.
 std::vector<std::string> caveat_lines(const sim::Plan& plan, const sim::Outcome& outcome);
 // Adds the number of the expectations that --mode has dropped to the last finding of a verdict's line. As a finding of
 // its own, it might not fit into that line.

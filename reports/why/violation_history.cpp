@@ -37,6 +37,7 @@ std::vector<Line> causal_lines(const sim::Plan& plan, const sim::CausalRun& run,
 
 std::string necessary_faults(const sim::Plan& plan, const sim::CausalRun& run, const sim::Needs& needs) {
   if (needs.is_known && needs.enough.empty()) return "The invariant breaks without any fault, too.";
+  if (needs.has_met_budget) return "--no-budget tests which faults the violation needs.";
   std::vector<std::string> causes;
   for (const sim::RecordedFault& fault : run.outcome.faults) {
     if (!fault.applied.undo && std::ranges::count(needs.each, fault.applied.row) > 0)

@@ -146,7 +146,8 @@ class Tried {
   std::string text(bool is_state) const {
     if (!needs_.is_known) {
       return numbers_.empty() ? "no fault is known to have led here"
-                              : counted(static_cast<std::int64_t>(numbers_.size()), "fault") + " led here";
+                              : counted(static_cast<std::int64_t>(numbers_.size()), "fault") + " led here" +
+                                    (needs_.has_met_budget ? "; --no-budget tests which are needed" : "");
     }
     if (needs_.tried == 0) return "no fault came before it";
     if (needs_.enough.empty()) {

@@ -112,12 +112,16 @@ int exit_code(Verdict verdict) {
   return kInternal;
 }
 
-void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& outcome) {
-  const std::optional<Check> unready = run_and_check_boot(plan, world, recorder, outcome);
-  while (const std::optional<Time> at = recorder.next_sample()) {
+void take_samples_until(Time until, World& world, Recorder& recorder) {
+  for (auto at = recorder.next_sample(); at && *at <= until; at = recorder.next_sample()) {
     recorder.expectations().run_until(world, *at);
     recorder.take_sample();
   }
+}
+
+void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& outcome) {
+  const std::optional<Check> unready = run_and_check_boot(plan, world, recorder, outcome);
+  take_samples_until(plan.until, world, recorder);
   recorder.expectations().run(world);
   for (RecordedFault& fault : outcome.faults) fault.effect = world.fault_effects()[fault.applied.row];
   recorder.conclude();

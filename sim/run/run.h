@@ -69,6 +69,7 @@ struct Outcome {
   // From the end of the last fault to the end of the run; negative: one was still at work. What must come back when the
   // faults are over is judged if that was long enough (Invariant::settles).
   model::Duration quiet{-1};
+  bool has_skipped_proofs = false;     // the budget has not allowed every rerun that would prove a cause
   std::vector<Check> checks;           // ascending by subject
   Verdict verdict = Verdict::vacuous;  // of the checks
 };
@@ -88,6 +89,8 @@ Outcome run(const Plan& plan, const RunOptions& options);
 
 class Recorder;
 class World;
+// Runs the world to the last sample of the impact's series that is due by then.
+void take_samples_until(Time until, World& world, Recorder& recorder);
 // The rest of run(), for a world that the recorder watches. The world may have begun if the plan has no expectations.
 void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& outcome);
 

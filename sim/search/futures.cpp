@@ -83,6 +83,7 @@ class Futures::Trunk {
     rewind(*best, plan);
     std::uint64_t saved = best->events;
     const auto advance = [&](Time until) {
+      take_samples_until(until, world_, *recorder_);
       world_.run_until(until);
       if (world_.events() < saved + kEventsWorthSaving || bytes_ >= bytes_most) return;
       saved = world_.events();
@@ -182,7 +183,8 @@ Future Futures::run(const Plan& plan, std::optional<Time> may_end) {
   ENSURE(!may_end || (has_only_invariants(plan) && !options_.keep_figures));
   const auto added = std::span(plan.faults).subspan(base_.faults.size());
   const bool has_room = 4 * bytes_of_world(plan.config, 0) <= bytes_most_;
-  if (!has_room || !has_only_invariants(plan) || !std::all_of(added.begin(), added.end(), can_be_added)) {
+  if (!has_room || !has_only_invariants(plan) || !std::all_of(added.begin(), added.end(), can_be_added) ||
+      !std::ranges::is_sorted(added, {}, &Fault::at) || (!added.empty() && added.front().at <= plan.begins)) {
     return run_from_boot(plan, options_, may_end);
   }
   return trunk_for(plan).run(plan, may_end, nullptr, bytes_most_);

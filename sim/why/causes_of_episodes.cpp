@@ -4,8 +4,10 @@
 #include <map>
 #include <set>
 
+#include "sim/run/budget.h"
 #include "sim/run/experiment/paired.h"
 #include "sim/run/impact/episodes.h"
+#include "sim/search/futures.h"
 #include "sim/why/needs.h"
 #include "sim/why/tested_waits.h"
 
@@ -13,6 +15,9 @@ namespace sim {
 namespace {
 
 using Rows = std::vector<std::size_t>;  // of Plan::faults
+
+// A few reruns gain too little to be worth much memory.
+constexpr std::uint64_t kBytesOfSnapshots = 32'000'000;
 
 // In another run, the same harm may come this much earlier or later.
 model::Duration slack_of(const Episode& episode) { return std::max(kLate, episode.length() / 5); }
@@ -47,12 +52,6 @@ bool keeps_size(const Episode& episode, const std::vector<Episode>& others) {
          is_most(std::ssize(hit), std::ssize(wanted));
 }
 
-// Estimates what a rerun costs if it ends at `until`.
-std::uint64_t cost_until(Time until, const Plan& plan, const Outcome& outcome) {
-  const auto seconds = [](Time end) { return static_cast<std::uint64_t>(end.us / model::seconds(1).us) + 1; };
-  return cost_of(plan, outcome) * seconds(std::min(until, plan.until)) / seconds(plan.until);
-}
-
 std::string halved_setting(const Phase& phase) {
   return phase.setting.ends_with(".ms") && !phase.is_guess
              ? std::string(phase.setting) + "=" + std::to_string(phase.value / 2)
@@ -71,9 +70,20 @@ void mark_decisive(const std::string& halved, const std::vector<Episode>& rerun,
   }
 }
 
+// The reruns share this plan's faults, and then as many others as they can.
+Plan boot_of(Plan plan) {
+  plan.faults.erase(std::ranges::find(plan.faults, false, &Fault::is_old_topic), plan.faults.end());
+  return plan;
+}
+
 class CauseProver {
  public:
-  CauseProver(const Plan& plan, const Outcome& outcome) : plan_(plan), outcome_(outcome) {
+  CauseProver(const Plan& plan, const Outcome& outcome)
+      : plan_(plan),
+        outcome_(outcome),
+        boot_(boot_of(plan)),
+        futures_(boot_, {.keep_figures = true}, kBytesOfSnapshots),
+        budget_(Work::proof, plan, cost_of(plan, outcome)) {
     for (const Episode& episode : outcome.impact.episodes) {
       // A loss may be found at any later time.
       if (!episode.is_proven)
@@ -81,6 +91,8 @@ class CauseProver {
     }
     until_ = std::min(until_, plan.until);
   }
+
+  bool has_skipped() const { return has_skipped_; }
 
   void prove(Episode& episode) {
     is_spent_ = false;
@@ -159,14 +171,15 @@ class CauseProver {
     if (rows.empty()) return true;
     auto known = reruns_.find(rows);
     if (known == reruns_.end()) {
-      is_spent_ = is_spent_ || events_ + cost_until(until_, plan_, outcome_) > kRerunEvents;
+      is_spent_ = is_spent_ || !budget_.allows(cost_until(until_, plan_, outcome_));
+      has_skipped_ |= is_spent_;
       if (is_spent_) return false;
       Plan plan = without_faults(plan_, rows);
       plan.until = until_;
       plan.expectations.clear();
-      Outcome rerun = run(plan, {.keep_figures = true});
-      events_ += cost_of(plan, rerun);
-      known = reruns_.emplace(rows, std::move(rerun.impact.episodes)).first;
+      Future rerun = futures_.run(plan);
+      budget_.charge(cost_of(plan, rerun.outcome) - rerun.events_shared);
+      known = reruns_.emplace(rows, std::move(rerun.outcome.impact.episodes)).first;
     }
     return keeps_size(episode, known->second);
   }
@@ -223,10 +236,13 @@ class CauseProver {
 
   const Plan& plan_;
   const Outcome& outcome_;
+  Plan boot_;
+  Futures futures_;
+  Budget budget_;
   Time until_;
   std::map<std::set<std::size_t>, std::vector<Episode>> reruns_;  // by the rows that are removed
-  std::uint64_t events_ = 0;
-  bool is_spent_ = false;  // the present episode has needed a rerun beyond the limit
+  bool is_spent_ = false;     // the present episode has needed a rerun beyond the budget
+  bool has_skipped_ = false;  // some episode has
 };
 
 }  // namespace
@@ -248,10 +264,11 @@ void prove_causes(const Plan& plan, Outcome& outcome) {
   std::ranges::stable_sort(unproven, [](const Episode* a, const Episode* b) { return is_worse(*a, *b); });
   CauseProver prover(plan, outcome);
   for (Episode* episode : unproven) prover.prove(*episode);
+  outcome.has_skipped_proofs |= prover.has_skipped();
   name_triggers(plan, outcome);
 }
 
-void prove_timeouts(const Plan& plan, ApplySetting apply, std::span<Episode> episodes, const Outcome& outcome) {
+void prove_timeouts(const Plan& plan, ApplySetting apply, std::span<Episode> episodes, Outcome& outcome) {
   if (plan.config.has_application()) return;
   struct Trial {
     std::string setting;
@@ -270,16 +287,19 @@ void prove_timeouts(const Plan& plan, ApplySetting apply, std::span<Episode> epi
     }
   }
   std::ranges::stable_sort(trials, std::greater(), &Trial::longest);
-  std::uint64_t spent = 0;
+  Budget budget(Work::proof, plan, cost_of(plan, outcome));
   for (const Trial& trial : trials) {
-    if (spent + cost_until(trial.until, plan, outcome) > kRerunEvents) break;
+    if (!budget.allows(cost_until(std::min(trial.until, plan.until), plan, outcome))) {
+      outcome.has_skipped_proofs = true;
+      break;
+    }
     Plan changed = plan;
     changed.until = std::min(trial.until, plan.until);
     changed.expectations.clear();
     const bool is_accepted = apply(changed, trial.setting);
     if (!is_accepted) continue;
     const Outcome rerun = run(changed, {.keep_figures = true});
-    spent += cost_of(changed, rerun);
+    budget.charge(cost_of(changed, rerun));
     for (Episode& episode : episodes) mark_decisive(trial.setting, rerun.impact.episodes, episode);
   }
 }

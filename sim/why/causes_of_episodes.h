@@ -12,7 +12,8 @@ namespace sim {
 // The proven faults are sufficient: a run with only these faults has four fifths of the episode. If the candidates are
 // not sufficient, all earlier faults become candidates. Then the candidates are removed one at a time, the latest
 // first, and a fault stays removed if the rest is still sufficient. The worst episodes come first, and all episodes
-// share the reruns. Beyond kRerunEvents (needs.h), an episode keeps its candidates and Episode::is_proven stays false.
+// share the reruns. Beyond the budget (sim/run/budget.h), an episode keeps its candidates, Episode::is_proven stays
+// false, and Outcome::has_skipped_proofs says so.
 //
 // The function includes test_waits(). `outcome` is that of `plan`, and has its episodes.
 void prove_causes(const Plan& plan, Outcome& outcome);
@@ -21,7 +22,7 @@ void prove_causes(const Plan& plan, Outcome& outcome);
 using ApplySetting = bool (*)(Plan&, std::string_view);
 
 // Sets Phase::is_decisive, by one rerun with half of each timeout. The longest waits come first, and a timeout beyond
-// kRerunEvents stays unproven.
-void prove_timeouts(const Plan& plan, ApplySetting apply, std::span<Episode> episodes, const Outcome& outcome);
+// the budget stays unproven, as above.
+void prove_timeouts(const Plan& plan, ApplySetting apply, std::span<Episode> episodes, Outcome& outcome);
 
 }  // namespace sim

@@ -9,6 +9,8 @@
 
 #include "model/text.h"
 #include "sim/kernel/world.h"
+#include "sim/run/budget.h"
+#include "sim/run/story_end.h"
 #include "sim/why/slice.h"
 
 namespace sim {
@@ -64,18 +66,28 @@ class RecordCounter final : public Observer {
   std::int64_t count_ = 0;
 };
 
+Needs beyond_budget() {
+  Needs needs;
+  needs.has_met_budget = true;
+  return needs;
+}
+
 // Runs of one plan with faults left out, as long as they are few enough.
 class Trials {
  public:
-  Trials(const Plan& plan, const Finding& finding, std::uint64_t events)
-      : plan_(plan), finding_(finding), events_(std::max<std::uint64_t>(events, 1)) {}
+  Trials(Plan plan, const Finding& finding, const Outcome& outcome)
+      : plan_(std::move(plan)), finding_(finding), budget_(Work::proof, plan_, cost_of(plan_, outcome)) {
+    // Whatever comes much later is another event, so a long quiet end costs nothing.
+    plan_.until = std::min(plan_.until, std::max(finding.at, outcome.last_fault) + kLongestAftermath);
+    cost_ = cost_until(finding.kind == Finding::Kind::state ? finding.at : plan_.until, plan_, outcome);
+  }
 
-  bool can_go_on() const { return spent_ + events_ <= kRerunEvents; }
+  bool can_go_on() const { return budget_.allows(cost_); }
 
   const Instead& found() const { return found_; }  // by the last run
   bool finds_without(const std::set<std::size_t>& left_out) {
     const Plan plan = without_faults(plan_, left_out);
-    spent_ += events_;
+    budget_.charge(cost_);
     switch (finding_.kind) {
       case Finding::Kind::none:
         break;
@@ -114,9 +126,10 @@ class Trials {
     return is_found;
   }
 
-  const Plan& plan_;
+  Plan plan_;
   const Finding& finding_;
-  std::uint64_t events_, spent_ = 0;
+  Budget budget_;
+  std::uint64_t cost_ = 0;  // of one run
   Instead found_;
 };
 
@@ -176,9 +189,9 @@ Needs needs_of(const Plan& plan, const CausalRun& run, const Finding& finding, T
     const auto first = std::find_if(run.outcome.faults.begin(), run.outcome.faults.end(), is_of_row);
     if (first == run.outcome.faults.end() || first->applied.at > until) left_out.insert(row);
   }
-  Trials trials(plan, finding, run.outcome.events);
+  Trials trials(plan, finding, run.outcome);
   for (const std::size_t row : before) {
-    if (!trials.can_go_on()) return {};
+    if (!trials.can_go_on()) return beyond_budget();
     std::set<std::size_t> without = left_out;
     without.insert(row);
     if (trials.finds_without(without)) continue;
@@ -196,7 +209,7 @@ Needs needs_of(const Plan& plan, const CausalRun& run, const Finding& finding, T
   // Some faults can replace each other. The first of them was the cause, so the later ones are left out first.
   std::set<std::size_t> kept = others;
   for (auto row = others.rbegin(); row != others.rend(); ++row) {
-    if (!trials.can_go_on()) return {};
+    if (!trials.can_go_on()) return beyond_budget();
     left_out.insert(*row);
     if (trials.finds_without(left_out)) {
       kept.erase(*row);

@@ -15,9 +15,6 @@
 
 namespace sim {
 
-// The reruns for one question may have this many events together, which takes a few seconds.
-inline constexpr std::uint64_t kRerunEvents = 2'000'000;
-
 // Returns the plan without these rows of Plan::faults.
 Plan without_faults(Plan plan, const std::set<std::size_t>& rows);
 
@@ -52,8 +49,9 @@ struct Instead {
   std::string value;       // the state was that
 };
 struct Needs {
-  bool is_known = false;  // false: no run was made, since there is no way to ask or since it would take too many
-  std::size_t tried = 0;  // faults that came before
+  bool is_known = false;        // false: no run was made, since there is no way to ask or since it would take too many
+  bool has_met_budget = false;  // the latter (sim/run/budget.h)
+  std::size_t tried = 0;        // faults that came before
   // Of Plan::faults, in their order. Operators' acts are among them, what belongs to the boot is not.
   std::vector<std::size_t> each;    // without any one of them it is not found...
   std::vector<Instead> instead;     // ...but this: by `each`

@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "sim/kernel/fault_moment.h"
+#include "sim/run/budget.h"
 #include "sim/run/event_limit.h"
 #include "sim/run/impact/diagnosis.h"
-#include "sim/why/needs.h"
 
 namespace sim {
 namespace {
@@ -127,17 +127,20 @@ model::Duration time_in_harm(const Episode& episode, const std::vector<Episode>&
 }
 
 void test_waits(const Plan& plan, Outcome& outcome) {
-  const std::uint64_t cost = cost_of(plan, outcome), events = 2 * cost + kRerunEvents;
+  // Each of these reruns first repeats the run itself.
+  const std::uint64_t cost = cost_of(plan, outcome), events = cost + Budget(Work::proof, plan, cost).left();
   std::vector<Episode>& episodes = outcome.impact.episodes;
   // Without a fault or after the end, a real application would have sent other requests.
-  if (plan.config.has_application() || cost > 2 * kRerunEvents) return;
+  if (plan.config.has_application()) return;
   const auto confirm = [&](const Plan& tested, std::vector<Episode>& found) {
     for (const PhaseKind kind : {PhaseKind::network_limit, PhaseKind::disk_limit, PhaseKind::metadata_age})
       confirm_guesses(kind, events, tested, found);
   };
   if (std::ranges::none_of(episodes, needs_longer_run)) return confirm(plan, episodes);
   const Plan longer = with_later_end(plan, longest_workaround(plan.config) + kLate);
-  std::optional<std::vector<Episode>> continued = episodes_within(events, longer);
+  std::optional<std::vector<Episode>> continued;
+  if (cost_until(longer.until, plan, outcome) <= events + events / 4) continued = episodes_within(events, longer);
+  outcome.has_skipped_proofs |= !continued;
   if (!continued) return confirm(plan, episodes);
   std::erase_if(*continued, [&](const Episode& one) { return one.from >= plan.until || one.phases.empty(); });
   confirm(longer, *continued);

@@ -16,8 +16,8 @@ ROOMS = {
     "sim/kernel": ["model"],
     "sim/run": ["model", "sim/kernel"],
     "sim/replay": ["model", "sim/kernel", "sim/run"],
-    "sim/why": ["model", "sim/kernel", "sim/run"],
     "sim/search": ["model", "sim/kernel", "sim/run"],
+    "sim/why": ["model", "sim/kernel", "sim/run", "sim/search"],
 
     "scenarios/json": ["model"],
     "scenarios/on_kafka": ["model", "sim/kernel"],  # only headers, so that the reports need not link the scenarios

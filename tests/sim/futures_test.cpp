@@ -126,6 +126,31 @@ TEST_CASE("a run starts from the last snapshot before its own fault") {
   CHECK(checked_future(futures, with_crash(base, 30, 90)).events_shared == first.outcome.faults.back().events_before);
 }
 
+TEST_CASE("a rerun without a fault has the episodes and the series of the same run from the boot") {
+  const Plan whole =
+      test::plan_of_text(R"({"cluster": {"mode": "kraft", "topics": {"t": {"partitions": 3, "replicas": 3}}},
+    "clients": [{"producer": "p1", "rate": "20/s"}, {"consumer": "app"}], "until": "70s",
+    "faults": ["cut b1 from b3 at 5s for 30s", "power_loss b2 at 10s for 20s", "pause b3 at 40s for 12s"]})");
+  Plan boot = whole;
+  boot.faults.resize(1);
+  Futures futures(boot, kWithFigures);
+  const auto acknowledged = [](const Outcome& outcome) {
+    std::vector<std::int64_t> counts;
+    counts.reserve(outcome.impact.series.samples.size());
+    for (const Sample& sample : outcome.impact.series.samples) counts.push_back(sample.acknowledged);
+    return counts;
+  };
+  for (std::ptrdiff_t row = 3; row > 0; --row) {
+    Plan plan = whole;
+    plan.faults.erase(plan.faults.begin() + row);
+    const Future future = checked_future(futures, plan);
+    const Outcome alone = run(plan, kWithFigures);
+    CHECK((future.outcome.impact.episodes == alone.impact.episodes));
+    CHECK((acknowledged(future.outcome) == acknowledged(alone)));
+    CHECK((row == 3 || future.events_shared > 0));
+  }
+}
+
 TEST_CASE("a producer that had reached its last record is no past of a longer run") {
   const Plan base = writing_at("0.05/s");
   Futures futures(base, kWithFigures);

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "sim/run/experiment/experiment.h"
+#include "sim/run/budget.h"
 #include "sim/run/experiment/paired.h"
 #include "tools/remedies/catalogue.h"
 #include "tools/remedies/explained_harms.h"
@@ -15,10 +15,11 @@ namespace {
 
 // Each follower fetches from each of its leaders once in the wait, so a short wait makes a large scenario expensive.
 std::int64_t shortest_affordable_ms(const sim::Plan& plan) {
-  constexpr std::int64_t kEventsPerFetch = 4, kMostEvents = sim::kVariantBudget / 4;
+  constexpr std::int64_t kEventsPerFetch = 4;
+  const auto most_events = static_cast<std::int64_t>(sim::Budget(sim::Work::proof, plan, 0).left());
   const std::int64_t brokers = std::ssize(plan.config.brokers);
   const auto fetchers = std::min<std::int64_t>(brokers * (brokers - 1), 2 * std::ssize(plan.config.partitions));
-  return plan.until.us / 1'000 * fetchers * kEventsPerFetch / kMostEvents + 1;
+  return plan.until.us / 1'000 * fetchers * kEventsPerFetch / most_events + 1;
 }
 
 }  // namespace
