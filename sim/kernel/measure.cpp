@@ -67,6 +67,8 @@ DoubtWords words_of(Doubt doubt) {
       return {"no consumer had a new record to read", "let a consumer read a topic while a producer writes to it"};
     case Doubt::no_commit:
       return {"the application committed no offset", "let it commit, or let the command check its records"};
+    case Doubt::not_tried:
+      return {"this moment was not run in full", "choose the moments with --seeds"};
     case Doubt::no_figures:
       return {"the run kept no figures", "repeat it with `fencepost run`"};
   }

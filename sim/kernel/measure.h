@@ -40,6 +40,7 @@ enum class Doubt : std::uint8_t {
   no_writes,
   no_reads,
   no_commit,
+  not_tried,  // a shortcut of an experiment has left it to the other runs
   no_figures,
 };
 // Both are clauses, and empty for Doubt::none.
