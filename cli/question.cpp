@@ -150,7 +150,7 @@ std::string command_for(std::string_view command, const RunArguments& arguments,
 
 std::string race_line(const RunArguments& arguments, const Question& question, const sim::Summary& summary) {
   const sim::Moment& race = summary.worst_moment;
-  if (race.race == sim::Race::none) return "";
+  if (!is_about_write(race.race)) return "";
   return fmt::format("race ({}): {}\n", name_of(race.race),
                      reports::one_line(command_for("run", arguments, question, race)));
 }
@@ -167,7 +167,7 @@ reports::TextOptions answer_options(const RunArguments& arguments, const Questio
   options.columns = columns();
   options.is_verbose = arguments.verbose;
   options.is_quiet = arguments.quiet;
-  if (summary.runs.size() > 1) options.range = &summary;
+  if (!summary.has_one_run()) options.range = &summary;
   // The line "again" repeats the worst run of a failure.
   if (summary.worst.verdict == sim::Verdict::passed) options.race_command = race_line(arguments, question, summary);
   return options;

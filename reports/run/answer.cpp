@@ -20,6 +20,7 @@
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
 #include "sim/kernel/fault_moment.h"
+#include "sim/run/experiment/sample.h"
 #include "sim/run/record_guards.h"
 
 namespace reports {
@@ -33,6 +34,17 @@ std::string rounded_amount(std::size_t harm, sim::Measure measure) {
                                                                   : grouped(static_cast<std::uint64_t>(measure.value)));
 }
 
+// Brokers that fail together are noticed one by one, so each has its own episode.
+sim::Episode with_simultaneous(sim::Episode episode, const std::vector<sim::Episode>& all) {
+  std::set<model::PartitionId> partitions;
+  for (const sim::Episode& other : all) {
+    if (other.kind == episode.kind && other.from < episode.until && episode.from < other.until)
+      partitions.insert(other.partitions.begin(), other.partitions.end());
+  }
+  episode.partitions.assign(partitions.begin(), partitions.end());
+  return episode;
+}
+
 // `clause` is a HarmMeasure::clause.
 std::string range_sentence(const sim::Plan& plan, const sim::Summary& summary, std::size_t harm, std::string clause) {
   const auto kind = static_cast<sim::EpisodeKind>(harm);
@@ -44,7 +56,8 @@ std::string range_sentence(const sim::Plan& plan, const sim::Summary& summary, s
   const bool is_total = has_wait && worst.harms[harm].value - longest.us >= sim::kLate.us;
   if (has_wait && !is_total && episode->role_loss != sim::RoleLoss::missing) clause = role_clause(*episode) + " for {}";
   if (has_wait && !is_total && kind >= sim::EpisodeKind::no_leader && !episode->partitions.empty())
-    clause.insert(clause.find(" for {}"), " in " + harmed_partitions(plan.config, *episode));
+    clause.insert(clause.find(" for {}"),
+                  " in " + harmed_partitions(plan.config, with_simultaneous(*episode, worst.episodes)));
   const auto lasting =
       std::ranges::count_if(summary.runs, [&](const sim::RunResult& run) { return run.unended[harm]; });
   if (lasting == std::ssize(summary.runs) && !sim::counts_records(kind)) {
@@ -53,15 +66,18 @@ std::string range_sentence(const sim::Plan& plan, const sim::Summary& summary, s
                                           : clause.substr(0, clause.find(" for {}")) + " until the end") +
            ".";
   }
-  const std::vector<sim::Measure> typical = measures_of(summary.typical(), harm);
+  const std::vector<sim::Measure> typical = tried_measures_of(summary.typical(), harm);
   const bool needs_race = sim::worst_of(typical).value == 0;
   const std::string range =
       needs_race ? rounded_amount(harm, worst_of(measures_of(summary.runs, harm))) : range_text(summary, harm);
   std::string text = capitalized(clause.replace(clause.find("{}"), 2, range + (is_total ? " in total" : "")));
   constexpr std::string_view kOne = "1 records were";
-  if (text.starts_with(kOne)) text.replace(0, kOne.size(), "1 record was");
+  if (const std::size_t at = text.starts_with("Up to ") ? 6 : 0; text.compare(at, kOne.size(), kOne) == 0)
+    text.replace(at, kOne.size(), "1 record was");
   if (needs_race) text += " in a race";
-  if (range.find(" to ") != std::string::npos) text += " (median " + rounded_amount(harm, median_of(typical)) + ")";
+  const bool is_estimate = !summary.estimates.empty();
+  if (range.find(" to ") != std::string::npos && (!is_estimate || sim::is_ranked_by_sample(harm)))
+    text += (is_estimate ? " (median about " : " (median ") + rounded_amount(harm, median_of(typical)) + ")";
   const char* ending = sim::is_stop(kind) ? ", and were still stopped at the end of " : ", until the end in ";
   return text + (lasting > 0 ? ending + counted(lasting, "run") : "") + ".";
 }
@@ -94,13 +110,21 @@ std::vector<std::string> worst_run_lines(const sim::Plan& plan, const sim::Outco
 }  // namespace
 
 std::string runs_text(const sim::Summary& summary) {
-  return counted(std::ssize(summary.typical()), summary.worst_moment.times.empty() ? "seed" : "moment") +
-         (summary.races().empty() ? "" : " and " + counted(std::ssize(summary.races()), "race"));
+  const auto races =
+      std::ranges::count_if(summary.races(), [](const sim::RunResult& run) { return is_about_write(run.moment.race); });
+  if (!summary.estimates.empty())
+    return fmt::format("{} on a sample of the cluster, and {} on all of it",
+                       counted(std::ssize(summary.estimates), "moment"), counted(std::ssize(summary.runs), "run"));
+  return counted(std::ssize(summary.runs) - races, summary.worst_moment.times.empty() ? "seed" : "moment") +
+         (races == 0 ? "" : " and " + counted(races, "race")) +
+         (summary.has_met_budget ? " (--no-budget tries more)" : "");
 }
 
 std::string range_text(const sim::Summary& summary, std::size_t harm) {
-  const sim::Measure least = std::ranges::min(measures_of(summary.typical(), harm)),
+  const sim::Measure least = std::ranges::min(tried_measures_of(summary.typical(), harm)),
                      worst = worst_of(measures_of(summary.runs, harm));
+  // A sample has ranked the moments, and the best of them have not run.
+  if (!summary.estimates.empty()) return (worst.is_exact() ? "up to " : "") + rounded_amount(harm, worst);
   std::string from = rounded_amount(harm, sim::exactly(least.value));
   const std::string to = rounded_amount(harm, sim::exactly(worst.value));
   if (from == to) return rounded_amount(harm, worst);
@@ -184,14 +208,14 @@ std::string text_of_checks(const sim::Plan& plan, const sim::Outcome& outcome, c
   for (const sim::WorstCheck& check : options.range->checks) {
     if (!is_limit(check) && !prevents_pass(check)) continue;
     const bool is_flawless = check.state == sim::CheckState::held && (check.reason.empty() || check.reason == "0");
-    const bool has_worst = options.range->runs.size() > 1 && !is_flawless;
+    const bool has_worst = !options.range->has_one_run() && !is_flawless;
     text += text_of_check(check, path, has_worst ? moment_text(check.moment) : "", options.columns);
   }
   return text;
 }
 
 std::string text_of_answer(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options) {
-  const bool is_range = options.range != nullptr && options.range->runs.size() > 1;
+  const bool is_range = options.range != nullptr && !options.range->has_one_run();
   const sim::Impact& impact = outcome.impact;
   std::string text;
   std::vector<std::string> lines, caveats;
@@ -211,6 +235,7 @@ std::string text_of_answer(const sim::Plan& plan, const sim::Outcome& outcome, c
   }
   for (const std::string& line : answer_notes(plan, is_range ? worst_harms_of(*options.range) : impact.harms))
     lines.push_back("note: " + line);
+  if (is_range) caveats.push_back(skipped_proofs_note(outcome));
   lines.insert(lines.end(), caveats.begin(), caveats.end());
   std::erase(lines, "");
   for (const std::string& line : lines) text += with_broken_lines(one_line(line) + "\n", options.columns);

@@ -27,7 +27,7 @@ std::string sentence_of(const sim::Check& check, const std::string& moment) {
 }
 
 std::string moment_text(const sim::Moment& moment) {
-  if (moment.race != sim::Race::none) return fmt::format("race: {}", name_of(moment.race));
+  if (is_about_write(moment.race)) return fmt::format("race: {}", name_of(moment.race));
   std::vector<std::string> times;
   times.reserve(moment.times.size());
   for (const sim::Time at : moment.times) times.push_back(seconds_text(at.us) + " s");

@@ -68,8 +68,10 @@ std::vector<Row> rows_of(const Comparison& comparison) {
     if (!hides_worst) continue;
     add("  the worst seed", [&](const ComparedMode& mode) {
       const sim::RunResult& worst = worst_run_for(mode.shown, i);
-      return harm_text(i, worst.harms[i]) +
-             (worst.moment.race == sim::Race::none ? fmt::format(" (seed {})", worst.moment.seed) : " (a race)");
+      return harm_text(i, worst.harms[i]) + (worst.moment.race == sim::Race::none
+                                                 ? fmt::format(" (seed {})", worst.moment.seed)
+                                             : is_about_write(worst.moment.race) ? " (a race)"
+                                                                                 : " (aimed)");
     });
   }
   if (comparison.is_of_sides) return rows;

@@ -55,10 +55,13 @@ void run_sides(sim::Experiment experiment, std::span<ComparedMode> sides, std::o
   const std::uint64_t affordable = affordable_moments(shown);
   run_moments(experiment, paired,
               std::max<std::uint64_t>(std::min(sim::kFewMoments, affordable), sides.front().shown.moments));
+  std::uint64_t wanted = sim::kFewMoments;
   for (const ComparedMode& side : sides.subspan(1)) {
-    if (std::ranges::any_of(conclusion_of(sides.front(), side).differences, &HarmDifference::is_contested))
-      run_moments(experiment, paired, affordable);
+    if (std::ranges::none_of(conclusion_of(sides.front(), side).differences, &HarmDifference::is_contested)) continue;
+    wanted = sim::kManyMoments;
+    run_moments(experiment, paired, affordable);
   }
+  sides.front().paired.has_met_budget |= sides.front().paired.moments < wanted;
 }
 
 sim::Tally median_tally(const ComparedMode& side) {

@@ -151,6 +151,7 @@ std::array<std::string, 3> headings_of(const Conclusion& conclusion) {
 
 Conclusion conclusion_of(const ComparedMode& a, const ComparedMode& b, const SideNames& names) {
   Conclusion conclusion{names, input_differences(*a.plan, *b.plan, names), {}, {}, a.paired.moments, ""};
+  conclusion.has_met_budget = a.paired.has_met_budget;
   const std::string ignored = ignored_differences(*a.plan, *b.plan);
   if (!ignored.empty()) conclusion.inputs.push_back("the model ignores the difference in " + ignored);
   add_broken(broken_in(a), broken_in(b), conclusion);
@@ -198,6 +199,8 @@ std::vector<std::string> lines_of(const Conclusion& conclusion) {
   }
   if (conclusion.seeds == 1 && !conclusion.differences.empty())
     lines.emplace_back("Only one seed was tried, so a small difference may be chance.");
+  if (conclusion.has_met_budget)
+    lines.push_back(fmt::format("Only {} moments were tried; --no-budget tries more.", conclusion.seeds));
   return lines;
 }
 
@@ -213,8 +216,9 @@ std::vector<std::string> brief_lines_of(const Conclusion& conclusion) {
     if (!items.empty()) lines.push_back(headings[kind] + " " + joined(items, "; "));
   }
   if (conclusion.is_open) return lines;
-  lines.push_back(fmt::format("This conclusion rests on the average of {}.",
-                              counted(static_cast<std::int64_t>(conclusion.seeds), "moment")));
+  lines.push_back(fmt::format("This conclusion rests on the average of {}{}.",
+                              counted(static_cast<std::int64_t>(conclusion.seeds), "moment"),
+                              conclusion.has_met_budget ? "; --no-budget tries more" : ""));
   return lines;
 }
 

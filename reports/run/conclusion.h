@@ -25,9 +25,10 @@ struct Conclusion {
   std::vector<std::string> inputs;      // clauses about every input that differs
   std::vector<std::string> invariants;  // sentences about broken invariants, and then about missing guarantees
   std::vector<HarmDifference> differences;
-  std::size_t seeds = 0;  // the moments at which each side has run
-  std::string otherwise;  // a sentence for the case that nothing is better or worse; else empty
-  bool is_open = false;   // the runs are equal, but could not have shown a difference
+  std::size_t seeds = 0;        // the moments at which each side has run
+  std::string otherwise;        // a sentence for the case that nothing is better or worse; else empty
+  bool is_open = false;         // the runs are equal, but could not have shown a difference
+  bool has_met_budget = false;  // which has allowed fewer moments
 };
 // Both sides have run with the same seeds.
 Conclusion conclusion_of(const ComparedMode& a, const ComparedMode& b, const SideNames& names = {});

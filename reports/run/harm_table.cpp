@@ -38,7 +38,9 @@ std::string text_of_spread(const sim::Summary& summary, std::size_t columns) {
     if (adds_nothing(medians, i) && adds_nothing(worst, i)) continue;
     const sim::Moment& moment = worst_run_for(summary, i).moment;
     rows.push_back({std::string(sim::kHarmMeasures[i].name()), harm_text(i, medians[i]), harm_text(i, worst[i]),
-                    moment.race == sim::Race::none ? std::to_string(moment.seed) : "a race"});
+                    moment.race == sim::Race::none ? std::to_string(moment.seed)
+                    : is_about_write(moment.race)  ? "a race"
+                                                   : "aimed"});
   }
   if (rows.size() == 1) return "";
   std::array<std::size_t, 4> widths{};
@@ -60,7 +62,8 @@ void write_spread(JsonWriter& json, const sim::Summary& summary) {
     json.key(sim::kHarmMeasures[i].key);
     json.begin_object();
     json.member("median", medians[i].value);
-    json.member("median_kind", name_of(medians[i].kind()));
+    json.member("median_kind",
+                summary.estimates.empty() || !medians[i].is_measured() ? name_of(medians[i].kind()) : "estimate");
     json.member("worst", worst[i].value);
     json.member("worst_kind", name_of(worst[i].kind()));
     json.member("worst_seed", worst_run_for(summary, i).moment.seed);

@@ -28,7 +28,7 @@ namespace {
 
 using Subject = sim::Check::Subject;
 
-bool is_single(const TestedScenario& scenario) { return scenario.summary.runs.size() == 1; }
+bool is_single(const TestedScenario& scenario) { return scenario.summary.has_one_run(); }
 
 std::int64_t count_passed(const std::vector<TestedScenario>& scenarios) {
   return std::ranges::count_if(scenarios,
@@ -187,7 +187,7 @@ void write_scenario_members(JsonWriter& json, const TestedScenario& scenario) {
 
 void add_summary(TestedScenario& scenario, const sim::Plan& plan, sim::Summary summary, const EntryPlaces& places) {
   scenario.title = plan.title;
-  scenario.scope = scope_text(plan, summary.runs.size() > 1 && has_windows(plan));
+  scenario.scope = scope_text(plan, !summary.has_one_run() && has_windows(plan));
   scenario.assumptions = assumptions_sentence(plan);
   scenario.dropped_expectations = plan.notes.dropped_expectations;
   scenario.expects_harms =

@@ -9,7 +9,7 @@
 namespace remedies {
 namespace {
 
-constexpr std::uint64_t kTrialBudget = 4 * sim::kVariantBudget;
+constexpr std::uint64_t kTrialBudget = 24'000'000;
 // Half of the budget is for the single runs. The unchanged plan and three remedies share the other half.
 constexpr std::int64_t kRunsPerMoment = 8;
 

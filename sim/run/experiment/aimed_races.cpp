@@ -21,9 +21,6 @@ constexpr model::Duration kJustAfter = model::microseconds(1);
 // A shifted write comes so much before its change, which is less than any message takes.
 constexpr model::Duration kJustBefore = model::microseconds(20);
 
-// The seed in a scenario file has no more than 63 bits.
-std::uint64_t first_race_seed(std::uint64_t seed) { return seed > INT64_MAX - kSeedsForLimit ? 1 : seed; }
-
 template <typename Predicate>
 bool has_fault_in(const Plan& plan, Window window, Predicate is_meant) {
   return model::has_any(plan.faults, [&](const Fault& fault) {
@@ -75,15 +72,17 @@ class RaceSearch {
 
   // The first `moments` seeds are those of the range. If none of them has a change that can cause a harm, then the
   // faults cannot cause it.
-  std::vector<AimedRace> search(std::uint64_t moments, std::uint64_t budget) {
+  FurtherRaces search(std::uint64_t moments, std::uint64_t budget) {
     const std::map<Window, Time> windows = windows_of(plan_);
     const std::uint64_t first = first_race_seed(plan_.seed);
-    for (std::uint64_t nth = 0; nth < kSeedsForLimit && (nth < kFewestSeeds || events_ < budget); ++nth) {
+    bool has_met_budget = false;
+    for (std::uint64_t nth = 0; nth < kSeedsForLimit; ++nth) {
       std::erase_if(open_, [&](const Search& one) {
         return one.is_met || (nth >= moments && one.first_attempts.empty()) ||
                (nth >= kSeedsWithoutLimit && one.race.limits.empty());
       });
-      if (open_.empty()) break;
+      has_met_budget = !open_.empty() && nth >= kFewestSeeds && events_ >= budget;
+      if (open_.empty() || has_met_budget) break;
       set_seed(plan_, first + nth);
       const Window window = std::next(windows.begin(), static_cast<std::ptrdiff_t>(nth % windows.size()))->first;
       if (window == plan_.schedule) draw_schedule(plan_);
@@ -96,7 +95,7 @@ class RaceSearch {
       doubt.missed.push_back(one.race);
     }
     if (!doubt.missed.empty()) found_.push_back(std::move(doubt));
-    return std::move(found_);
+    return {std::move(found_), has_met_budget};
   }
 
  private:
@@ -161,6 +160,8 @@ class RaceSearch {
 
 }  // namespace
 
+std::uint64_t first_race_seed(std::uint64_t seed) { return seed > INT64_MAX - kSeedsForLimit ? 1 : seed; }
+
 std::vector<AimedRace> races_of(const Plan& plan, std::uint64_t seed) {
   std::vector<AimedRace> races;
   if (plan.config.producers.empty()) return races;
@@ -209,7 +210,7 @@ std::vector<Moment> attempts_at(const Plan& plan, Window window, const WatchedRu
   return attempts;
 }
 
-std::vector<AimedRace> further_races(const Plan& plan, const Summary& summary, std::uint64_t budget) {
+FurtherRaces further_races(const Plan& plan, const Summary& summary, std::uint64_t budget) {
   // A run has no figures if a planted defect has kept it from ending.
   if (!has_windows(plan) || !summary.worst.has_figures) return {};
   std::vector<WantedRace> wanted = wanted_races(plan, summary);
@@ -218,7 +219,7 @@ std::vector<AimedRace> further_races(const Plan& plan, const Summary& summary, s
   const Time end = end_of_story(plan, summary.worst);
   const bool is_longer = plan.origins.has_open_end && end > plan_at(plan, summary.worst_moment).until;
   const Plan whole = is_longer ? with_later_end(plan, end - plan.until + longest_period(plan)) : plan;
-  return RaceSearch(whole, std::move(wanted)).search(summary.moments, budget);
+  return RaceSearch(whole, std::move(wanted)).search(summary.typical().size(), budget);
 }
 
 void doubt_missed_races(const Plan& plan, const std::vector<WantedRace>& races, Outcome& outcome) {

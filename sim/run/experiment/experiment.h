@@ -10,9 +10,6 @@
 
 namespace sim {
 
-// The moments of a variant that decides no verdict may cost this many events (cost_of). Time would not give the same
-// answer on every machine.
-inline constexpr std::uint64_t kVariantBudget = 6'000'000;
 inline constexpr std::uint64_t kFewestMoments = 3, kFewMoments = 8, kManyMoments = 20;
 
 // The plan has the first seed. Variants that are compared must have been loaded with one window and one end.
@@ -21,12 +18,21 @@ struct Variant {
   Summary* summary = nullptr;
 };
 
+// What a range may do to cost less. Each includes those before it.
+enum class Shortcuts : std::uint8_t {
+  none,
+  sample,  // it ranks the moments of a large cluster on a sample (screening.h)
+  trials,  // its runs end early (trial_end.h), so that some latencies stay unmeasured
+};
+
 struct Experiment {
   int jobs = 1;
   model::Duration period{};              // over which exact times move after the first moment (at_moment)
   std::vector<Moment> chosen_moments{};  // if there are any, they replace the consecutive seeds
   bool keeps_tallies = false;
-  bool decides_verdict = true;  // false: a large scenario gets fewer moments, and a shorter search for races
+  bool decides_verdict = true;  // false: the budget (sim/run/budget.h) limits the moments and the search for races
+  Shortcuts shortcuts = Shortcuts::none;
+  std::optional<model::Duration> aftermath{};  // with which each run is a trial first
   // These three are called on any thread. Without `run`, a run keeps its figures and decides liveness. A plan with an
   // open end may run several times (story_end.h), and the other two see only the run that counts.
   std::function<Outcome(const Plan&)> run{};
@@ -44,7 +50,7 @@ std::uint64_t affordable_moments(std::span<const Variant> variants);
 void run_moments(const Experiment& experiment, std::span<const Variant> variants, std::uint64_t moments);
 
 // Runs each variant with this many seeds. Without a number, variants with windows get kManyMoments, and others one.
-// The races follow if there are several moments.
-void run_range(const Experiment& experiment, std::span<const Variant> variants, std::optional<std::uint64_t> seeds);
+// The aimed moments and the races follow if there are several moments. A given number of seeds allows no shortcut.
+void run_range(Experiment experiment, std::span<const Variant> variants, std::optional<std::uint64_t> seeds);
 
 }  // namespace sim

@@ -5,6 +5,7 @@
 
 #include "sim/kernel/boot.h"
 #include "sim/kernel/fault_moment.h"
+#include "sim/run/story_end.h"
 
 namespace sim {
 
@@ -16,6 +17,10 @@ std::string_view name_of(Race race) {
       return "committed but not answered";
     case Race::uncommitted:
       return "read but not committed";
+    case Race::after_heartbeat:
+      return "just after a heartbeat";
+    case Race::after_isr_check:
+      return "just after a check of the ISR";
     case Race::none:
       break;
   }
@@ -59,7 +64,9 @@ Plan plan_at(Plan plan, const Moment& moment) {
 
 Plan plan_of_run(const Plan& plan, const Moment& moment, const Outcome& outcome) {
   Plan timed = plan_at(plan, moment);
-  const model::Duration more = std::max(outcome.until - timed.until, model::Duration{});
+  const bool was_trial = outcome.until < timed.until;
+  const Time end = was_trial && plan.origins.has_open_end ? end_of_story(timed, outcome) : outcome.until;
+  const model::Duration more = std::max(end - timed.until, model::Duration{});
   return with_later_end(std::move(timed), more);
 }
 

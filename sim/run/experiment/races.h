@@ -16,8 +16,12 @@ enum class Race : std::uint8_t {
   uncopied,     // the leader has appended the write, and its successor has not copied it
   unanswered,   // the replicas that `acks` asks for have the write, and the producer has no answer
   uncommitted,  // a consumer has read the write, and has not committed its offset
+  // These two are about time instead of a write: the cluster notices the fault as late as it can.
+  after_heartbeat,  // the broker has just renewed its session
+  after_isr_check,  // a leader has just looked for lagging followers
 };
 std::string_view name_of(Race race);
+constexpr bool is_about_write(Race race) { return Race::uncopied <= race && race <= Race::uncommitted; }
 // `harm` counts records.
 Race race_for(EpisodeKind harm);
 
@@ -34,7 +38,8 @@ struct Moment {
 };
 Moment moment_of(const Plan& plan);
 Plan plan_at(Plan plan, const Moment& moment);
-// Returns the plan of a run at that moment, with the end that the run has had.
+// Returns the plan of a run at that moment, with the end that the run has had. A trial (trial_end.h) gets the end of
+// its whole run.
 Plan plan_of_run(const Plan& plan, const Moment& moment, const Outcome& outcome);
 
 }  // namespace sim

@@ -88,6 +88,9 @@ void add_run(Summary& summary, RunResult result, Outcome outcome) {
   const bool is_worst = summary.runs.empty() || is_worse_run(outcome, summary.worst);
   for (const Check& check : outcome.checks) add_check(check, result.moment, is_worst, summary.checks);
   summary.events += outcome.events;
+  for (const Episode& episode : outcome.impact.episodes) {
+    for (const Phase& phase : episode.phases) summary.waits.insert(phase.kind);
+  }
   if (is_worst) {
     summary.worst = std::move(outcome);
     summary.worst_moment = result.moment;
@@ -101,7 +104,7 @@ void add_run(Summary& summary, RunResult result, Outcome outcome) {
 
 Summary summary_of(const Plan& plan, Outcome outcome) {
   Summary summary;
-  summary.cost = cost_of(plan, outcome);
+  summary.spent = summary.cost = cost_of(plan, outcome);
   RunResult result = result_of(plan, outcome);
   add_run(summary, std::move(result), std::move(outcome));
   return summary;
@@ -114,15 +117,22 @@ std::vector<Measure> measures_of(std::span<const RunResult> runs, std::size_t ha
   return measures;
 }
 
+std::vector<Measure> tried_measures_of(std::span<const RunResult> runs, std::size_t harm) {
+  std::vector<Measure> measures = measures_of(runs, harm);
+  std::erase_if(measures, [](const Measure& one) { return one.doubt == Doubt::not_tried; });
+  if (measures.empty()) measures.push_back({0, Doubt::not_tried});
+  return measures;
+}
+
 Harms medians_of(const Summary& summary) {
   Harms medians;
-  for (std::size_t i = 0; i < medians.size(); ++i) medians[i] = median_of(measures_of(summary.typical(), i));
+  for (std::size_t i = 0; i < medians.size(); ++i) medians[i] = median_of(tried_measures_of(summary.typical(), i));
   return medians;
 }
 
 Harms worst_harms_of(const Summary& summary) {
   Harms worst;
-  for (std::size_t i = 0; i < worst.size(); ++i) worst[i] = worst_of(measures_of(summary.runs, i));
+  for (std::size_t i = 0; i < worst.size(); ++i) worst[i] = worst_of(tried_measures_of(summary.runs, i));
   return worst;
 }
 

@@ -48,11 +48,17 @@ struct Summary {
   Outcome worst;
   Moment worst_moment;
   std::set<std::string> caveats;  // of all runs
+  std::set<PhaseKind> waits;      // likewise
   std::uint64_t events = 0;       // of all runs
   std::uint64_t cost = 0;         // of the first run
+  std::uint64_t spent = 0;        // the cost of all runs, including those that were repeated with a later end
+  bool has_met_budget = false;    // which has left out moments or races
+  // Empty, or every moment of a screened range (screening.h). Those that `runs` lacks have come from a sample.
+  std::vector<RunResult> estimates{};
 
+  bool has_one_run() const { return runs.size() == 1 && estimates.empty(); }
   // Races are aimed, so they count only for the worst case.
-  std::span<const RunResult> typical() const { return std::span(runs).first(moments); }
+  std::span<const RunResult> typical() const { return estimates.empty() ? std::span(runs).first(moments) : estimates; }
   std::span<const RunResult> races() const { return std::span(runs).subspan(moments); }
 };
 void add_run(Summary& summary, RunResult result, Outcome outcome);
@@ -61,6 +67,8 @@ Summary summary_of(const Plan& plan, Outcome outcome);
 
 // In these functions `harm` is an index into kHarmMeasures, and there is at least one run.
 std::vector<Measure> measures_of(std::span<const RunResult> runs, std::size_t harm);
+// These skip the moments that have left the harm to others (Doubt::not_tried).
+std::vector<Measure> tried_measures_of(std::span<const RunResult> runs, std::size_t harm);
 Harms medians_of(const Summary& summary);
 Harms worst_harms_of(const Summary& summary);
 const RunResult& worst_run_for(const Summary& summary, std::size_t harm);  // the first with the largest value
