@@ -89,6 +89,7 @@ struct RunArguments {
   std::optional<scenarios::ServedEdits> served;
   bool verbose = false;  // wall-clock figures on standard error even where it is no terminal
   bool quiet = false;
+  bool has_no_budget = false;
 
   bool has_cluster_files() const { return !from.empty() || !topics.empty(); }
   bool describes_scenario() const { return edits.any() || has_cluster_files(); }

@@ -353,6 +353,7 @@ bool change_plan(const RunArguments& arguments, sim::Plan& plan) {
   plan.config.checks_timeouts |= arguments.checks_timeouts && plan.defects.empty();
   plan.origins.needs_its_times |= arguments.tests_protocol;
   plan.origins.allows_losses = arguments.tests_protocol;
+  plan.origins.has_no_budget = arguments.has_no_budget;
   const std::vector<scenarios::Problem> errors = add_own_invariants(arguments, plan);
   print_problems(errors);
   return errors.empty() && set(arguments, plan) && plant(arguments, plan) && add_typed_expectations(arguments, plan);

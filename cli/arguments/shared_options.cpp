@@ -29,6 +29,10 @@ void add_quiet(Options& options, RunArguments& run) {
 
 void add_jobs(Options& options, const char* about) { options.add({"--jobs,-j", &options.texts.jobs, "N", about}); }
 
+void add_budget(Options& options, RunArguments& run) {
+  options.add({"--no-budget", &run.has_no_budget, "", "use no sample, and skip no proof, moment or remedy"});
+}
+
 void add_invariants(Options& options, RunArguments& run) {
   options.add(
       {"--invariants", &run.invariants, "FILE", "also check your own invariants from this JSON file", FileKind::any});

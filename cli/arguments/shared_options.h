@@ -17,6 +17,7 @@ void add_format(Options& options, const std::vector<std::string>& known = format
 void add_quiet(Options& options, RunArguments& run);
 void add_colour(Options& options);
 void add_jobs(Options& options, const char* about);
+void add_budget(Options& options, RunArguments& run);
 void add_invariants(Options& options, RunArguments& run);
 void add_baseline(Options& options, std::string& program);
 void add_expectations(Options& options, RunArguments& run);  // --expect and --never

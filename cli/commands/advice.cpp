@@ -3,12 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "cli/question.h"
-#include "scenarios/plan/spoken.h"
 #include "sim/kernel/fault_moment.h"
-#include "sim/run/story_end.h"
-#include "sim/run/story_facts.h"
-#include "sim/why/causes_of_episodes.h"
 
 namespace cli {
 namespace {
@@ -49,8 +44,10 @@ std::optional<sim::Plan> plan_with_remedy(RunArguments run, const LoadedPlan& lo
   return reloaded_plan(loaded.path, run, new_settings);
 }
 
-remedies::Advice tried_remedies(const RunArguments& arguments, const LoadedPlan& loaded, const sim::Outcome& outcome,
-                                remedies::AdviceRequest request) {
+}  // namespace
+
+remedies::Advice advice_for(const RunArguments& arguments, const LoadedPlan& loaded, const sim::Outcome& outcome,
+                            remedies::AdviceRequest request) {
   const remedies::Loader load = [&](remedies::Proposal& proposal) {
     return plan_with_remedy(arguments, loaded, proposal);
   };
@@ -58,31 +55,6 @@ remedies::Advice tried_remedies(const RunArguments& arguments, const LoadedPlan&
       edited_scenario(base_text(loaded.path, arguments).value.value(), load_options(arguments));
   request.experiment = {.jobs = arguments.moment_jobs};
   return remedies::find_remedies({loaded.plan, outcome, scenario, load}, request);
-}
-
-}  // namespace
-
-// A long quiet end would use up the trials' budget. They keep as much of it as a story with an open end can get, in
-// case a change only postpones the harm.
-remedies::Advice advice_for(const RunArguments& arguments, const LoadedPlan& loaded, const sim::Outcome& outcome,
-                            remedies::AdviceRequest request) {
-  const sim::Time enough = sim::end_of_story(loaded.plan, outcome) + sim::kLongestAftermath;
-  if (loaded.plan.until <= enough || sim::is_cut_off(loaded.plan, outcome))
-    return tried_remedies(arguments, loaded, outcome, std::move(request));
-  RunArguments shorter = arguments;
-  shorter.edits.until = scenarios::spelled_time(enough);
-  if (const std::optional<sim::Plan> plan = reloaded_plan(loaded.path, shorter)) {
-    LoadedPlan same = loaded;
-    same.plan = sim::plan_at(*plan, sim::moment_of(loaded.plan));
-    sim::Outcome own = sim::run_for_story(same.plan);
-    // A percentile depends on the quiet time too.
-    const auto is_equal = [&](std::size_t harm) { return own.impact.harms[harm] == outcome.impact.harms[harm]; };
-    if (std::ranges::all_of(request.harms, is_equal)) {
-      sim::prove_causes(same.plan, own);
-      return tried_remedies(shorter, same, own, std::move(request));
-    }
-  }
-  return tried_remedies(arguments, loaded, outcome, std::move(request));
 }
 
 }  // namespace cli

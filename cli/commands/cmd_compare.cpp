@@ -176,6 +176,7 @@ Examples:
 
 void add_compare_options(Options& options, CompareArguments& compare) {
   add_runs(options, compare.run, "FILE", "scenarios");
+  add_budget(options, compare.run);
   options.add(
       {"--modes", &compare.modes_text, "MODE,...", "the modes to compare, in this order (default zookeeper,kraft)"});
   add_version(options, "--kafka-version-b", compare.b.version, "use this Kafka version in B").excludes = "--modes";

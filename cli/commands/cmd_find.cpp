@@ -126,7 +126,8 @@ The result does not depend on --jobs. After an interruption, the same command co
 The command exits with 10 if it finds lost records or a broken safety invariant, and with 11 if it
 reaches another goal. If it finds nothing, it exits with 14. It exits with 0 instead if it tried
 every schedule of --exhaustive, or every single failure of a scenario with --failures 1. It exits
-with 12 if no run exercised the invariant that --breaks names, or any of your own invariants.
+with 12 if no run exercised the invariant that --breaks names, or any of your own invariants, or
+if a large scenario has confirmed no hit.
 
 Examples:
   fencepost find leader-crash --lost

@@ -37,7 +37,7 @@ int report_command(const ReportArguments& arguments) {
   if (!may_write("report", arguments.out, arguments.run)) return kUsage;
   std::string repeat = repeat_command(arguments.run, "run", one.path, one.plan.seed), range;
   if (!seeds_of(arguments.run, one.plan)) {
-    ask(arguments.run, {&question, 1}, {.jobs = arguments.run.moment_jobs});
+    ask(arguments.run, {&question, 1}, {.jobs = arguments.run.moment_jobs, .shortcuts = sim::Shortcuts::trials});
     const sim::Summary& summary = question.summary;
     range = fmt::format("This is the worst of {}. {}", reports::runs_text(summary),
                         reports::range_sentences(one.plan, summary));
@@ -81,6 +81,7 @@ Examples:
 void add_report_options(Options& options, ReportArguments& report) {
   report.run.replays = true;
   add_one_run(options, report.run);
+  add_budget(options, report.run);
   options.add({"--out,-o", &report.out, "FILE", "the page (default NAME.html); - is standard output", FileKind::any});
   options.add({"--curtain", &report.has_curtain, "", "open before the first fault, and hide the ending"});
 }

@@ -88,6 +88,8 @@ void run_several(Runs& runs, Question& question, const LineOf& line_of) {
   sim::Experiment experiment{.jobs = runs.arguments.jobs};
   if (runs.arguments.format == Format::text) {
     experiment.caveats_of = reports::range_caveats;
+    // -v lists each run with its fingerprint.
+    if (!runs.arguments.verbose) experiment.shortcuts = sim::Shortcuts::trials;
   } else {
     experiment.run = [&](const sim::Plan& plan) { return sim::run_for_json(plan, runs.arguments.verbose); };
     experiment.explain = [](const sim::Plan& plan, sim::Outcome& outcome) { sim::prove_causes(plan, outcome); };
@@ -238,7 +240,7 @@ void run_to_json(Runs& runs, Question& question, JsonRuns& kept) {
 
 // Only the worst run so far is kept, and only the printed run has its causes proven.
 void run_worst_to_json(Runs& runs, Question& question) {
-  sim::Experiment experiment{.jobs = runs.arguments.jobs};
+  sim::Experiment experiment{.jobs = runs.arguments.jobs, .shortcuts = sim::Shortcuts::sample};
   experiment.run = [&](const sim::Plan& plan) { return sim::run_for_json(plan, runs.arguments.verbose); };
   experiment.on_run = [&](const sim::Variant& /*variant*/, const sim::Plan& /*plan*/, const sim::RunResult& /*result*/,
                           const sim::Outcome& outcome) {
@@ -301,7 +303,7 @@ client waits, but at most 30 minutes beyond the last fault. Faults with exact ti
 times, whereas "fencepost test" moves them too.
 
 A fault without a time, or with a window such as 'at 10s..25s', strikes at a time that the seed
-draws. The command then tries 20 seeds (fewer for a large scenario), and races with a write in
+draws. The command then tries 20 seeds, a moment just after a heartbeat, and races with a write in
 flight. It prints the range of each harm, and requires each expectation in every run. --seed and
 --moment show one of these runs.
 
@@ -342,6 +344,7 @@ void add_run_options(Options& options, RunCommandArguments& arguments) {
   RunArguments& run = arguments.run;
   run.replays = true;
   add_runs(options, run, "FILE", "scenarios");
+  add_budget(options, run);
   add_on_kafka(options, run, arguments.kafka, "play the scenario on Kafka's own code instead of the model");
   options.add(
       {"--out", &arguments.kafka.out, "DIR", "make the folders of the plays here (default rehearsals)", FileKind::any});

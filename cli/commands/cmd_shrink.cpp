@@ -38,7 +38,10 @@ int shrink_command(const SearchArguments& arguments) {
   const std::optional<sim::Goal> goal =
       is_asked ? goal_for(arguments.goal, plan) : sim::goal_shown_by(plan, sim::run(plan, {}));
   if (is_asked && !goal) return kUsage;
-  const auto small = goal ? scenarios::shrink(searched->scenario, *goal, scenarios::Shrinks::cluster) : std::nullopt;
+  const auto effort = arguments.run.has_no_budget ? scenarios::ShrinkEffort::endless : scenarios::ShrinkEffort::by_size;
+  const auto small = goal ? scenarios::shrink(searched->scenario, *goal, scenarios::Shrinks::cluster,
+                                              scenarios::FaultsAre::kept, 0, {}, effort)
+                          : std::nullopt;
   if (!small) {
     print_error(fmt::format(
         "fencepost shrink: with seed {} nothing in this scenario {}; \"fencepost find\" searches for faults that do\n",
@@ -47,7 +50,7 @@ int shrink_command(const SearchArguments& arguments) {
   }
   const std::string scenario = scenarios::file_text(*small);
   const std::string bound =
-      small->is_cut_short ? "The budget ran out before every simplification was tried; shrink the result again.\n" : "";
+      small->is_cut_short ? "The budget ran out before every simplification was tried; --no-budget tries all.\n" : "";
   if (arguments.out == "-") print_error(bound);
   if (arguments.out == "-") return print(scenario) ? kGood : kUsage;
   std::string path = arguments.out.empty() ? searched->name + "-small.json" : arguments.out;
@@ -74,6 +77,7 @@ Example:
 
 void add_shrink_options(Options& options, SearchArguments& shrink) {
   add_one_run(options, shrink.run);
+  add_budget(options, shrink.run);
   add_goal(options, shrink.goal);
   options.add(
       {"--out,-o", &shrink.out, "FILE", "the new file (default NAME-small.json); - is standard output", FileKind::any});

@@ -70,7 +70,7 @@ void add_answer(const RunArguments& run, Question& question, const reports::Entr
     options.explains_worst = !is_brief;
     options.columns -= 2;
     options.range = &summary;
-    if (options.explains_worst || summary.runs.size() == 1) sim::prove_causes(worst, summary.worst);
+    if (options.explains_worst || summary.has_one_run()) sim::prove_causes(worst, summary.worst);
     scenario.answer = reports::text_of_answer(worst, summary.worst, options);
     if (!options.is_quiet) scenario.race_command = options.race_command;
   }
@@ -134,7 +134,10 @@ std::optional<std::vector<reports::TestedScenario>> test_files(const RunArgument
     questions.push_back({{path, *std::move(file.plan), {}, {}, {}}});
     asked_by.push_back(scenarios.size() - 1);
   }
-  sim::Experiment experiment{.jobs = run.jobs};
+  // Only JSON lists the latencies.
+  sim::Experiment experiment{.jobs = run.jobs,
+                             .shortcuts = run.format == Format::json ? sim::Shortcuts::sample : sim::Shortcuts::trials};
+  if (run.tests_protocol) experiment.shortcuts = sim::Shortcuts::none;
   if (events_most > 0) experiment.run = [&](const sim::Plan& plan) { return limited_outcome(events_most, plan); };
   experiment.caveats_of = reports::range_caveats;
   experiment.on_run = [&](const sim::Variant& /*variant*/, const sim::Plan& /*plan*/, const sim::RunResult& /*result*/,
@@ -192,10 +195,10 @@ it does not allow, has a fault without effect (it is "vacuous"), or cannot be lo
 is "N passed, N failed". The command exits with the code of the worst scenario. From worst to best,
 the codes are 65, 10, 11, 12 and 0.
 
-The limits must hold, and no record may be lost, at 20 moments (fewer if the scenario is large) and
-in races with a write in flight. Faults with exact times move together, and the other expectations
+The limits must hold, and no record may be lost, at 20 moments, just after a heartbeat, and in races
+with a write in flight. Faults with exact times move together, and the other expectations
 are judged at the written times. Exact times stay with --seed, --moment, or a "seed" in the file.
-A limit whose race no run has met is undecided.
+A limit whose race no run has met is undecided. A large cluster may be ranked on a sample first.
 
 --format junit is for GitLab and Jenkins, and --format github writes annotations for GitHub Actions.
 With --out FILE, the report goes to that file and the text goes to standard output.
@@ -204,16 +207,8 @@ With --out FILE, the report goes to that file and the text goes to standard outp
 allows the loss. --never 'record_lost producer=p1' guards only that producer. --never accepts every
 fact that "fencepost describe facts" lists.
 
---protocol is the regression test of the model. It runs the scenarios that come with the program,
-the given scenarios, every single fault in five elections, and a fixed random search, on all cores.
-These runs also check that each timeout takes its configured time. Then it replays the recordings of
-real clusters. It stops at the first failure, and writes a shrunk scenario to protocol-found/.
-
-A hit is a run of a search that breaks an invariant. It always fails if the invariant is your own,
-or if "describe invariants" calls it absolute. Another hit fails if --baseline lacks it. Without a
-baseline, a hit fails in the strict tier: no gap ("describe fidelity") can suspend its invariant, or
-it occurs on the newest release before a gap of its scope opens. Hits in more than five clusters
-fail too. The remaining hits are findings: they are saved, and counted in the last line.
+--protocol is the regression test of the model, which docs/develop/gate.md describes. It stops at
+the first failure, and writes a shrunk scenario to protocol-found/.
 
 --on-kafka plays the scenarios as written on Kafka's own code, with a virtual clock. It checks the
 expectations and the invariants on what Kafka stored and answered; the model has no part in the
@@ -246,6 +241,7 @@ void add_test_options(Options& options, TestArguments& test) {
   add_on_kafka(options, test.run, test.kafka, "test Kafka's own code instead of the model");
   add_expectations(options, test.run);
   add_invariants(options, test.run);
+  add_budget(options, test.run);
   add_format(options, report_formats(), "text for people, json for programs, junit or github for CI");
   options.add({"--out", &test.out, "FILE", "write the report of --format to this file", FileKind::any});
   options.add({"--summary", &test.summary, "FILE", "append a summary in Markdown to this file", FileKind::any})

@@ -31,6 +31,7 @@
 #include "reports/why/why.h"
 #include "scenarios/plan/harm_expectations.h"
 #include "scenarios/plan/settings.h"
+#include "sim/run/experiment/sample.h"
 #include "sim/run/impact/mechanisms.h"
 #include "sim/run/record_guards.h"
 #include "sim/run/story_end.h"
@@ -321,7 +322,9 @@ void choose_run(WhyArguments& arguments, Question& question) {
   if (is_range && !is_about_trouble) plan.notes.sentences.push_back(one_moment_note(plan));
   if (!is_about_trouble || !is_range) return;
   ask(arguments.run, {&question, 1},
-      {.jobs = arguments.run.moment_jobs, .decides_verdict = !plan.expectations.empty()});
+      {.jobs = arguments.run.moment_jobs,
+       .decides_verdict = !plan.expectations.empty(),
+       .shortcuts = !harm || sim::is_ranked_by_sample(*harm) ? sim::Shortcuts::trials : sim::Shortcuts::none});
   const sim::Summary& summary = question.summary;
   const sim::Moment moment = harm ? worst_run_for(summary, *harm).moment : summary.worst_moment;
   arguments.repeat_options = options_for(moment);
@@ -464,6 +467,7 @@ void add_why_options(Options& options, WhyArguments& why) {
   add_colour(options);
   add_expectations(options, why.run);
   add_invariants(options, why.run);
+  add_budget(options, why.run);
 }
 
 Wrong read_why(const Texts& texts, WhyArguments& why) {

@@ -39,7 +39,9 @@ class Shrinker {
         goal_(goal),
         is_known_(std::move(is_known)),
         events_most_(effort == ShrinkEffort::fixed ? kShrinkEvents : std::max(kShrinkEvents, events * kShrinkRuns)),
-        run_events_most_(std::max(kShrinkEvents / 10, events * 4)) {}
+        run_events_most_(std::max(kShrinkEvents / 10, events * 4)) {
+    if (effort == ShrinkEffort::endless) events_most_ = UINT64_MAX;
+  }
 
   Shrunk shrink(Shrinks how_far, FaultsAre origin, std::size_t fixed_faults) {
     sim::ProgressSteps steps(how_far == Shrinks::faults ? 1 : how_far == Shrinks::times ? 2 : 6);

@@ -31,7 +31,7 @@ enum class Shrinks : std::uint8_t {
 enum class FaultsAre : std::uint8_t { kept, drawn };
 
 // A large cluster needs more events than a small one. But in the gate, a long run is the work of a defect.
-enum class ShrinkEffort : std::uint8_t { by_size, fixed };
+enum class ShrinkEffort : std::uint8_t { by_size, fixed, endless };
 
 struct Shrunk {
   Value scenario;

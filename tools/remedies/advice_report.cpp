@@ -26,7 +26,7 @@ constexpr auto kResultWords = std::to_array<ResultWords>({
     {"harmful", "Harmful"},
     {"unconfirmed", "Helped in this run, but not tried at other moments"},
     {"not_applicable", "Not tried, because the scenario or its release refuses the change"},
-    {"too_large", "Not tried, because the scenario is too large"},
+    {"too_large", "Not tried without --no-budget"},
 });
 
 bool is_offered(const Trial& trial, bool as_trade_off) {
@@ -53,7 +53,7 @@ bool is_price(const Advice& advice, const Worsening& one) {
 }
 
 // A measure counts if it is worse on average, or else in the asked run.
-std::vector<Worsening> worsenings_of(const Advice& advice, const Trial& trial) {
+std::vector<Worsening> worsenings_of(const Trial& trial) {
   std::vector<Worsening> found;
   for (std::size_t harm = 0; harm < sim::kHarmMeasures.size(); ++harm) {
     if (std::ranges::all_of(trial.runs,
@@ -61,8 +61,8 @@ std::vector<Worsening> worsenings_of(const Advice& advice, const Trial& trial) {
       continue;
     const bool is_time = sim::kHarmMeasures[harm].is_time();
     const sim::PairedResult average =
-        compare_paired(is_time, measures_of(advice.before, harm), measures_of(trial.runs, harm));
-    const sim::Measure before = advice.before.front().harms[harm], after = trial.runs.front().harms[harm];
+        compare_paired(is_time, measures_of(trial.before, harm), measures_of(trial.runs, harm));
+    const sim::Measure before = trial.before.front().harms[harm], after = trial.runs.front().harms[harm];
     // Fetches are 500 ms apart, so a single run differs by as much without any reason.
     const bool is_jitter = is_time && after.is_exact() && after.value - before.value < sim::kLate.us;
     if (average.ranking == sim::Ranking::worse && average.in_a != average.in_b) {
@@ -72,7 +72,7 @@ std::vector<Worsening> worsenings_of(const Advice& advice, const Trial& trial) {
         return is.harms[harm].value > was.harms[harm].value;
       };
       found.push_back(
-          {harm, before, after, trial.runs.size() > 1 && !std::ranges::equal(advice.before, trial.runs, grows)});
+          {harm, before, after, trial.runs.size() > 1 && !std::ranges::equal(trial.before, trial.runs, grows)});
     }
   }
   return found;
@@ -104,7 +104,7 @@ std::vector<std::string> remaining_harms(const Advice& advice, const Trial& tria
   std::vector<std::string> parts;
   const sim::Harms& harms = trial.runs.front().harms;
   const auto remains = [&](std::size_t cured, std::size_t other) {
-    return trial.harm == cured && 4 * harms[other].value > 3 * advice.before.front().harms[cured].value;
+    return trial.harm == cured && 4 * harms[other].value > 3 * trial.before.front().harms[cured].value;
   };
   constexpr std::size_t kWrites = sim::harm_index("writes_stopped_us"), kReads = sim::harm_index("reads_stopped_us"),
                         kSlowReads = sim::harm_index("reads_slow_us");
@@ -122,13 +122,13 @@ std::vector<std::string> remaining_harms(const Advice& advice, const Trial& tria
 // runs, or else the most important of the rest.
 std::string price_text(const Advice& advice, const Trial& trial) {
   std::vector<std::string> rest, details;
-  const sim::Measure was = advice.before.front().harms[trial.harm], is = trial.runs.front().harms[trial.harm];
+  const sim::Measure was = trial.before.front().harms[trial.harm], is = trial.runs.front().harms[trial.harm];
   if (is.value * 4 > was.value * 3) {
     const bool ends = needs_later_end(was.doubt) && is_comparable(is) && is.value < was.value;
     rest.emplace_back(ends ? "most of the harm comes before the change, which ends it"
                            : "it helps at other moments, but not in this run");
   }
-  std::vector<Worsening> worsenings = worsenings_of(advice, trial);
+  std::vector<Worsening> worsenings = worsenings_of(trial);
   // A server that was taken out must catch up, as the first part says.
   std::erase_if(worsenings, [&](const Worsening& one) {
     return !is_price(advice, one) || (one.harm == sim::harm_index("recovery_us") && takes_out_server(trial.proposal));
@@ -185,7 +185,8 @@ void add_offer_rows(const Advice& advice, std::size_t harm, bool lists_all, Offe
       const OfferWords words = words_of_offer(advice, trial);
       if (rows.size() == first) {
         rows.push_back({heading, words.harm + (model::is_among(advice.totals, harm) ? " in total" : ""), "price"});
-        rows.push_back({fmt::format("  (unchanged, at {} moments)", advice.before.size()), words.before, ""});
+        rows.push_back(
+            {"  (unchanged, at " + reports::counted(std::ssize(advice.before), "moment") + ")", words.before, ""});
       } else if (rows.size() == section) {
         rows.push_back({heading, "", ""});
       }
@@ -246,14 +247,13 @@ void write_offer(reports::JsonWriter& json, const Advice& advice, const Trial& t
   json.begin_object();
   write_change(json, trial);
   json.member("recommended", trial.is_recommended);
-  json.member("before", value_of(advice.before.front()));
+  json.member("before", value_of(trial.before.front()));
   json.member("after", value_of(trial.runs.front()));
-  json.list("moments_before", advice.before, value_of);
+  json.list("moments_before", trial.before, value_of);
   json.list("moments_after", trial.runs, value_of);
   json.member("price", price_text(advice, trial));
   json.list("fixes", trial.fixes, [](const model::Change* change) { return change->id; });
-  json.list("worse", worsenings_of(advice, trial),
-            [](const Worsening& one) { return sim::kHarmMeasures[one.harm].key; });
+  json.list("worse", worsenings_of(trial), [](const Worsening& one) { return sim::kHarmMeasures[one.harm].key; });
   json.end_object();
 }
 
@@ -297,9 +297,15 @@ std::string remarks_on(const Advice& advice) {
       sentences.push_back(fmt::format("To reduce the {} instead, {} {}.", sim::kHarmMeasures[other.harm].label,
                                       is_lower ? "lower" : "raise", other.proposal.names.front()));
   }
+  if (advice.sampled_moments > 0)
+    sentences.push_back("The changes were ranked on a sample of the cluster, at " +
+                        reports::counted(static_cast<std::int64_t>(advice.sampled_moments), "moment") + ".");
   const auto untried = std::ranges::count(advice.trials, Trial::Result::too_large, &Trial::result);
   if (untried > 0)
-    sentences.push_back("The scenario is too large to try " + reports::counted(untried, "more change") + ".");
+    sentences.push_back(fmt::format("The trials take long, so {} left; --no-budget tries all.",
+                                    reports::counted(untried, "change") + (untried == 1 ? " was" : " were")));
+  if (untried == 0 && advice.has_met_budget)
+    sentences.emplace_back("The trials take long, so some were left; --no-budget runs all.");
   return reports::joined(sentences, " ");
 }
 

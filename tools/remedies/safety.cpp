@@ -78,6 +78,29 @@ std::string damage_without_faults(const sim::RunResult& before, const sim::RunRe
   return damage.empty() ? "" : damage + " without any fault";
 }
 
+void discount_outage(std::size_t harm, const sim::RunResult& before, sim::RunResult& after) {
+  constexpr std::size_t kNoLeader = sim::harm_index("no_leader_us"),
+                        kBelowMinimum = sim::harm_index("below_min_isr_us");
+  sim::Measure& measure = after.harms[harm];
+  const bool is_waiting = measure.doubt == sim::Doubt::uncommitted || measure.doubt == sim::Doubt::leaderless ||
+                          measure.doubt == sim::Doubt::records_waiting;
+  if (is_waiting && (after.unended[kNoLeader] || after.unended[kBelowMinimum])) measure.doubt = sim::Doubt::none;
+  if (after.harms[kNoLeader].value >= before.harms[kNoLeader].value + sim::kLate.us)
+    after.felt_faults = std::max(after.felt_faults, before.felt_faults);
+}
+
+std::vector<sim::RunResult> without_pending_harms(std::span<const sim::RunResult> before,
+                                                  std::span<const sim::RunResult> after) {
+  std::vector<sim::RunResult> runs(after.begin(), after.end());
+  for (std::size_t i = 0; i < runs.size(); ++i) {
+    for (const std::size_t harm : {sim::harm_index("records_failed"), sim::harm_index("records_duplicated"),
+                                   sim::harm_index("records_reordered")}) {
+      if (before[i].harms[harm].doubt == sim::Doubt::records_waiting) runs[i].harms[harm] = before[i].harms[harm];
+    }
+  }
+  return runs;
+}
+
 sim::Plan without_faults(sim::Plan plan) {
   constexpr model::Duration kObserved = model::seconds(30);
   std::erase_if(plan.faults, [](const sim::Fault& fault) { return sim::is_disturbance(fault.kind); });

@@ -4,6 +4,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <vector>
 
 #include "sim/run/experiment/summary.h"
 
@@ -21,6 +22,14 @@ std::string damage_of(sim::EpisodeKind cured, std::span<const sim::RunResult> be
                       std::span<const sim::RunResult> after, bool accepts_loss = false);
 // Without a fault, nothing may be lost, fail or stop that did not before.
 std::string damage_without_faults(const sim::RunResult& before, const sim::RunResult& after);
+
+// A cure for lost records may keep a partition down until the end, so that the run can neither confirm the last records
+// nor find a leader for a later fault. That outage is the cure's price, so the records that were lost so far count.
+void discount_outage(std::size_t harm, const sim::RunResult& before, sim::RunResult& after);
+// Records that still wait at the end will fail or be sent again, whatever ends their outage. So if an operator ends it,
+// those harms are a price and no veto.
+std::vector<sim::RunResult> without_pending_harms(std::span<const sim::RunResult> before,
+                                                  std::span<const sim::RunResult> after);
 
 // Keeps only the faults that set the cluster up, and ends the run once every client has worked for a while.
 sim::Plan without_faults(sim::Plan plan);

@@ -26,7 +26,8 @@ constexpr std::size_t kMostPartners = 3;
 
 struct Candidate : Trial {
   TrialRuns::Variant* variant = nullptr;
-  std::size_t number = 0;  // in the order of the proposals
+  std::size_t number = 0;                   // in the order of the proposals
+  std::optional<TrialRuns::Pairs> whole{};  // if `runs` are those of a sample
   bool is_promising() const { return result == Result::helps || result == Result::unconfirmed; }
   bool is_trade_off() const { return proposal.kind == Kind::weakens_durability; }
 };
@@ -39,32 +40,6 @@ bool is_gentle_action(const Candidate* one) {
 bool strands_client(const Candidate& one) {
   const auto waits = [](const sim::Episode& harm) { return harm.time_in(sim::PhaseKind::bootstrap) >= sim::kLate; };
   return is_immediate(one.proposal) && model::has_any(one.variant->summary.worst.impact.episodes, waits);
-}
-
-// A cure for lost records may keep a partition down until the end, so that the run can neither confirm the last records
-// nor find a leader for a later fault. That outage is the cure's price, so the records that were lost so far count.
-void discount_outage(std::size_t harm, const sim::RunResult& before, sim::RunResult& after) {
-  constexpr std::size_t kNoLeader = sim::harm_index("no_leader_us"),
-                        kBelowMinimum = sim::harm_index("below_min_isr_us");
-  sim::Measure& measure = after.harms[harm];
-  const bool is_waiting = measure.doubt == sim::Doubt::uncommitted || measure.doubt == sim::Doubt::leaderless ||
-                          measure.doubt == sim::Doubt::records_waiting;
-  if (is_waiting && (after.unended[kNoLeader] || after.unended[kBelowMinimum])) measure.doubt = sim::Doubt::none;
-  if (after.harms[kNoLeader].value >= before.harms[kNoLeader].value + sim::kLate.us)
-    after.felt_faults = std::max(after.felt_faults, before.felt_faults);
-}
-
-// Records that still wait at the end will fail or be sent again, whatever ends their outage. So if an operator ends it,
-// those harms are a price and no veto.
-std::vector<sim::RunResult> without_pending_harms(Runs before, Runs after) {
-  std::vector<sim::RunResult> runs(after.begin(), after.end());
-  for (std::size_t i = 0; i < runs.size(); ++i) {
-    for (const std::size_t harm : {sim::harm_index("records_failed"), sim::harm_index("records_duplicated"),
-                                   sim::harm_index("records_reordered")}) {
-      if (before[i].harms[harm].doubt == sim::Doubt::records_waiting) runs[i].harms[harm] = before[i].harms[harm];
-    }
-  }
-  return runs;
 }
 
 // Timeouts follow the other changes of their kind. A large scenario tries only the first proposals, so what an operator
@@ -163,8 +138,10 @@ class RemedySearch {
       for (const Candidate* one : ranked(offers)) {
         trials.push_back(*one);
         // The report keeps the doubts that discount_outage() has removed.
-        const Runs measured = Runs(one->variant->summary.runs).first(one->runs.size());
-        trials.back().runs.assign(measured.begin(), measured.end());
+        const Runs was = one->whole ? one->whole->before : before(one->runs.size());
+        const Runs is = one->whole ? one->whole->after : Runs(one->variant->summary.runs).first(one->runs.size());
+        trials.back().before.assign(was.begin(), was.end());
+        trials.back().runs.assign(is.begin(), is.end());
       }
     }
     for (const Trial& one : candidates_) {
@@ -373,6 +350,21 @@ class RemedySearch {
     confirm_as_is(one);
     if (one.result == Result::helps && !one.proposal.new_release.empty()) find_first_release(one);
     if (one.result == Result::helps && strands_client(one)) add_rebootstrap(one);
+    if (one.result == Result::helps && runs_.uses_sample()) confirm_on_whole(one);
+  }
+
+  // The sample has shown a gain over all moments, so the whole cluster must only agree.
+  void confirm_on_whole(Candidate& one) {
+    const auto& [was, is] = one.whole.emplace(runs_.run_whole(*one.variant, harm_));
+    one.remark = damage_of(symptom_.harm, was, is_immediate(one.proposal) ? without_pending_harms(was, is) : is,
+                           accepts_loss(one.proposal));
+    const auto gains_nothing = [&](const sim::RunResult& a, const sim::RunResult& b) {
+      return !sim::is_better(true, b.harms[harm_], a.harms[harm_]);
+    };
+    if (!one.remark.empty()) one.result = Result::harmful;
+    if (!std::ranges::equal(was, is, gains_nothing)) return;
+    one.result = Result::no_help;
+    one.remark = "it helps only on a sample of the cluster";
   }
 
   // Replaces an action that strands a client at some moment, if the client's return to its bootstrap servers helps.
@@ -489,7 +481,9 @@ Advice find_remedies(const Symptom& symptom, const AdviceRequest& request) {
     if (request.confirms_all) search.confirm_rest();
     search.append_to(advice.trials);
   }
-  advice.before = runs.before().runs;
+  advice.before = runs.whole_before();
+  if (runs.uses_sample()) advice.sampled_moments = runs.before().moments;
+  advice.has_met_budget = runs.has_met_budget();
   return advice;
 }
 

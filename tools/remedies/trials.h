@@ -18,23 +18,27 @@ struct Trial {
     harmful,         // it would help, but safety.h forbids it
     unconfirmed,     // it helps in the asked run, but was not tried at other moments
     not_applicable,  // the scenario or its release refuses the change
-    too_large,       // the limit on events was reached
+    too_large,       // the budget was spent
   };
   Proposal proposal;
   std::size_t harm = 0;  // an index into sim::kHarmMeasures
   Result result = Result::too_large;
-  std::string remark{};                // why it does not count: "loses more records"
-  std::vector<sim::RunResult> runs{};  // the first is the asked run
+  std::string remark{};  // why it does not count: "loses more records"
+  // These have the same moments, and the first is that of the asked run. If the change helps, they are runs of the
+  // whole cluster.
+  std::vector<sim::RunResult> before{}, runs{};
   bool is_recommended = false;
   std::vector<const model::Change*> fixes{};  // without each of these changes of Kafka, the upgrade does not help
 };
 
 struct Advice {
   std::vector<std::size_t> harms;
-  std::vector<std::size_t> totals;    // the harms that exceed the episode that explains them
-  std::optional<std::int64_t> limit;  // that the first harm has broken
-  std::vector<sim::RunResult> before;
-  std::vector<Trial> trials;  // by harm, and then the best first
+  std::vector<std::size_t> totals;     // the harms that exceed the episode that explains them
+  std::optional<std::int64_t> limit;   // that the first harm has broken
+  std::vector<sim::RunResult> before;  // every run of the unchanged scenario
+  std::size_t sampled_moments = 0;     // at which a sample of the cluster has ranked the changes
+  bool has_met_budget = false;         // which has kept a change from its trial, or from some of its moments
+  std::vector<Trial> trials;           // by harm, and then the best first
 };
 
 struct AdviceRequest {
