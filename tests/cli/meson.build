@@ -19,7 +19,7 @@ called += ['questions', 'rehearse_virtual', 'remedies', 'small_cases', 'timeouts
 called += ['assumptions', 'expert_remedies', 'explanations', 'fair_lessons', 'kafka_only', 'kafka_races', 'kafka_search']
 called += ['client_files', 'file_settings', 'input_effects', 'kafka_words', 'own_files', 'typed_secrets']
 called += ['disagreements', 'drawn_servers', 'quiet_end']
-called += ['low_rate']
+called += ['low_rate', 'shortcuts']
 installing = ['docs_commands', 'installed']
 # Of these areas, the cases with `@tap.long` form a test of the suite `long`.
 split_calls = ['answers', 'audit_commands', 'audit_findings', 'audit_folders', 'audit_patch', 'audit_rule', 'audit', 'blame']
@@ -28,7 +28,7 @@ split_calls += ['exhaustive', 'harms', 'history', 'impact', 'incidents', 'json_d
 split_calls += ['moments', 'new_cluster', 'one_input', 'outcome', 'own_invariants']
 split_calls += ['protocol', 'random_clusters', 'rehearse_client', 'rehearse_script', 'rehearse']
 split_calls += ['saved_files', 'saved_findings', 'workloads', 'wrapper']
-split_calls += ['expert_remedies', 'explanations', 'fair_lessons', 'kafka_search', 'quiet_end']
+split_calls += ['expert_remedies', 'explanations', 'fair_lessons', 'kafka_search', 'quiet_end', 'shortcuts']
 foreach area : called + installing
   cases = area in slow_areas ? {'slow': 'all'} : {'unit': 'all'}
   if area in split_calls

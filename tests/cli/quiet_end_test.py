@@ -16,7 +16,7 @@ SMALL = "--rate 1/s --partitions 1"
 def test_moments() -> None:
     """A limit gets all its moments, however long the runs are"""
     has(
-        ask(PLACE, f"test {SMALL} --fault 'crash b2 for 20s' --expect 'writes_stopped <= 15s' --until 3h"), "20 moments"
+        ask(PLACE, f"test {SMALL} --fault 'crash b2 for 20s' --expect 'writes_stopped <= 15s' --until 3h"), "21 moments"
     )
 
 

@@ -23,7 +23,7 @@ def test_hazards():
         line = f"test {CRASH} --mode {mode} --seeds 1:2"
         has(ask(PLACE, f"{line} --acks 1 {NO_LOSS}", 11), "1 record was lost in a race")
         has(ask(PLACE, f"{line} --set enable.idempotence=false {NO_COPY}", 11), "duplicated in a race")
-        has(ask(PLACE, f"{line} {NO_LOSS} {NO_COPY}"), "Tried 2 moments and 2 races")
+        has(ask(PLACE, f"{line} {NO_LOSS} {NO_COPY}"), "Tried 3 moments and 2 races")
 
 
 def test_other_faults():
@@ -116,7 +116,7 @@ def test_medians():
     found = ask_json(PLACE, f"run {CRASH} --acks 1")
     [scenario] = found["scenarios"]
     stops = [run["impact"]["harms"]["no_leader_us"] for run in found["runs"] if "race" not in run]
-    same((len(stops), len(found["runs"])), (20, 23))
+    same((len(stops), len(found["runs"])), (20, 24))
     same(scenario["harms"]["no_leader_us"]["median"], statistics.median_low(stops))
     same((scenario["harms"]["records_lost"]["median"], scenario["harms"]["records_lost"]["worst"]), (0, 1))
     same(found["runs"][scenario["worst_run"]]["race"], "appended but not copied")
@@ -141,7 +141,7 @@ def two_windows():
 def test_commands():
     """The options in the JSON repeat each race of a file with two windows"""
     races = [run for run in ask_json(PLACE, f"run {two_windows()}")["runs"] if "race" in run]
-    same(len(races), 4)
+    same(len(races), 6)
     for race in races:
         same(ask_json(PLACE, "run two.json " + shlex.join(race["repeat_options"]))["fingerprint"], race["fingerprint"])
     has(ask(PLACE, "run two.json --moment 3s", 64), "one time for each window, and the faults have 2")
@@ -163,7 +163,7 @@ def test_guards_aim():
 
 def test_why_and_compare():
     """why explains the race and cures it, and compare holds it against acks=1"""
-    has(ask(PLACE, f"why {CRASH} --acks 1"), "the worst of 20 moments and 3 races", "was lost", "--acks all")
+    has(ask(PLACE, f"why {CRASH} --acks 1"), "the worst of 21 moments and 3 races", "was lost", "--acks all")
     has(ask(PLACE, f"why {CRASH} --set enable.idempotence=false {NO_COPY} --no-remedies"), "was duplicated")
     has(ask(PLACE, f"compare -q {CRASH} --set-b acks=1 --seeds 1:2"), "Worse in B: records lost in a race")
     isolated = "--acks 1 --partitions 1 --seeds 1:2 --until 20s --fault 'isolate b1 at 1s..3s'"

@@ -39,7 +39,7 @@ def test_no_limit():
     for line in (f"run {CRASH}", f"run -v {CRASH}", f"run {CRASH} --seeds 1:2", "run --rate 2/s --fault 'crash b1'"):
         for verdict in verdicts(line):
             assert verdict.startswith("PASS no limit was set · "), verdict
-    same(verdicts(f"test {CRASH}"), ["PASS command line no limit was set · 22 of 22 runs passed · Kafka 3.9"])
+    same(verdicts(f"test {CRASH}"), ["PASS command line no limit was set · 23 of 23 runs passed · Kafka 3.9"])
     assert "no limit" not in verdicts(f"run {CRASH} --never record_lost")[0]
 
 

@@ -22,6 +22,13 @@ test(
   suite: 'long',
 )
 test(
+  'the shortcuts give the verdict and the worst case of the full experiment',
+  python,
+  args: ['-B', files('shortcuts.py'), fencepost, '--seed', '501', '--small', '4', '--medium', '6', '--large', '0'],
+  timeout: 900,
+  suite: 'long',
+)
+test(
   'known gaps break no invariant, and hide no defect',
   fencepost,
   args: [
