@@ -104,7 +104,9 @@ def test_near_limit():
         "writes_stopped_us"
     ]
     limit = worst["worst"] // 1000
-    same(found(ask(PLACE, f"{line} 'writes_stopped <= {limit + 1}ms'")), limit / 1000)
+    near = ask(PLACE, f"{line} 'writes_stopped <= {limit + 1}ms'")
+    same(found(near), limit / 1000)
+    assert int(re.search(r"of (\d+) runs passed", near)[1]) > 10, near
     ask(PLACE, f"{line} 'writes_stopped <= {limit - 1}ms'", 11)
 
 
