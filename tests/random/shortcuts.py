@@ -30,6 +30,7 @@ SIZES = {
     "medium": [(6, 20, 12, 300, 2), (5, 1, 30, 400, 1), (8, 40, 8, 260, 3), (4, 10, 6, 350, 2), (6, 1, 1100, 30, 0)],
     "large": [(12, 80, 12, 900, 6), (9, 4, 200, 700, 3)],
 }
+ODD_CLIENTS: list[Json] = [{"library": "librdkafka"}, {"config": {"request.timeout.ms": 10_000}}]
 PASSED, NOT_MET = 0, 11
 
 
@@ -51,7 +52,7 @@ def drawn_scenario(dice: random.Random, size: str, invites_sample: bool) -> Json
     for i in range(topics):
         producer: Json = {"producer": f"p{i}", "topic": f"t{i}", "rate": max(1, round(rate / (i + 1) / total))}
         producer |= dice.choice(keys)
-        producer |= dice.choice([{}] * 8 + [{"library": "librdkafka"}, {"config": {"request.timeout.ms": 10_000}}])
+        producer |= dice.choice([{}] * 8 + ODD_CLIENTS)
         clients.append(producer)
     for group in range(groups):
         member = {"topic": f"t{dice.randrange(topics)}", "subscribe": True, "config": {"group.id": f"g{group}"}}
