@@ -7,7 +7,6 @@ import tempfile
 from contextlib import chdir
 from dataclasses import replace
 from functools import cache
-from types import SimpleNamespace
 
 from saved_looks import GROUP, judge_after, last, saved
 
@@ -16,9 +15,12 @@ from fencepost_player.cluster.settings import data_folder
 from fencepost_player.inspection.commit_watch import CommitWatch
 from fencepost_player.inspection.log_watch import logged_commits
 from fencepost_player.invariants import commits, looks
+from fencepost_player.invariants.directory_state import DirectoryState
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.group_facts import CommitEnded, CommitNotFound, CommitsCompressed, CommitStored
 from fencepost_player.invariants.history import History
+from fencepost_player.invariants.lost_records import LostRecords
+from fencepost_player.invariants.permissions import Permissions
 from fencepost_player.invariants.transaction_facts import TransactionStored
 from fencepost_player.kafka_files.stored_records import Record
 from fencepost_player.kafka_files.transaction_log import Status
@@ -37,14 +39,14 @@ def judged(*edits, lost=(), subscribes=True, links=(), markers=(), **config):
     """Each edit is a look, or a number of seconds that pass. `lost` has the abandoned (partition, offset) pairs."""
     script = saved(GROUP)[0]
     consumers = [replace(each, subscribes=subscribes, config=each.config | config) for each in script.consumers]
-    excuses = SimpleNamespace(
-        for_place=lambda log, offset, epoch: "a power loss" if (log, offset) in lost and epoch == 0 else None,
-        last_abandoned_offset=lambda name: max((offset for each, offset in lost if each == name), default=-1),
-    )
     findings, history = Findings(commits.NAMES), History(script)
     history.logs["t-0"].committed = {offset: Record(offset, 0, "", marker="commit") for offset in markers}
     now = replace(cluster(), script=replace(script, consumers=consumers), conditions=looks.Conditions(links=links))
-    check = commits.CommitCheck(now, history, excuses, findings)
+    now.permissions = Permissions()
+    for partition, offset in lost:
+        record = Record(offset, 0, f"lost:{offset}", timestamp_ms=1000)
+        LostRecords(now, DirectoryState(now)).abandon(partition, record, "a power loss")
+    check = commits.CommitCheck(now, history, findings)
     findings.now = 1
     for edit in edits:
         findings.now += edit if isinstance(edit, int) else 0
@@ -144,6 +146,8 @@ def test_reset():
     same(codes(*COMMITTED, TAKES_OVER, missing, lost=[("t-0", 9)]), {RESUMES: "no-commit"})
     same(codes(*COMMITTED, TAKES_OVER, missing, lost=[(LOG, 0)]), {})
     same(codes(*COMMITTED, TAKES_OVER, read(0), lost=[("t-0", 9)]), {})
+    for other in (0, 8, 10):
+        same(codes(*COMMITTED, TAKES_OVER, read(0), lost=[("t-0", other)]), {RESUMES: "wrong-offset"})
     same(codes(*COMMITTED, WEEK, stored(1, -1, "", empty_since=1), TAKES_OVER, missing), {})
 
 

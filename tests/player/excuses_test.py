@@ -26,6 +26,7 @@ import tap
 from fencepost_player import facts
 from fencepost_player.inspection.log_watch import logged_facts
 from fencepost_player.invariants import looks
+from fencepost_player.invariants.permissions import Allowed, Scope
 from fencepost_player.kafka_files.metadata_log import METADATA_LOG
 from tap import has, same
 
@@ -85,13 +86,13 @@ def test_unclean_election():
         ack(997),
     ]
     zombie = [written((OFFSET + 2, EPOCH, p1(998)), "b1"), ack(998)]
-    election = state(leader=2, isr=[2])
+    election = [state(leader=2, isr=[2]), facts.BrokerChanged(1, 0, fenced=True)]
     same(lost(*alone, election, *zombie, script=unclean), set())
     later = [written((OFFSET + 1, LEADER_EPOCH + 1, p1(999)), "b2"), ack(999), log("b2", removed=[OFFSET + 1])]
     same(lost(*alone, election, *later, script=unclean), {"isr-complete", "acked-record-not-lost"})
-    excuses = judge_after(KRAFT, *alone, election, later[0], script=unclean)._excuses
-    same(excuses.for_place("t-0", OFFSET + 1, EPOCH), "the unclean election of b2")
-    same(excuses.for_place("t-0", OFFSET + 1, LEADER_EPOCH + 1), None)
+    permissions = judge_after(KRAFT, *alone, election, later[0], script=unclean).stored.permissions
+    causes = [permissions.cause(Scope(Allowed.REPLACEMENT, "t-0"), (OFFSET + 1, n)) for n in (EPOCH, LEADER_EPOCH + 1)]
+    same(causes, ["the unclean election of b2", None])
     same(lost(*alone, election, log("b2", removed=[OFFSET]), script=unclean), {"isr-complete", "acked-record-not-lost"})
     # No look sees a record that the deposed leader writes just before its truncation. Record 999 is due much later.
     rollback = log("b1", removed=[OFFSET + 1])

@@ -27,6 +27,7 @@ from fencepost_player import facts
 from fencepost_player.facts import Truncates
 from fencepost_player.invariants import looks
 from fencepost_player.invariants.history import Outcome
+from fencepost_player.invariants.log_facts import BatchRetried
 from fencepost_player.kafka_files.logged_starts import LogStartMoved, logged_starts
 from fencepost_player.kafka_files.metadata_log import METADATA_LOG
 from fencepost_player.kafka_files.stored_records import Numbered, Record
@@ -66,14 +67,15 @@ def test_duplicates():
     same(codes(first, ack(998), second, reads), wanted)
     same(codes(first, second, looks.GivenUp("p1", p1(998)), reads), wanted)
     same(codes(first, second, reads), wanted)
-    weak = judged(KRAFT, first, ack(998), second, reads, script=with_producer(config={"enable.idempotence": "false"}))
+    retry, plain = BatchRetried("p1", "t-0"), with_producer(config={"enable.idempotence": "false"})
+    weak = judged(KRAFT, 600, first, retry, ack(998), second, reads, script=plain)
     same(weak.breaches, {})
     has(
         [what for _, what in weak.reports.values()],
         "the play ends with 1 record duplicated, which enable.idempotence=false permits",
     )
-    no_retries = with_producer(config={"enable.idempotence": "false", "retries": "0"})
-    same(codes(first, ack(998), second, reads, script=no_retries), {"harms-permitted": ("duplicated", "t-0")})
+    for edits in ([retry, 600, first, ack(998)], [600, first, ack(998), 1, retry]):
+        same(codes(*edits, second, reads, script=plain), {"harms-permitted": ("duplicated", "t-0")})
 
 
 def test_order():
@@ -81,7 +83,10 @@ def test_order():
     swapped, reads = appended(p1(999), p1(998)), [read(NEXT, 999), read(NEXT + 1, 998)]
     same(codes(swapped, ack(998), ack(999), reads), {"committed-order": ("overtaken", "t-0")})
     has(broken(KRAFT, swapped), "committed-order")
-    same(broken(KRAFT, swapped, reads, script=with_producer(config={"enable.idempotence": "false"})), set())
+    plain = with_producer(config={"enable.idempotence": "false"})
+    for event in (BatchRetried("p1", "t-0"), looks.GivenUp("p1", p1(998))):
+        assert "harms-permitted" not in broken(KRAFT, 600, event, swapped, reads, script=plain)
+    same(codes(600, swapped, ack(998), ack(999), reads, script=plain), {"harms-permitted": ("reordered", "t-0")})
     assert "committed-order" not in broken(KRAFT, appended(p1(998), p1(999), p1(998)))
 
 
@@ -123,6 +128,16 @@ def of_program(*rows):
     return [replace(state(), partition="own-0"), log("b1", "own-0", appended=records)]
 
 
+def resent(seconds):
+    """A program's batch is stored again after that idle time."""
+    created, change = of_program((0, 0), (0, 0))
+    return (
+        [created, replace(change, appended=change.appended[:1])],
+        seconds,
+        replace(change, appended=change.appended[1:]),
+    )
+
+
 def test_sequences():
     """The records of a user's program are judged by their producer id, epoch and sequence number"""
 
@@ -135,8 +150,11 @@ def test_sequences():
     same(found(of_program((0, 0), (0, 2), (0, 1))), {"committed-order": "lower-sequence"})
     same(found(of_program((0, 0), (1, -1), (0, 1))), {"producer-epochs-fenced": "older-producer-epoch"})
     forgetful = with_servers(APPLICATION, {"producer.id.expiration.ms": "5000"})
-    same(found(of_program((0, 0), (0, 0)), 6, script=forgetful), {})
-    same(found(of_program((0, 0), (0, 0)), 4, script=forgetful), {"no-duplicate": "same-sequence"})
+    same(found(*resent(6), script=forgetful), {})
+    same(found(*resent(4), 60, script=forgetful), {"no-duplicate": "same-sequence"})
+    other_key = with_servers(APPLICATION, {"transactional.id.expiration.ms": "5000"})
+    same(found(*resent(6), script=other_key), {"no-duplicate": "same-sequence"})
+    same(found(*resent(6), script=replace(other_key, version="3.3.2")), {})
 
 
 def trimmed(node, start):
@@ -191,18 +209,6 @@ def test_snapshot():
     same(found, [("no-snapshot", METADATA_LOG)] * 2 + [None])
 
 
-def test_settings():
-    """A deleted setting restores the default, and a new topic never had the default of its own setting"""
-
-    def minimums(*edits, partition="t-0"):
-        return judge_after(KRAFT, *edits, script=APPLICATION).stored.values_of(partition, "min.insync.replicas", "1")
-
-    same((minimums(), minimums(facts.ConfigDeleted("t", "min.insync.replicas"))), ({"2"}, {"1", "2"}))
-    created, setting = facts.TopicCreated("own"), facts.ConfigChanged("own", "min.insync.replicas", "3")
-    same(minimums([created, setting], partition="own-0"), {"3"})
-    same(minimums(created, setting, partition="own-0"), {"1", "3"})
-
-
 def test_topics():
     """A topic changes only on request"""
     change = facts.ConfigChanged("t", "segment.ms", "9000")
@@ -216,6 +222,11 @@ def test_topics():
         ([facts.TopicCreated("t")], "created-twice"),
         ([request, change, done], None),
         ([request, unknown], None),
+        ([request, unknown, 600, change], None),
+        ([request, refused, change], "setting-changed"),
+        ([request, change, done, 600, replace(change, value="1")], "setting-changed"),
+        ([request, change, done, 600, facts.ConfigDeleted("t", "segment.ms")], "setting-changed"),
+        ([request, change, done, 600, change], None),
     ]:
         same(codes(*edits).get("topics-stay", [None])[0], code)
     outcomes = [judge_after(KRAFT, request, each).history.requests[1].outcome for each in (done, unknown, refused)]

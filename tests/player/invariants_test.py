@@ -196,11 +196,14 @@ def test_deposed_leader():
 
 
 def test_request_counts_from_its_time():
-    """An operator's request permits only a later unclean election"""
+    """An operator's request permits one later unclean election, unless Kafka has answered it before"""
     request = looks.OperatorAsked({"what": "elect", "topic": "t", "partition": 0, "type": "unclean"})
-    election = [state(isr=[1]), looks.FaultStruck("crash", ["b1"]), state(leader=2, isr=[2])]
+    election = [state(isr=[1]), [state(leader=2, isr=[2]), facts.BrokerChanged(1, 0, fenced=True)]]
     assert "clean-election" not in broken(KRAFT, request, *election)
     assert "clean-election" in broken(KRAFT, *election, request)
+    assert "clean-election" in broken(KRAFT, request, looks.OperatorAnswered(1, "ELECTION_NOT_NEEDED"), *election)
+    second = [state(epochs=2, leader=3, isr=[3]), facts.BrokerChanged(2, 0, fenced=True)]
+    assert "clean-election" in broken(KRAFT, request, *election, second)
 
 
 def test_recovery_in_the_middle():
@@ -232,12 +235,15 @@ def test_copy_takes_its_time():
 
 
 def test_reset():
-    """A consumer may jump once after each reset that it has logged, and after a restart"""
+    """A consumer may jump once after each reset that has a cause, and after a restart"""
     line = "[2026-01-01 00:00:01,000] INFO [Consumer clientId=r1, groupId=null] {} for partition t-0 at 7 (Logger)"
+    loss = [looks.DiskDamaged("b1", "the power loss"), log("b1", removed=[OFFSET])], last(KRAFT, facts.BecameLeader)
+    again = read(OFFSET - 1, CONTENT.value - 1)
     for words in ("Resetting offset", "Truncation detected"):
         reset = list(logged_resets([line.format(words)]))
-        assert "reads-without-gaps" not in broken(KRAFT, reset, read(OFFSET, CONTENT.value))
-        assert "reads-without-gaps" in broken(KRAFT, reset, read(OFFSET, CONTENT.value), read(OFFSET, CONTENT.value))
+        assert "reads-without-gaps" not in broken(KRAFT, *loss, reset, again)
+        assert "reads-without-gaps" in broken(KRAFT, *loss, reset, again, again)
+        assert "reads-without-gaps" in broken(KRAFT, reset, again)
     assert "reads-without-gaps" not in broken(KRAFT, looks.ProcessStarted("r1"), read(OFFSET, CONTENT.value))
 
 

@@ -10,8 +10,9 @@ from saved_looks import KRAFT, saved
 import tap
 from fencepost_player import facts
 from fencepost_player.invariants import looks, markers
-from fencepost_player.invariants.excuses import Excuses
+from fencepost_player.invariants.directory_state import DirectoryState
 from fencepost_player.invariants.findings import Findings
+from fencepost_player.invariants.lost_records import LostRecords
 from fencepost_player.invariants.recovery import Recovery
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.invariants.transaction_facts import TransactionStored
@@ -31,9 +32,9 @@ class Cluster:
 
     def __init__(self, version=2):
         self.stored = Stored(replace(saved(KRAFT)[0], on_kafka={"application": True}))
-        self.findings, self.excuses = Findings(markers.NAMES), Excuses(self.stored)
+        self.findings, self.lost = Findings(markers.NAMES), LostRecords(self.stored, DirectoryState(self.stored))
         self.recovery = Recovery(self.stored, self.findings)
-        self.check = markers.MarkerCheck(self.stored, self.recovery, self.excuses, self.findings)
+        self.check = markers.MarkerCheck(self.stored, self.recovery, self.findings)
         self.version, self.producer, self.epoch, self.start_ms = version, 7, 0, 0
         self.look(looks.Conditions(awake=BROKERS))
         for log in (STATES, DATA, OFFSETS):
@@ -42,7 +43,7 @@ class Cluster:
     def look(self, *new, seconds=0.01):
         self.stored.apply_look(looks.Look(self.stored.now + seconds, [*new]))
         self.findings.now = self.stored.now
-        self.excuses.note([*new])
+        self.lost.note([*new])
         self.recovery.check([*new])
         self.check.check([*new])
 

@@ -70,19 +70,6 @@ def test_unrequested_changes():
     same(codes(*deleted, facts.TopicCreated("t#2")), {"topics-stay": "returned"})
 
 
-def test_settings_of_brokers():
-    """A requested default of the brokers counts for a topic that has no setting of its own"""
-    config = {"min.insync.replicas": "3", "log.retention.ms": "9", "unclean.leader.election.enable": "true"}
-    change = asked("alter_broker_config", broker="", config=config)
-
-    def values(key, *edits):
-        return judge_after(KRAFT, change, *edits).stored.values_of("t-0", key, "default")
-
-    same((values("retention.ms"), values("min.insync.replicas")), ({"default", "9"}, {"2"}))
-    assert "true" in values("unclean.leader.election.enable")
-    assert "3" in values("min.insync.replicas", asked("alter_config", topic="t", config={"min.insync.replicas": None}))
-
-
 def test_deleted_records():
     """Each live replica knows a confirmed deletion, and keeps it unless the replica crashes"""
     request = asked("delete_records", topic="t", partition=0, before=6)

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from fencepost_player.facts import name_in_kafka
 from fencepost_player.kafka_files.offsets_topic import is_offsets_log
-from fencepost_player.script import TRANSACTIONS_TOPIC, Script
+from fencepost_player.script import Script
 
 
 class Authors:
@@ -22,10 +22,6 @@ class Authors:
     def declaration_of(self, topic: str) -> str:
         """The name of the scenario's topic whose settings this generation begins with. That topic may not exist."""
         return name_in_kafka(topic)
-
-    def may_configure(self, topic: str) -> bool:
-        """Without a step. Kafka chooses the settings of its own topics."""
-        return self.may_administer or topic == TRANSACTIONS_TOPIC
 
     def may_write_to(self, log: str, /) -> bool:
         """Besides the script's consumers, whose groups have known offsets logs."""

@@ -12,7 +12,7 @@ from pathlib import Path
 from fencepost_player.application.hosts import is_program_log, judged_logs
 from fencepost_player.facts import Fact
 from fencepost_player.invariants.group_facts import DONE, REFUSED, UNKNOWN, CommitEnded, CommitNotFound
-from fencepost_player.invariants.log_facts import Cause, CauseLogged, ProgrammingErrorLogged
+from fencepost_player.invariants.log_facts import BatchDropped, BatchRetried, Cause, CauseLogged, ProgrammingErrorLogged
 from fencepost_player.invariants.looks import ClientFailed, Clue, ErrorLogged, HeartbeatRefused, PositionReset
 from fencepost_player.invariants.transaction_facts import Happening, TransactionClue
 from fencepost_player.kafka_files.logged_errors import entries_of, exception_in, quote
@@ -23,6 +23,8 @@ from fencepost_player.workloads.clients import hosts_of_clients
 
 _REFUSAL = re.compile(r"sent a heartbeat request but received error (\w+)")
 _RESET = re.compile(r"clientId=([^,\]]+).*\] (?:Resetting offset|Truncation detected) for partition (\S+)")
+_RETRY = re.compile(r"clientId=([^,\]]+).*\] Got error produce response .* on topic-partition (\S+), .*retrying")
+_DROP = "Closing connection due to error during produce request"
 _CAUSES = {
     "fatal fault": Cause.FAULT_HANDLER,
     "NodeExistsException": Cause.ID_TAKEN,
@@ -114,6 +116,7 @@ def logged_facts(node: str, lines: list[str]) -> Iterator[Fact]:
     text = "\n".join(lines)
     yield from _clues(node, text)
     yield from logged_programming_errors(node, lines)
+    yield from [BatchDropped(node)] if _DROP in text else []
     if not any(marker in text for marker in (" ERROR ", " FATAL ", "heartbeat request")):
         return
     for entry in entries_of(lines):
@@ -129,6 +132,11 @@ def logged_resets(lines: list[str]) -> Iterator[Fact]:
     for line in lines:
         if found := _RESET.search(line):
             yield PositionReset(found[1], found[2])
+
+
+def logged_retries(lines: list[str]) -> Iterator[Fact]:
+    found = (_RETRY.search(line) for line in lines if "retrying" in line)
+    return iter(dict.fromkeys(BatchRetried(each[1], each[2]) for each in found if each))
 
 
 def _commits_in(line: str) -> list[tuple[str, str, str]]:
@@ -170,6 +178,7 @@ class LogWatch:
             elif name in self._clients:
                 yield from logged_programming_errors(name, lines)
                 yield from logged_commits(lines)
+                yield from logged_retries(lines)
                 if informing := [line for line in lines if " INFO " in line]:
                     yield from logged_resets(informing)
                     yield from _clues(name, "\n".join(informing))

@@ -13,9 +13,9 @@ from typing import NamedTuple
 from fencepost_player.facts import Fact
 from fencepost_player.invariants import looks
 from fencepost_player.invariants import transaction_calls as calls
-from fencepost_player.invariants.excuses import Excuses
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.history import History, words_for
+from fencepost_player.invariants.lost_records import why_lost_since
 from fencepost_player.invariants.markers import MarkerCheck
 from fencepost_player.invariants.records import Placed, RecordCheck
 from fencepost_player.invariants.stored import Stored
@@ -58,11 +58,10 @@ class TransactionCheck:
         history: History,
         records: RecordCheck,
         markers: MarkerCheck,
-        excuses: Excuses,
         findings: Findings,
     ) -> None:
         self._stored, self._logs, self._records, self._markers = stored, history.logs, records, markers
-        self._excuses, self._findings, self._visibility = excuses, findings, Visibility(stored, history)
+        self._findings, self._visibility = findings, Visibility(stored, history)
         self._clients = {each.name: each for each in stored.script.transactional_clients}
         self._readers = {each.name for each in stored.script.consumers if each.reads_committed}
         self.latest: dict[str, Transaction] = {}  # by client
@@ -100,7 +99,7 @@ class TransactionCheck:
         """Names a fault that has taken a later record from the client's coordinator, or from these partitions."""
         count = max(len(self._stored.partitions_of(TRANSACTIONS_TOPIC)), 1)
         state = partition_of_key(TRANSACTIONS_TOPIC, count, client.config["transactional.id"])
-        causes = (self._excuses.for_writes_since(each, began - _STAMPING) for each in (state, *partitions))
+        causes = (why_lost_since(self._stored, each, began - _STAMPING) for each in (state, *partitions))
         return next(filter(None, causes), None)
 
     def _note_call(self, fact: Fact) -> None:

@@ -13,11 +13,12 @@ from collections.abc import Iterable
 from dataclasses import dataclass, field
 
 from fencepost_player.facts import Fact
-from fencepost_player.invariants import group_facts, looks
-from fencepost_player.invariants.excuses import Excuses
+from fencepost_player.invariants import deadlines, group_facts, looks
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.group_facts import NO_COMMIT, CommitEnded, CommitStored
 from fencepost_player.invariants.history import History
+from fencepost_player.invariants.lost_records import stale_positions, why_hole, why_lost_since
+from fencepost_player.invariants.permissions import Allowed, Scope
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.invariants.transaction_facts import TransactionStored
 from fencepost_player.invariants.visibility import Visibility
@@ -56,8 +57,8 @@ class _History:
 
 
 class CommitCheck:
-    def __init__(self, stored: Stored, history: History, excuses: Excuses, findings: Findings) -> None:
-        self._stored, self._script, self._excuses, self._findings = stored, stored.script, excuses, findings
+    def __init__(self, stored: Stored, history: History, findings: Findings) -> None:
+        self._stored, self._script, self._findings = stored, stored.script, findings
         self._logs, self._visibility = history.logs, Visibility(stored, history)
         self._consumers = {each.name: each for each in stored.script.consumers if each.config.get("group.id")}
         self._histories: defaultdict[tuple[str, str], _History] = defaultdict(_History)  # by group and partition
@@ -205,8 +206,13 @@ class CommitCheck:
         ):
             return False
         is_repeated = any(each.offset in (record.offset, NO_COMMIT) for each in history.records if each is not record)
-        has_loss = any(self._excuses.last_abandoned_offset(each) >= 0 for each in (record.log, record.partition))
+        since = history.acked.t if history.acked else 0
+        has_loss = why_lost_since(self._stored, record.log, since - _STAMPING) or self._stale_positions(record, since)
         return not (is_repeated or has_loss or self._has_left_log(record.partition, history.acked))
+
+    def _stale_positions(self, commit: CommitStored, t: float) -> dict[int, str]:
+        """That a commit of that time can hold. Its request may have been delayed."""
+        return stale_positions(self._stored, commit.group, commit.partition, t - deadlines.LEAST)
 
     def _has_left_log(self, partition: str, commit: CommitStored | None) -> bool:
         return commit is not None and commit.offset < self._logs[partition].start
@@ -224,7 +230,8 @@ class CommitCheck:
         if is_later or self._leads_to(consumer, partition, [acked.offset], position):
             self._findings.observe(_RESUMES)
             return
-        is_outside = self._has_left_log(partition, acked) or self._excuses.last_abandoned_offset(partition) >= 0
+        is_stale = any(offset - 1 in self._stale_positions(acked, acked.t) for offset in later)
+        is_outside = is_stale or self._has_left_log(partition, acked)
         if NO_COMMIT in later or (position != NO_COMMIT and is_outside):
             return  # auto.offset.reset applies
         found = "finds no commit" if position == NO_COMMIT else f"resumes at offset {position}"
@@ -256,4 +263,7 @@ class CommitCheck:
             return "a change of the coordinator, with offsets.commit.required.acks"
         later = self._histories[acked.group, acked.partition].since(acked)
         places = [(each.log_offset, each.leader_epoch) for each in later if each.offset == acked.offset]
-        return next(filter(None, (self._excuses.for_place(acked.log, *place) for place in places)), None)
+        replicas, scope = self._stored.assignments[acked.log], Scope(Allowed.REPLACEMENT, acked.log)
+        causes = [self._stored.permissions.cause(scope, place) for place in places]
+        causes += (why_hole(self._stored, replicas, acked.log, offset, acked.t) for offset, _ in places)
+        return next(filter(None, causes), None)

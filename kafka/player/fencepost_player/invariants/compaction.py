@@ -11,10 +11,10 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 from fencepost_player.facts import Fact
-from fencepost_player.invariants.excuses import Excuses
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.history import History, has_client_records, words_for
 from fencepost_player.invariants.looks import DiskDamaged, LogChanged
+from fencepost_player.invariants.lost_records import why_hole, why_lost
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.invariants.versions import ABORT, OPEN, ReplicaView, Versions
 from fencepost_player.kafka_files.stored_records import Record
@@ -22,6 +22,12 @@ from fencepost_player.kafka_files.stored_records import Record
 NAMES = ["compaction-keeps-latest", "deleted-keys-stay-deleted"]
 _KEEPS, _STAYS_DELETED = NAMES
 _LOOK_DELAY_MS = 100  # a look sees a record at most this long after its write
+
+
+def retention_of_tombstone(stored: Stored, partition: str, record: Record) -> int:
+    """In milliseconds; also of a marker. The first cleaning on any replica writes the deadline into the batch."""
+    brokers, since = (each.name for each in stored.script.servers if each.is_broker), stored.written[partition][record]
+    return min(stored.settings.least(each, partition, "delete.retention.ms", since) for each in brokers)
 
 
 class _Objection(NamedTuple):
@@ -42,8 +48,8 @@ class _Replacement(NamedTuple):
 class CompactionCheck:
     """Precedes the other checks of records, which take `PartitionLog.deleted` and `Log.cleaned` from here."""
 
-    def __init__(self, stored: Stored, history: History, excuses: Excuses, findings: Findings) -> None:
-        self._stored, self._logs, self._excuses, self._findings = stored, history.logs, excuses, findings
+    def __init__(self, stored: Stored, history: History, findings: Findings) -> None:
+        self._stored, self._logs, self._findings = stored, history.logs, findings
         self._versions: dict[str, Versions] = {}  # by partition, from its first gap on
         self._written_ms: dict[Record, float] = {}  # of tombstones and markers; a client can choose any timestamp
         self._replacements: list[_Replacement] = []
@@ -73,7 +79,9 @@ class CompactionCheck:
         has_gap = any(
             each.offset > replica.start and each.offset - 1 not in replica.entries for each in change.appended
         )
-        if not (replica.removed or has_gap) or not self._stored.may_compact(change.log):
+        policies = self._stored.settings.values(change.node, change.log, "cleanup.policy") if replica.removed else ()
+        # A follower copies the gaps of an earlier compaction at any time.
+        if not (any("compact" in each for each in policies) or (has_gap and self._stored.may_compact(change.log))):
             return None
         if change.log not in self._versions:
             self._versions[change.log] = Versions()
@@ -131,11 +139,11 @@ class CompactionCheck:
             )
         return self._objection_to_age(view, record, _STAYS_DELETED)
 
-    def _retention_ms(self, partition: str) -> int:
-        return min(map(int, self._stored.values_of(partition, "delete.retention.ms", "86400000")))
-
     def _objection_to_age(self, view: ReplicaView, record: Record, invariant: str) -> _Objection | None:
-        age_ms, least_ms = self._stored.now * 1000 - self._written_ms[record], self._retention_ms(view.partition)
+        age_ms, least_ms = (
+            self._stored.now * 1000 - self._written_ms[record],
+            retention_of_tombstone(self._stored, view.partition, record),
+        )
         kind = "marker" if record.marker else "tombstone"
         reason = f"that {kind} is {age_ms / 1000:.1f} s old, and delete.retention.ms is {least_ms}"
         return _Objection(invariant, f"early-{kind}", reason) if age_ms < least_ms else None
@@ -179,9 +187,9 @@ class CompactionCheck:
 
     def _note_missed(self, view: ReplicaView, record: Record) -> None:
         node, partition = view.node, view.partition
-        lag = f"a lag of {node} beyond delete.retention.ms={self._retention_ms(partition)}"
+        lag = f"a lag of {node} beyond delete.retention.ms={retention_of_tombstone(self._stored, partition, record)}"
         is_expired = record.offset in view.replica.cleaned
-        cause = lag if is_expired else self._excuses.for_gap(node, partition, record.offset)
+        cause = lag if is_expired else why_hole(self._stored, [node], partition, record.offset)
         if cause and record.marker:
             self._note_unended(view, record, cause)
         elif cause and (value := view.value_before(record)) and view.outcome_of(record) != ABORT:
@@ -205,5 +213,5 @@ class CompactionCheck:
                 self._replacements.append(each)
             elif log.committed.get(successor.offset, successor).content != successor.content:
                 what = f"{node} has compacted the {words_for(partition, dropped)} away for an uncommitted record"
-                excuse = self._excuses.for_record(partition, successor.content)
+                excuse = why_lost(self._stored, partition, successor.content)
                 self._findings.loss(_KEEPS, partition, node, what, excuse, dropped.content, code="lost-successor")

@@ -8,9 +8,9 @@ from collections.abc import Iterator
 from fencepost_player.facts import Fact, name_in_kafka
 from fencepost_player.invariants import deadlines, looks
 from fencepost_player.invariants.duties import Duty
-from fencepost_player.invariants.excuses import Excuses
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.history import History
+from fencepost_player.invariants.lost_records import reader_of, stale_positions, why_lost
 from fencepost_player.invariants.markers import MarkerCheck
 from fencepost_player.invariants.producers import ProducerCheck
 from fencepost_player.invariants.recovery import Recovery
@@ -36,11 +36,10 @@ class ConsumerDuties:
         producers: ProducerCheck,
         recovery: Recovery,
         markers: MarkerCheck,
-        excuses: Excuses,
         findings: Findings,
     ) -> None:
         self._stored, self._script, self._findings = stored, stored.script, findings
-        self._history, self._producers, self._recovery, self._excuses = history, producers, recovery, excuses
+        self._history, self._producers, self._recovery = history, producers, recovery
         self._consumers = {each.name: each for each in stored.script.consumers}
         self._markers, self._visibility = markers, Visibility(stored, history)
         self._failed: set[str] = set()
@@ -163,13 +162,14 @@ class ConsumerDuties:
         """The last awaited record that the consumer's present process has read from each of its partitions."""
         reads = [read for _, read in sorted(self._last_reads[consumer.name].items()) if self._can_work(consumer)]
         # A consumer rightly moves its position back from a record that is gone.
-        reads = [each for each in reads if not self._excuses.for_record(each.partition, each.content)]
+        reads = [each for each in reads if not why_lost(self._stored, each.partition, each.content)]
         reads = [each for each in reads if self._stored.is_read(each.partition)]
         return [each for each in reads if each.partition not in self._findings.broken_logs]
 
     def _has_position(self, consumer: Consumer, partition: str) -> bool:
         """A consumer may rightly have passed over the last record, after a loss or a reset to the latest offset."""
-        last_abandoned, last = self._excuses.last_abandoned_offset(partition), self._last_record(consumer, partition)
+        last_abandoned = max(stale_positions(self._stored, reader_of(consumer), partition), default=-1)
+        last = self._last_record(consumer, partition)
         if partition in self._findings.broken_logs or (last is not None and last.offset <= last_abandoned):
             return False
         if consumer.reads_committed and self._is_blocked(partition):

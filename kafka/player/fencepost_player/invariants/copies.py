@@ -16,9 +16,9 @@ from fencepost_player.invariants import transaction_calls as calls
 from fencepost_player.invariants.client_transactions import Transaction, TransactionCheck
 from fencepost_player.invariants.consumers import ConsumerDuties
 from fencepost_player.invariants.duties import Duty
-from fencepost_player.invariants.excuses import Excuses
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.history import History, words_for
+from fencepost_player.invariants.lost_records import stale_positions
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.invariants.transaction_duties import TransactionDuties, of_abort
 from fencepost_player.invariants.visibility import Visibility
@@ -41,12 +41,10 @@ class _Input(NamedTuple):
 
 
 class CopyCheck:
-    def __init__(
-        self, stored: Stored, history: History, transactions: TransactionCheck, excuses: Excuses, findings: Findings
-    ) -> None:
+    def __init__(self, stored: Stored, history: History, transactions: TransactionCheck, findings: Findings) -> None:
         self._stored, self._script, self._logs = stored, stored.script, history.logs
         self._visibility = Visibility(stored, history)
-        self._transactions, self._excuses, self._findings = transactions, excuses, findings
+        self._transactions, self._findings = transactions, findings
         self._copiers = {each.name: each for each in stored.script.copiers}
         self._polled: dict[tuple[str, int, int], looks.Read] = {}  # by copier, number of the partition and offset
         self._inputs: dict[Content, _Input] = {}  # by copy
@@ -143,7 +141,7 @@ class CopyCheck:
         members = (each for each in self._copiers.values() if each.config["group.id"] == source.group)
         excuse = next(filter(None, (self._transactions.loss_since(each, since, *logs) for each in members)), None)
         # After a loss in the source, the group's position can lie behind the end of the log.
-        if excuse is None and source.offset <= self._excuses.last_abandoned_offset(source.partition):
-            excuse = self._excuses.for_writes_since(source.partition, 0)
+        stale = stale_positions(self._stored, source.group, source.partition, since)
+        excuse = excuse or next((cause for offset, cause in stale.items() if offset >= source.offset), None)
         what = f"{words_for(source.partition, self._record_of(source))} {problem}"
         self._findings.loss("copied-once", source.partition, copier.name, what, excuse, source.content, code=code)

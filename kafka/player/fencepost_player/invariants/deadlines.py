@@ -138,6 +138,10 @@ def of_reconnection(clients: Sequence[Producer | Consumer]) -> float:
     return _clients(clients, *keys)
 
 
+def of_request(producer: Producer) -> float:
+    return _clients([producer], "request.timeout.ms")
+
+
 def for_writes(producer: Producer) -> float:
     return _clients([producer], "max.block.ms", "delivery.timeout.ms", "request.timeout.ms")
 

@@ -16,7 +16,7 @@ from dataclasses import dataclass, field
 from itertools import chain, takewhile
 
 from fencepost_player.facts import name_in_kafka
-from fencepost_player.invariants.excuses import Excuses
+from fencepost_player.invariants.lost_records import why_lost
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.invariants.transaction_facts import TransactionStored
 from fencepost_player.kafka_files.stored_records import Content, Record
@@ -88,8 +88,8 @@ class _Owner:
 
 
 class Decisions:
-    def __init__(self, stored: Stored, excuses: Excuses) -> None:
-        self._stored, self._excuses = stored, excuses
+    def __init__(self, stored: Stored) -> None:
+        self._stored = stored
         self._owners: dict[str | int, _Owner] = {}  # by transactional.id, and by each of its producer ids
 
     def note(self, state: TransactionStored) -> Transaction | None:
@@ -149,5 +149,5 @@ class Decisions:
 
     def _losses(self, client: str | int) -> Iterator[tuple[TransactionStored, float, str]]:
         for state, t, content in self._owners.get(client, _Owner()).stored.values():
-            if cause := self._excuses.for_record(state.log, content):
+            if cause := why_lost(self._stored, state.log, content):
                 yield state, t, cause

@@ -9,13 +9,13 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from fencepost_player.invariants.excuses import Excuses
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.history import History, words_for
 from fencepost_player.invariants.looks import Acknowledged
-from fencepost_player.invariants.producers import is_idempotent
+from fencepost_player.invariants.lost_records import why_forgotten, why_lacking
 from fencepost_player.invariants.reads import ReadCheck
 from fencepost_player.invariants.stored import Stored
+from fencepost_player.invariants.weak_settings import WeakSettings
 from fencepost_player.kafka_files.stored_records import Content, Numbered, Record
 
 NAMES = ["harms-permitted"]
@@ -32,10 +32,10 @@ class _Harm(NamedTuple):
 
 class HarmCheck:
     def __init__(
-        self, stored: Stored, history: History, reads: ReadCheck, excuses: Excuses, findings: Findings
+        self, stored: Stored, history: History, reads: ReadCheck, weak: WeakSettings, findings: Findings
     ) -> None:
         self._stored, self._history, self._reads = stored, history, reads
-        self._excuses, self._findings = excuses, findings
+        self._weak, self._findings = weak, findings
 
     def counts(self) -> dict[str, int]:
         found = Counter(harm.kind for harm in self._harms())
@@ -85,14 +85,17 @@ class HarmCheck:
 
     def _losses(self, node: str, partition: str, acks: list[Acknowledged]) -> Iterator[_Harm]:
         log, held = self._history.logs[partition], self._stored.logs[node, partition].contents
-        for ack in (each for each in acks if not held[each.content] and each.content not in log.deleted):
+        reached: dict[str, float] = {}  # when the last record that has arrived was due, by producer
+        for ack in acks:
+            if held[ack.content] or ack.content in log.deleted:
+                reached[ack.node] = self._history.due(ack.content)
+                continue
             record = next(reversed(log.copies[ack.content].values()), Record(-1, -1, ack.content))
-            if ack.content in log.acknowledged:
-                nodes = [node] if self._stored.leads(node, partition) else sorted(log.holders[ack.content])
-                permission = next(filter(None, (self._excuses.for_replica(n, partition, record) for n in nodes)), None)
-            else:
-                permission = f"acks={self._history.producers[ack.node].config['acks']}"
-            yield _Harm("lost", node, partition, record, permission)
+            has_leader, holders = self._stored.leads(node, partition), sorted(log.holders[ack.content])
+            causes = [why_lacking(self._stored, n, partition, record) for n in ([node] if has_leader else holders)]
+            if ack.content not in log.acknowledged:
+                causes.insert(0, self._weak.for_loss(ack, reached.get(ack.node, 0), has_leader))
+            yield _Harm("lost", node, partition, record, next(filter(None, causes), None))
 
     def _retries(self, node: str, partition: str) -> Iterator[_Harm]:
         firsts: dict[Content, Record] = {}
@@ -108,10 +111,6 @@ class HarmCheck:
             else:
                 greatest[name] = value, record
                 continue
-            producer = self._history.producers[name]
-            # Without retries, only a request that the producer has given up can still be overtaken.
-            is_exposed = not is_idempotent(producer) and (kind == "reordered" or producer.config.get("retries") != "0")
-            permission = (
-                "enable.idempotence=false" if is_exposed else self._excuses.for_retry(partition, earlier, record)
-            )
+            permission = self._weak.for_copy(partition, record.content, is_second=kind == "duplicated")
+            permission = permission or why_forgotten(self._stored, partition, earlier, record)
             yield _Harm(kind, node, partition, record, permission)

@@ -33,12 +33,15 @@ from fencepost_player.invariants import (
     transaction_duties,
     views,
 )
+from fencepost_player.invariants.directory_state import DirectoryState
 from fencepost_player.invariants.duties import Duty
-from fencepost_player.invariants.excuses import Excuses
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.history import History
 from fencepost_player.invariants.looks import ClientFailed, End, Look, RecoveryEnded
+from fencepost_player.invariants.lost_records import LostRecords
+from fencepost_player.invariants.old_settings import OldSettings
 from fencepost_player.invariants.stored import Stored
+from fencepost_player.invariants.weak_settings import WeakSettings
 from fencepost_player.script import Script
 
 # After a breach of one of these, the committed metadata is not known, so no recovery can be required.
@@ -66,36 +69,39 @@ class Judge:
         self.findings = findings = Findings(names_in(script))
         self.stored = stored = Stored(script)
         self.blindness = ""  # why the committed metadata is no longer known; no later look is judged
-        self._excuses = excuses = Excuses(stored)
+        self._directories = DirectoryState(stored)
+        self._lost = lost = LostRecords(stored, self._directories)
+        self._old_settings = OldSettings(stored)
         self.recovery = recovery.Recovery(stored, findings)
         self.history = history = History(script)
+        self._weak = WeakSettings(stored, history)
         self._views = views.ViewCheck(stored, findings)
-        self._processes = processes.ProcessCheck(stored, excuses, findings)
-        self._commits = commits.CommitCheck(stored, history, excuses, findings)
-        self.markers = markers.MarkerCheck(stored, self.recovery, excuses, findings)
+        self._processes = processes.ProcessCheck(stored, self._directories, findings)
+        self._commits = commits.CommitCheck(stored, history, findings)
+        self.markers = markers.MarkerCheck(stored, self.recovery, findings)
         self._quorum = quorum.QuorumCheck(stored, findings)
         self._controller = controller.ControllerCheck(script, findings)
-        self._leaders = leaders.LeaderCheck(stored, excuses, findings)
-        self._shape = log_shape.LogShapeCheck(stored, excuses, findings)
+        self._leaders = leaders.LeaderCheck(stored, lost, findings)
+        self._shape = log_shape.LogShapeCheck(stored, findings)
         self._topics = topics.TopicCheck(stored, history, findings)
         self._requests = requests.RequestCheck(stored, history, findings)
-        self._compaction = compaction.CompactionCheck(stored, history, excuses, findings)
+        self._compaction = compaction.CompactionCheck(stored, history, findings)
         self._starts = log_starts.LogStartCheck(stored, history, findings)
-        self._records = records.RecordCheck(stored, history, excuses, findings)
-        self._sequences = sequences.SequenceCheck(history, excuses, findings)
-        self._reads = reads.ReadCheck(stored, history, self._records, excuses, findings)
-        self.producers = producers.ProducerCheck(stored, history, self._records, excuses, findings)
+        self._records = records.RecordCheck(stored, history, findings)
+        self._sequences = sequences.SequenceCheck(stored, history, findings)
+        self._reads = reads.ReadCheck(stored, history, self._records, findings)
+        self.producers = producers.ProducerCheck(stored, history, self._records, lost, findings)
         self.consumers = consumers.ConsumerDuties(
-            stored, history, self.producers, self.recovery, self.markers, excuses, findings
+            stored, history, self.producers, self.recovery, self.markers, findings
         )
         self._transactions = calls = client_transactions.TransactionCheck(
-            stored, history, self._records, self.markers, excuses, findings
+            stored, history, self._records, self.markers, findings
         )
         self.transactors = transaction_duties.TransactionDuties(stored, history, calls, self.recovery, findings)
-        self._copies = copies.CopyCheck(stored, history, calls, excuses, findings)
-        self.harms = harms.HarmCheck(stored, history, self._reads, excuses, findings)
-        self.failovers = directories.FailoverCheck(stored, excuses.directories, findings)
-        self._moves = directories.MoveCheck(stored, excuses.directories, findings)
+        self._copies = copies.CopyCheck(stored, history, calls, findings)
+        self.harms = harms.HarmCheck(stored, history, self._reads, self._weak, findings)
+        self.failovers = directories.FailoverCheck(stored, self._directories, findings)
+        self._moves = directories.MoveCheck(stored, self._directories, findings)
         self._timeouts = timeouts.TimeoutCheck(stored, findings)
         protocols = {each.name: each.config.get("group.protocol", "").lower() for each in script.consumers}
         self._new_protocol = {name for name, protocol in protocols.items() if protocol == "consumer"}
@@ -112,9 +118,10 @@ class Judge:
         self.findings.now = look.t
         self.findings.of_look.clear()
         self.history.note(look.t, look.facts)
-        self._topics.check(look.facts)
         self.stored.apply_look(look)
-        self._excuses.note(look.facts)
+        for source in (self._directories, self._lost, self._old_settings, self._weak):  # of permissions
+            source.note(look.facts)
+        self._topics.check(look.facts)
         self._processes.check(look.facts)
         outcomes.check(look.facts, self.findings)
         (self._quorum if self.stored.script.is_kraft else self._controller).check(look.facts)

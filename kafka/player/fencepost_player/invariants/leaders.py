@@ -3,23 +3,32 @@
 from __future__ import annotations
 
 from collections import defaultdict
+from collections.abc import Iterable
+from itertools import islice
 
 from fencepost_player.facts import (
     BecameLeader,
     BrokerChanged,
     BrokerRegistered,
     BrokerUnregistered,
+    ConfigChanged,
+    ConfigDeleted,
     ControllerElected,
     Fact,
     LeaderChange,
     PartitionState,
     Role,
+    TopicCreated,
     name_in_kafka,
 )
-from fencepost_player.invariants.excuses import Excuses
+from fencepost_player.invariants import deadlines
 from fencepost_player.invariants.findings import Findings
-from fencepost_player.invariants.looks import Clue, FaultStruck, ProcessStarted
+from fencepost_player.invariants.looks import Clue, DiskDamaged, FaultStruck, ProcessStarted
+from fencepost_player.invariants.lost_records import LostRecords
+from fencepost_player.invariants.permissions import Allowed, Permissions, Scope
+from fencepost_player.invariants.settings import Settings
 from fencepost_player.invariants.stored import Stored
+from fencepost_player.script import split_partition
 
 NAMES = ["one-leader-per-epoch", "leader-epochs-fenced", "clean-election", "leader-in-isr"]
 KRAFT_NAMES = ["broker-epochs-grow", "inactive-brokers-lead-nothing"]
@@ -27,8 +36,8 @@ UNCOMMITTED_LEADER = "uncommitted-leader"  # a code: a broker leads in an epoch 
 
 
 class LeaderCheck:
-    def __init__(self, stored: Stored, excuses: Excuses, findings: Findings) -> None:
-        self._excuses = excuses
+    def __init__(self, stored: Stored, lost: LostRecords, findings: Findings) -> None:
+        self._lost = lost
         self._stored, self._findings, self._name_of = stored, findings, stored.script.name_of
         self._states: dict[str, PartitionState] = {}
         self._leaders: dict[tuple[str, int], str] = {}  # by partition and leader epoch
@@ -36,19 +45,23 @@ class LeaderCheck:
         self._acted_in: defaultdict[str, dict[str, int]] = defaultdict(dict)  # of each process, by partition
         self._registrations: dict[str, int] = {}
         self._restarted: set[str] = set()  # since their last registration
-        self._disturbed: set[str] = set()  # brokers that the controller may have taken for unfit at some time
+        self._settings = Settings(stored.script, Permissions())  # at the record that is being checked
         self._controller = ""
+        self._unfit: set[str] = set()  # at the last look
+        self._time_to_learn = deadlines.for_brokers(stored.script)
 
     def check(self, facts: list[Fact]) -> None:
-        self._disturbed |= {self._name_of(each.broker) for each in facts if isinstance(each, BrokerUnregistered)}
+        self._note_unfit(facts)
         # A follower's log line has no topic id, so this look's roles may still be those of a deleted topic.
         deletions = (each for each in facts if isinstance(each, Clue) and each.name == "replica deleted")
         replaced = {
             (each.node, each.partition) for each in deletions if each.partition != name_in_kafka(each.partition)
         }
-        for fact in facts:
+        for index, fact in enumerate(facts):
             if isinstance(fact, PartitionState):
-                self._check_state(fact.partition, fact)
+                self._check_state(fact.partition, fact, islice(facts, index, None))
+            elif isinstance(fact, (TopicCreated, ConfigChanged, ConfigDeleted)):
+                self._settings.apply(fact)
             elif isinstance(fact, Role) and (fact.topic_id or (fact.node, fact.partition) not in replaced):
                 self._check_role(fact.node, fact.partition, fact)
             elif isinstance(fact, (LeaderChange, ControllerElected)):
@@ -56,14 +69,29 @@ class LeaderCheck:
             elif isinstance(fact, ProcessStarted):
                 self._acted_in.pop(fact.node, None)
                 self._restarted.add(fact.node)
-            elif isinstance(fact, FaultStruck):
-                self._disturbed.update(fact.who, fact.sources, fact.to)
             elif isinstance(fact, BrokerRegistered) and fact.broker_epoch is not None:
                 self._check_registration(self._name_of(fact.broker), fact.broker_epoch)
         if self._stored.script.is_kraft and any(isinstance(each, (PartitionState, BrokerChanged)) for each in facts):
             self._check_inactive()
 
-    def _check_state(self, partition: str, state: PartitionState) -> None:
+    def _note_unfit(self, facts: list[Fact]) -> None:
+        """KRaft commits whether a broker is active, but ZooKeeper's controller has its own, older view of that."""
+        stored, now = self._stored, self._stored.conditions
+        faults = [each for each in facts if isinstance(each, FaultStruck)]
+        unfit = set(now.failed_disks)
+        if stored.script.is_kraft:
+            unfit.update(*(each.who for each in faults if each.what == "stop"))  # an old metadata.version omits that
+            unfit.update(each.node for each in facts if isinstance(each, DiskDamaged) and each.is_replaced)
+        else:
+            unfit.update(now.slow_disks, *now.links, *(each.who + each.sources + each.to for each in faults))
+            unfit.update(each.name for each in stored.script.servers if each.name not in stored.active & stored.awake)
+        for broker in unfit:
+            stored.permissions.grant("a fault", Scope(Allowed.UNFIT, holder=broker))
+        for broker in self._unfit - unfit:
+            stored.permissions.grant("a fault", Scope(Allowed.UNFIT, holder=broker), seconds=self._time_to_learn)
+        self._unfit = unfit
+
+    def _check_state(self, partition: str, state: PartitionState, later: Iterable[Fact]) -> None:
         before, leader, epoch = self._states.get(partition), self._name_of(state.leader), state.leader_epoch
         self._states[partition] = state
         if state.leader < 0:
@@ -77,9 +105,11 @@ class LeaderCheck:
             what = f"{first} and {leader} both lead {partition} in leader epoch {epoch}"
             self._findings.breach("one-leader-per-epoch", self._controller, what, partition, code="two-leaders")
         if before is not None and before.leader != state.leader:
-            self._check_election(partition, before, state)
+            self._check_election(partition, before, state, later)
 
-    def _check_election(self, partition: str, before: PartitionState, state: PartitionState) -> None:
+    def _check_election(
+        self, partition: str, before: PartitionState, state: PartitionState, later: Iterable[Fact]
+    ) -> None:
         self._findings.observe("clean-election")
         fit = [*before.isr, *(before.eligible or [])]
         # One record of KRaft can add a replica to the ISR, complete a reassignment and elect that replica.
@@ -87,8 +117,8 @@ class LeaderCheck:
         if state.leader in fit or (completes and not state.is_recovering):
             return
         leader, isr = self._name_of(state.leader), " ".join(self._stored.names(before.isr)) or "empty"
-        healthy = sorted(set(self._stored.names(fit)) & self._stored.active - self._disturbed)
-        if not self._allows_unclean(partition) and state.leader not in (before.last_known or []):
+        healthy, is_allowed = self._healthy(partition, fit, later), self._allows_unclean(partition)
+        if not is_allowed and state.leader not in (before.last_known or []):
             code, problem = "not-allowed", "unclean elections are off"
         elif healthy:
             code, problem = "not-needed", f"{healthy[0]} could lead"
@@ -96,16 +126,29 @@ class LeaderCheck:
             code, problem = "isr-too-large", "the new ISR has other members too"
         else:
             # With unclean elections off, the last known leader lacks only what a fault of its own disk has taken.
-            if self._allows_unclean(partition):
-                self._excuses.note_unclean_election(partition, leader, state.leader_epoch)
+            if is_allowed:
+                self._lost.note_unclean_election(partition, leader, state.leader_epoch)
             return
         what = f"{leader} is elected for {partition} from outside the ISR ({isr}), although {problem}"
         self._findings.breach("clean-election", self._controller, what, partition, code=code)
 
+    def _healthy(self, partition: str, brokers: list[int], later: Iterable[Fact]) -> list[str]:
+        """Those that could lead when the record was written. The record that fences a broker follows the elections."""
+        stored, changes = self._stored, (BrokerChanged, BrokerRegistered, BrokerUnregistered)
+        steady = stored.names([*set(brokers).difference(each.broker for each in later if isinstance(each, changes))])
+        active = stored.active.intersection(steady, stored.assignments.get(partition, []))
+        return sorted(each for each in active if not stored.permissions.cause(Scope(Allowed.UNFIT, holder=each)))
+
     def _allows_unclean(self, partition: str) -> bool:
-        unclean = (row for row in self._stored.requests if row.get("type") == "unclean")
-        is_asked = any(f"{row['topic']}-{row['partition']}" == partition for row in unclean)
-        return is_asked or "true" in self._stored.values_of(partition, "unclean.leader.election.enable", "false")
+        """A request permits one election."""
+        stored, key = self._stored, "unclean.leader.election.enable"
+        for number, row in stored.open_requests("elect").items():
+            if row["type"] == "unclean" and f"{row['topic']}-{row['partition']}" == partition:
+                stored.permissions.end(Scope(Allowed.REQUEST), number)
+                return True
+        if stored.script.is_kraft:  # the controller has applied every earlier record
+            return self._settings.current(self._controller, split_partition(partition)[0], key) == "true"
+        return "true" in stored.settings.values(self._controller, partition, key)
 
     def _check_role(self, node: str, partition: str, role: Role) -> None:
         epoch, newest = role.leader_epoch, self._acted_in[node].get(partition, -1)

@@ -33,3 +33,17 @@ class ProgrammingErrorLogged(NodeFact):
     exception: str  # the simple name of its class
     frame: str  # the first one in Kafka, as "package.Class.method"; without a stack trace, the logger
     message: str
+
+
+@dataclass(frozen=True)
+class BatchRetried(NodeFact):
+    """The producer sends at least one batch again."""
+
+    kind = "batch_retried"
+    partition: str
+
+
+class BatchDropped(NodeFact):
+    """The broker has refused a request with acks=0, and has closed its connection."""
+
+    kind = "batch_dropped"

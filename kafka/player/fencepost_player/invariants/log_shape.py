@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from fencepost_player.facts import Fact
-from fencepost_player.invariants.excuses import Excuses
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.looks import LogChanged
+from fencepost_player.invariants.lost_records import why_hole, why_lost
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.kafka_files.metadata_log import METADATA_LOG
 from fencepost_player.kafka_files.offsets_topic import is_offsets_log
@@ -16,8 +16,8 @@ KRAFT_NAMES = ["metadata-log-matching"]
 
 
 class LogShapeCheck:
-    def __init__(self, stored: Stored, excuses: Excuses, findings: Findings) -> None:
-        self._stored, self._excuses, self._findings = stored, excuses, findings
+    def __init__(self, stored: Stored, findings: Findings) -> None:
+        self._stored, self._findings = stored, findings
         # By log, offset and epoch: the first holder, the content and the record before it.
         self._first: dict[tuple[str, int, int], tuple[str, Content, Record | None]] = {}
 
@@ -28,9 +28,6 @@ class LogShapeCheck:
                 self._check_order(change.node, change.log, record.offset, record)
                 self._check_match(change.node, change.log, record.offset, record)
 
-    def _excuse(self, name: str, *contents: Content) -> str | None:
-        return next(filter(None, (self._excuses.for_record(name, content) for content in contents)), None)
-
     def _check_order(self, node: str, name: str, offset: int, entry: Record) -> None:
         log, previous = self._stored.logs[node, name], offset - 1
         while previous not in log.entries and (previous in log.cleaned or previous in log.unseen):
@@ -40,11 +37,13 @@ class LogShapeCheck:
         if before is None and previous >= log.start:
             what = f"the log of {name} on {node} lacks offset {previous}"
             self._findings.loss(
-                "epoch-order", name, node, what, self._excuses.for_gap(node, name, previous), code="gap"
+                "epoch-order", name, node, what, why_hole(self._stored, [node], name, previous), code="gap"
             )
         elif before is not None and before.epoch > entry.epoch:
             what = f"on {node}, epoch {entry.epoch} follows epoch {before.epoch} at offset {offset} of {name}"
-            self._findings.loss("epoch-order", name, node, what, self._excuse(name, before.content), code="older-epoch")
+            self._findings.loss(
+                "epoch-order", name, node, what, why_lost(self._stored, name, before.content), code="older-epoch"
+            )
 
     def _is_deleted(self, name: str, offset: int) -> bool:
         """A leader forgets the epochs below its log start. A follower truncates no further, and adopts that start."""
@@ -59,11 +58,11 @@ class LogShapeCheck:
         if holder != node:
             self._findings.observe(invariant)
         if content != entry.content:
-            differs_at, excuse = offset, self._excuse(name, content, entry.content)
+            differs_at, excuse = offset, why_lost(self._stored, name, content, entry.content)
         elif before and other and (before.epoch, before.content) != (other.epoch, other.content):
             if self._is_deleted(name, offset - 1):
                 return
-            differs_at, excuse = offset - 1, self._excuse(name, before.content, other.content)
+            differs_at, excuse = offset - 1, why_lost(self._stored, name, before.content, other.content)
         else:
             return
         holders = f"two logs of {node}" if holder == node else f"{holder} and {node}"

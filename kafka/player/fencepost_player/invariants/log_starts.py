@@ -6,6 +6,7 @@ The rules of retention are those of UnifiedLog.deleteOldSegments. Every replica 
 from __future__ import annotations
 
 from collections import Counter
+from functools import partial
 
 from fencepost_player.facts import Fact, name_in_kafka
 from fencepost_player.invariants.findings import Findings
@@ -58,14 +59,14 @@ class LogStartCheck:
         kept_bytes = sum(each.size for each in held if each.offset >= move.start)
         if replica.cleaned:  # the sizes of the records do not cover a batch that has lost its last record
             kept_bytes += max(replica.size - sum(each.size for each in replica.entries.values()), 0)
-        is_expired = self._is_past_retention(move.log, below, kept_bytes) if below else self._is_emptied(move)
+        is_expired = self._is_past_retention(move, below, kept_bytes) if below else self._is_emptied(move)
         if is_expired or self._is_requested(move):
             log.deleted.update(each.content for each in below)
             log.trimmed.update((each.offset, each) for each in held if each.offset < move.start)
             log.start = max(move.start, log.start)
 
     def _is_requested(self, move: LogStartMoved) -> bool:
-        rows = (row for row in self._stored.requests if row["what"] == "delete_records")
+        rows = self._stored.open_requests("delete_records").values()
         limits = (
             r["before"] for r in rows if name_in_kafka(f"{r['topic']}-{r['partition']}") == name_in_kafka(move.log)
         )
@@ -80,11 +81,10 @@ class LogStartCheck:
             at in cleaned or (at in log.committed and log.committed[at].content in log.deleted) for at in offsets
         )
 
-    def _is_past_retention(self, partition: str, records: list[Record], kept_bytes: int) -> bool:
-        stored = self._stored
-        if not any("delete" in each for each in stored.values_of(partition, "cleanup.policy", "delete")):
+    def _is_past_retention(self, move: LogStartMoved, records: list[Record], kept_bytes: int) -> bool:
+        values = partial(self._stored.settings.values, move.node, move.log)
+        if not any("delete" in each for each in values("cleanup.policy")):
             return False
-        age_ms = round(stored.now * 1000) + 1 - max(each.timestamp_ms for each in records)
-        sizes = map(int, stored.values_of(partition, "retention.bytes", "-1"))
-        ages = map(int, stored.values_of(partition, "retention.ms", "604800000"))
+        age_ms = round(self._stored.now * 1000) + 1 - max(each.timestamp_ms for each in records)
+        sizes, ages = map(int, values("retention.bytes")), map(int, values("retention.ms"))
         return any(0 <= size <= kept_bytes for size in sizes) or any(0 <= age < age_ms for age in ages)

@@ -16,12 +16,13 @@ from typing import NamedTuple
 from fencepost_player.authors import authors_of
 from fencepost_player.facts import Fact, PartitionState
 from fencepost_player.invariants import deadlines
+from fencepost_player.invariants.compaction import retention_of_tombstone
 from fencepost_player.invariants.decisions import ABORT, Decisions, Transaction
 from fencepost_player.invariants.duties import Duty
-from fencepost_player.invariants.excuses import Excuses
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.history import words_for
 from fencepost_player.invariants.looks import LogChanged, RecoveryAwaited
+from fencepost_player.invariants.lost_records import why_lacking, why_lost
 from fencepost_player.invariants.recovery import Recovery
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.invariants.transaction_facts import TransactionStored
@@ -81,9 +82,9 @@ class _Ending(NamedTuple):
 
 
 class MarkerCheck:
-    def __init__(self, stored: Stored, recovery: Recovery, excuses: Excuses, findings: Findings) -> None:
-        self._stored, self._recovery, self._excuses, self._findings = stored, recovery, excuses, findings
-        self._decisions = Decisions(stored, excuses)
+    def __init__(self, stored: Stored, recovery: Recovery, findings: Findings) -> None:
+        self._stored, self._recovery, self._findings = stored, recovery, findings
+        self._decisions = Decisions(stored)
         self._partitions: dict[str, _Partition] = {}
         self._endings: defaultdict[Transaction, list[_Ending]] = defaultdict(list)  # until the completion
         self._awaited_until: float | None = None  # later transactions do not belong to the present recovery
@@ -119,7 +120,7 @@ class MarkerCheck:
             cause = self._decisions.loss_for(partition, record, known.seen[_place(record)])
             return cause or self._lost_marker(partition, record)
         markers = (each for number in sorted(self._decisions.producer_ids_of(client)) for each in known.markers[number])
-        causes = (self._excuses.for_record(partition, each.content) for each in markers)
+        causes = (why_lost(self._stored, partition, each.content) for each in markers)
         return self._decisions.any_loss(client) or next(filter(None, causes), None)
 
     def duties(self) -> Iterator[Duty]:
@@ -236,11 +237,11 @@ class MarkerCheck:
         for marker in sorted((each for each in markers if _place(each) > _place(record)), key=_place):
             if marker.offset in log.entries and _place(log.entries[marker.offset]) == _place(marker):
                 break  # this one has ended the record
-            if cause := self._excuses.for_replica(leader, partition, marker):
+            if cause := why_lacking(self._stored, leader, partition, marker):
                 return cause
             # Compaction keeps a marker only for this long after the records, and a replica can lag for longer.
-            kept_ms = min(map(int, stored.values_of(partition, "delete.retention.ms", "86400000")))
+            kept_ms = retention_of_tombstone(stored, partition, marker)
             is_hole = marker.offset < log.end and marker.offset not in log.entries
             if is_hole and stored.now * 1000 - marker.timestamp_ms >= kept_ms:
                 return f"a lag beyond delete.retention.ms={kept_ms}"
-        return self._excuses.for_record(partition, record.content)
+        return why_lost(self._stored, partition, record.content)

@@ -6,11 +6,12 @@ from dataclasses import dataclass, field
 
 from fencepost_player.facts import Fact, Started
 from fencepost_player.invariants import deadlines
-from fencepost_player.invariants.excuses import Excuses
+from fencepost_player.invariants.directory_state import DirectoryState
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.harmless_exceptions import HARMLESS
 from fencepost_player.invariants.log_facts import Cause, CauseLogged, ProgrammingErrorLogged
 from fencepost_player.invariants.looks import ClientFailed, ErrorLogged, Exited, FaultStruck, ProcessStarted
+from fencepost_player.invariants.lost_records import why_amnesia
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.kafka_files.offsets_topic import partition_of_group
 from fencepost_player.script import ZOOKEEPER
@@ -65,8 +66,9 @@ class _Life:
 
 
 class ProcessCheck:
-    def __init__(self, stored: Stored, excuses: Excuses, findings: Findings) -> None:
-        self._stored, self._script, self._excuses, self._findings = stored, stored.script, excuses, findings
+    def __init__(self, stored: Stored, directories: DirectoryState, findings: Findings) -> None:
+        self._stored, self._script, self._findings = stored, stored.script, findings
+        self._directories = directories
         self._lives = {name: _Life(0) for name in stored.script.processes}
 
     def check(self, facts: list[Fact]) -> None:
@@ -131,7 +133,7 @@ class ProcessCheck:
 
     def _excuse(self, node: str) -> str | None:
         life = self._lives[node]
-        directories = self._excuses.directories
+        directories = self._directories
         has_failed = node in self._stored.conditions.failed_disks or node in directories.impaired
         if has_failed and (cause_of_exit := directories.cause_of_exit(node)):
             return cause_of_exit
@@ -149,14 +151,13 @@ class ProcessCheck:
                 return f"because it could not start within {key}"
         return None
 
-    def _has_lost_records(self, *partitions: str) -> bool:
-        return any(self._excuses.last_abandoned_offset(each) >= 0 for each in partitions)
-
     def _check_client(self, failure: ClientFailed) -> None:
         client, foreseen = next(each for each in self._script.clients if each.name == failure.node), set(_FORESEEN)
-        if self._has_lost_records(*self._stored.partitions_of(client.topic)):
+        since = self._findings.now - deadlines.LEAST  # the answer that has ended the client may have been delayed
+        group = client.config.get("group.id", "")
+        if why_amnesia(self._stored, client.name, self._stored.partitions_of(client.topic), since):
             foreseen |= _FORESEEN_AFTER_LOSS
-        if self._has_lost_records(partition_of_group(self._script, client.config.get("group.id", ""))):
+        if why_amnesia(self._stored, group, [partition_of_group(self._script, group)], since):
             foreseen.add("GroupIdNotFoundException")  # with KIP-848, a member does not create its group again
         if failure.exception in foreseen:
             self._findings.report(failure.node, f"{failure.node} ends with a {failure.exception}")

@@ -8,14 +8,15 @@ from functools import partial
 from fencepost_player import facts
 from fencepost_player.invariants import deadlines, looks
 from fencepost_player.invariants.duties import Duty
-from fencepost_player.invariants.excuses import Excuses
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.history import History, Outcome, words_for
+from fencepost_player.invariants.lost_records import LostRecords, why_amnesia, why_forgotten, why_lost
+from fencepost_player.invariants.permissions import Allowed, Scope
 from fencepost_player.invariants.records import Placed, RecordCheck
 from fencepost_player.invariants.recovery import Recovery
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.kafka_files.stored_records import Content, Numbered, Record
-from fencepost_player.script import Producer, split_partition
+from fencepost_player.script import Producer
 
 NAMES = ["acks-all-earned", "ack-names-offset", "no-duplicate", "committed-order", "writes-answered", "writes-succeed"]
 _NEXT_RECORD_US = 2_000_000  # a recovery does not wait for the next record of a slower producer
@@ -32,16 +33,15 @@ def is_idempotent(producer: Producer) -> bool:
 
 class ProducerCheck:
     def __init__(
-        self, stored: Stored, history: History, records: RecordCheck, excuses: Excuses, findings: Findings
+        self, stored: Stored, history: History, records: RecordCheck, lost: LostRecords, findings: Findings
     ) -> None:
         self._stored, self._history, self._records = stored, history, records
-        self._excuses, self._findings = excuses, findings
+        self._lost, self._findings = lost, findings
         self._idempotent = {each.name for each in stored.script.producers if is_idempotent(each)}
         self._plain = [each for each in stored.script.producers if not each.is_transactional]
         self._doubles: list[Placed] = []  # second copies, whose calls have no outcome yet
         self._greatest: dict[tuple[str, str], tuple[int, Record]] = {}  # the committed value, by partition and producer
         self._acknowledged: dict[str, int] = {}  # the greatest such value of each producer
-        self._fewest_replicas: dict[str, int] = {}  # by topic; Kafka can cap min.insync.replicas at this number
         self._truncations: dict[str, tuple[float, int]] = {}  # by partition: when, and the end that the looks had seen
         self._failed: set[str] = set()
         self._last_change = 0.0  # of the cluster
@@ -66,11 +66,7 @@ class ProducerCheck:
                 self._last_change = self._findings.now
                 self._starved.clear()
                 if isinstance(fact, facts.PartitionState):
-                    topic, count = (
-                        split_partition(fact.partition)[0],
-                        len(self._stored.assignments.get(fact.partition, [])),
-                    )
-                    self._fewest_replicas[topic] = min(count, self._fewest_replicas.get(topic, count))
+                    self._note_replicas(fact)
         if self._doubles:
             self._check_doubles(is_over=any(isinstance(each, looks.End) for each in new))
 
@@ -83,13 +79,13 @@ class ProducerCheck:
         if ack.node in self._idempotent:
             self._findings.observe("no-duplicate")
         if not log.copies[content]:
-            self._excuses.note_unseen(partition, content, ack.offset, self._history.due(content))
+            self._lost.note_unseen(partition, content, ack.offset, self._history.due(content))
         if ack.offset >= 0 and (copies := log.copies[content]):
             self._findings.observe("ack-names-offset")
             if ack.offset not in copies and not self._may_be_unseen(ack):
                 node, excuse = (
                     self._records.holders_of(partition, content)[0],
-                    self._excuses.for_record(partition, content),
+                    why_lost(self._stored, partition, content),
                 )
                 what = f"{words_for(partition, copies[max(copies)])} is acknowledged with offset {ack.offset}"
                 self._findings.loss("ack-names-offset", partition, node, what, excuse, content, code="other-offset")
@@ -114,16 +110,28 @@ class ProducerCheck:
         if record.content in self._history.logs[partition].deleted:
             return  # a retry is acknowledged even if the present ISR has begun behind its deleted record
         holders = self._history.logs[partition].holders[record.content]
-        least = min(map(int, self._stored.values_of(partition, "min.insync.replicas", "1")))
         self._findings.observe("acks-all-earned")
-        if len(holders) < min(least, self._fewest_replicas.get(split_partition(partition)[0], 1)):
+        if len(holders) < (least := self._least_copies(partition, record, holders)):
             copies = f"only {len(holders)} of the {least} copies of min.insync.replicas"
             # A leader that lost records can take a follower's copy of one of them for a copy of this record.
             lacks = self._records.lacking(partition, self._stored.partitions[partition].isr, [record])
             in_its_place = next(filter(None, (excuse for _, _, excuse in lacks)), None)
-            excuse = self._excuses.for_record(partition, record.content) or in_its_place
+            excuse = why_lost(self._stored, partition, record.content) or in_its_place
             what, node = f"{words_for(partition, record)} is acknowledged with {copies}", min(holders, default="")
             self._findings.loss("acks-all-earned", partition, node, what, excuse, record.content, code="few-copies")
+
+    def _least_copies(self, partition: str, record: Record, holders: set[str]) -> int:
+        """One of the holders has accepted the record. Kafka can cap min.insync.replicas at the number of replicas."""
+        stored, since = self._stored, self._stored.written[partition].get(record, self._stored.now)
+        caps = [each.item for each in stored.permissions.all(Scope(Allowed.FEW_REPLICAS, partition), since)]
+        minimums = [stored.settings.least(node, partition, "min.insync.replicas", since) for node in holders]
+        return min([*(minimums or [1]), *caps])
+
+    def _note_replicas(self, state: facts.PartitionState) -> None:
+        permissions, scope = self._stored.permissions, Scope(Allowed.FEW_REPLICAS, state.partition)
+        for cap in (each for each in permissions.all(scope) if each.item < len(state.isr)):
+            permissions.end(scope, cap.item)
+        permissions.grant("the assignment", scope, len(self._stored.assignments.get(state.partition, state.isr)))
 
     def _check_doubles(self, is_over: bool) -> None:
         """A duplicate is reported together with the outcome of its call, so that the producer has logged its steps."""
@@ -138,7 +146,7 @@ class ProducerCheck:
                 first, *_, last = (each for each in entries if each.content == record.content)
                 what = f"{node} has {words_for(partition, last)} twice"
                 code = "same-producer-epoch" if first.producer_epoch == last.producer_epoch else "later-producer-epoch"
-                excuse = self._excuses.for_retry(partition, first, last)
+                excuse = why_forgotten(self._stored, partition, first, last)
                 self._findings.loss("no-duplicate", partition, node, what, excuse, record.content, code=code)
 
     def check_order(self, committed: list[Placed]) -> None:
@@ -154,7 +162,7 @@ class ProducerCheck:
                 self._greatest[partition, content.producer] = content.value, record
             elif not any(log.precedes(copy, record) for copy in log.copies[content].values()):
                 what = f"{words_for(partition, record)} comes after {words_for(partition, greatest)}"
-                excuse = self._excuses.for_retry(partition, greatest, record)
+                excuse = why_forgotten(self._stored, partition, greatest, record)
                 self._findings.loss("committed-order", partition, node, what, excuse, content, code="overtaken")
 
     def unacknowledged(self) -> list[str]:
@@ -213,7 +221,7 @@ class ProducerCheck:
         last, success = writes[self._stored.count_of(producer) - 1], writes[self._acknowledged[producer.name]]
         if not isinstance(last.subject, looks.GivenUp) or last.outcome is Outcome.REFUSED:
             return False
-        has_lost = any(self._excuses.last_abandoned_offset(p) >= 0 for p in self._stored.partitions_of(producer.topic))
+        has_lost = why_amnesia(self._stored, producer.name, self._stored.partitions_of(producer.topic), success.t)
         may_pass = has_lost or last.subject.exception.startswith(_TRANSIENT)
         return last.t >= max(self._last_change, success.t) + (self._patience(producer) if may_pass else 0)
 

@@ -6,29 +6,32 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from fencepost_player.facts import Fact
-from fencepost_player.invariants.excuses import Excuses
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.history import History, Reads, words_for
 from fencepost_player.invariants.looks import Owns, PositionReset, ProcessStarted, Read
+from fencepost_player.invariants.lost_records import reader_of, stale_positions, why_hole, why_lost
+from fencepost_player.invariants.permissions import Allowed, Scope
 from fencepost_player.invariants.records import RecordCheck
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.invariants.transaction_calls import Rewound
 from fencepost_player.invariants.visibility import Visibility
 from fencepost_player.kafka_files.stored_records import Content, Record
+from fencepost_player.releases.distribution import numbers_of
+from fencepost_player.script import Consumer
 
 NAMES = ["committed-reads", "reads-match-log", "repeatable-reads", "reads-without-gaps"]
+_FIRST_FENCED_FETCH = (2, 3)  # an older consumer believes a deposed leader whose log is too short (KIP-320)
 
 
 class ReadCheck:
-    def __init__(
-        self, stored: Stored, history: History, records: RecordCheck, excuses: Excuses, findings: Findings
-    ) -> None:
+    def __init__(self, stored: Stored, history: History, records: RecordCheck, findings: Findings) -> None:
         self._stored, self._history, self._records = stored, history, records
-        self._excuses, self._findings, self._visibility = excuses, findings, Visibility(stored, history)
+        self._findings, self._visibility = findings, Visibility(stored, history)
         self._consumers = {each.name: each for each in stored.script.consumers}
         self._last: dict[tuple[str, int], Content] = {}  # that any consumer has read, by partition and offset
         self._positions: defaultdict[str, dict[str, int]] = defaultdict(dict)  # by consumer and partition
-        # A look does not order a reset among the reads, so each reset permits the next jump.
+        self._read_at: dict[tuple[str, str], float] = {}  # the same, for the time of the last read
+        # A look does not order a reset among the reads, so a reset with a cause permits the next jump.
         self._resets: set[tuple[str, str]] = set()
         # The same for a whole group, because a member can commit its reset position for a successor.
         self._shared_positions: dict[Reads, int] = {}
@@ -76,11 +79,11 @@ class ReadCheck:
         is_stored = read.offset in log.copies[read.content]
         if name == "reads-match-log" and is_stored and partition in self._findings.broken_logs:
             return  # the replicas differ since an earlier breach
-        excuses = (self._excuses.for_record(partition, each) for each in (wanted, read.content) if each and is_stored)
+        excuse = why_lost(self._stored, partition, *filter(None, (wanted, read.content))) if is_stored else None
         what = f"{read.node} reads another record at offset {read.offset} of {partition} {comparison}"
         node = next(iter(self._records.holders_of(partition, read.content)), read.node)
         code = "other-replica" if is_stored else "never-at-offset"
-        self._findings.loss(name, partition, node, what, next(filter(None, excuses), None), read.content, code=code)
+        self._findings.loss(name, partition, node, what, excuse, read.content, code=code)
 
     def _check_position(self, read: Read) -> None:
         reads = self._history.reads_of(read.node, read.partition)
@@ -89,18 +92,32 @@ class ReadCheck:
             self._jumps[reads].append((range(shared, read.offset), setting))
         position = last_end = self._positions[read.node].get(read.partition)
         self._positions[read.node][read.partition] = read.offset + 1
+        key, consumer = (read.node, read.partition), self._consumers[read.node]
+        since, self._read_at[key] = self._read_at.get(key, 0), self._stored.now
         if position is not None and position < read.offset:
-            position = self._visibility.next_visible(self._consumers[read.node], read.partition, position, read.offset)
+            position = self._visibility.next_visible(consumer, read.partition, position, read.offset)
         if position == read.offset:
             self._findings.observe("reads-without-gaps")
-        elif position is None or (read.node, read.partition) in self._resets:
-            self._resets.discard((read.node, read.partition))
+        elif position is None or (key in self._resets and self._may_reset(consumer, key[1], last_end or 0, since)):
+            self._resets.discard(key)
         else:
             what = f"{read.node} reads offset {read.offset} of {read.partition} after offset {(last_end or 0) - 1}"
             is_gap = read.offset > position
-            excuse = self._excuses.for_offset(read.partition, position) if is_gap else None
+            excuse = self._why_passed(consumer, read.partition, position, since) if is_gap else None
             code = "jumps-ahead" if is_gap else "jumps-back"
             self._findings.loss("reads-without-gaps", read.partition, read.node, what, excuse, code=code)
+
+    def _may_reset(self, consumer: Consumer, partition: str, position: int, since: float) -> bool:
+        """Whether the position that the consumer has had since then may have been outside the log."""
+        is_unfenced = numbers_of(consumer.version or self._stored.script.version) < _FIRST_FENCED_FETCH
+        is_stale = bool(stale_positions(self._stored, reader_of(consumer), partition, since))
+        is_deleted = position < self._history.logs[partition].start
+        return is_deleted or is_stale or is_unfenced or partition in self._findings.broken_logs
+
+    def _why_passed(self, consumer: Consumer, partition: str, offset: int, since: float) -> str | None:
+        scope = Scope(Allowed.POSITION, partition, reader_of(consumer))
+        hole = why_hole(self._stored, self._stored.assignments.get(partition, []), partition, offset, since)
+        return hole or self._stored.permissions.cause(scope, offset, since)
 
     def skips(self, node: str, partition: str) -> Iterator[tuple[str, Record, str | None]]:
         """Yields the records of that replica which a consumer or a group has passed over, each with its permission."""
@@ -122,10 +139,7 @@ class ReadCheck:
                 ):
                     permissions = [
                         *(setting for offsets, setting in self._jumps[reads] if offset in offsets),
-                        *(
-                            self._excuses.for_record(partition, each)
-                            for each in [*got[offset], entries[offset].content]
-                        ),
-                        self._excuses.for_offset(partition, offset),
+                        why_lost(self._stored, partition, *got[offset], entries[offset].content),
+                        self._why_passed(consumer, partition, offset, since=0),
                     ]
                     yield reads.calls[-1].subject.node, entries[offset], next(filter(None, permissions), None)

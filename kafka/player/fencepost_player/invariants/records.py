@@ -11,10 +11,10 @@ from collections.abc import Collection, Iterator
 from typing import NamedTuple
 
 from fencepost_player.facts import Fact, PartitionState
-from fencepost_player.invariants.excuses import Excuses
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.history import History, has_client_records, words_for
 from fencepost_player.invariants.looks import Checkpoint, DiskDamaged, LogChanged
+from fencepost_player.invariants.lost_records import why_lacking, why_lost
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.kafka_files.stored_records import Content, Record
 
@@ -31,8 +31,8 @@ class Placed(NamedTuple):
 
 
 class RecordCheck:
-    def __init__(self, stored: Stored, history: History, excuses: Excuses, findings: Findings) -> None:
-        self._stored, self._logs, self._excuses, self._findings = stored, history.logs, excuses, findings
+    def __init__(self, stored: Stored, history: History, findings: Findings) -> None:
+        self._stored, self._logs, self._findings = stored, history.logs, findings
         self._new: list[Placed] = []
 
     def check(self, facts: list[Fact]) -> None:
@@ -87,7 +87,7 @@ class RecordCheck:
         for node in self._stored.names(nodes):
             held, has_excused = self._stored.logs[node, partition].contents, False
             for record in (each for each in records if not held[each.content] and each.content not in deleted):
-                excuse = self._excuses.for_replica(node, partition, record)
+                excuse = why_lacking(self._stored, node, partition, record)
                 if excuse is None or not has_excused:
                     yield node, record, excuse
                 if excuse is None:
@@ -143,7 +143,7 @@ class RecordCheck:
     def _check_rewrite(self, node: str, partition: str, offset: int) -> None:
         """The replica is taken for the truth, although it differs from the committed log at that offset."""
         log, entries = self._logs[partition], self._stored.logs[node, partition].entries
-        if self._excuses.for_record(partition, entries[offset].content):
+        if why_lost(self._stored, partition, entries[offset].content):
             return  # a deposed leader goes on with records that the partition has abandoned
         while self._differs(node, partition, offset - 1):
             offset -= 1
@@ -151,6 +151,6 @@ class RecordCheck:
         old, new = removed[0], entries[offset]
         if partition not in self._findings.broken_logs:  # or else this only follows from that breach
             what = f"{node} has {words_for(partition, new)} in the place of the committed {words_for(partition, old)}"
-            excuse = self._excuses.for_replica(node, partition, old)
+            excuse = why_lacking(self._stored, node, partition, old)
             self._findings.loss("no-committed-rewrite", partition, node, what, excuse, old.content, code="replaced")
         self._check_holders(partition, removed)

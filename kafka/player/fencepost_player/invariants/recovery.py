@@ -126,8 +126,8 @@ class Recovery:
                 yield Duty("isr-recovers", is_member, name, complaint, deadline, backlog, partition=partition)
 
     def takes_writes(self, partition: str) -> bool:
-        least = max(map(int, self._stored.values_of(partition, "min.insync.replicas", "1")))
-        return self.is_led(partition) and len(self._stored.partitions[partition].isr) >= least
+        minimums = self._stored.settings.values(self._stored.leader_of(partition), partition, "min.insync.replicas")
+        return self.is_led(partition) and len(self._stored.partitions[partition].isr) >= max(map(int, minimums))
 
     def is_available(self, topic: str) -> bool:
         partitions = self._stored.partitions_of(topic)

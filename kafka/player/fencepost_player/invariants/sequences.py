@@ -5,18 +5,19 @@ These are all that the checks know about the writes of the user's program. The f
 
 from __future__ import annotations
 
-from fencepost_player.invariants.excuses import Excuses
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.history import History, words_for
+from fencepost_player.invariants.lost_records import why_forgotten
 from fencepost_player.invariants.records import Placed
+from fencepost_player.invariants.stored import Stored
 from fencepost_player.kafka_files.stored_records import Numbered, Record
 
 NAMES = ["producer-epochs-fenced"]
 
 
 class SequenceCheck:
-    def __init__(self, history: History, excuses: Excuses, findings: Findings) -> None:
-        self._logs, self._excuses, self._findings = history.logs, excuses, findings
+    def __init__(self, stored: Stored, history: History, findings: Findings) -> None:
+        self._stored, self._logs, self._findings = stored, history.logs, findings
         self._newest: dict[tuple[str, int], Record] = {}  # by partition and producer id
         self._numbered: dict[tuple[str, int, int, int], Record] = {}  # also by producer epoch and sequence number
 
@@ -58,5 +59,5 @@ class SequenceCheck:
     def _note(self, name: str, code: str, placed: Placed, problem: str, earlier: Record) -> None:
         node, partition, record = placed
         what = f"the {words_for(partition, record)} {problem} the record at offset {earlier.offset}"
-        excuse = self._excuses.for_retry(partition, earlier, record)
+        excuse = why_forgotten(self._stored, partition, earlier, record)
         self._findings.loss(name, partition, node, what, excuse, record.content, code=code)

@@ -10,36 +10,28 @@ from dataclasses import dataclass, field
 from fencepost_player import facts
 from fencepost_player.authors import authors_of
 from fencepost_player.facts import name_in_kafka
+from fencepost_player.invariants.history import UNKNOWN_ANSWERS
 from fencepost_player.invariants.looks import (
     Conditions,
     CountsLowered,
     DiskDamaged,
     LogChanged,
     Look,
+    OperatorAnswered,
     OperatorAsked,
     QuorumState,
     RecoveryAwaited,
     TopicCompacted,
 )
-from fencepost_player.kafka_files.metadata_log import ANY_DIRECTORY
+from fencepost_player.invariants.permissions import Allowed, Permissions, Scope
+from fencepost_player.invariants.settings import Settings
+from fencepost_player.kafka_files.metadata_log import ANY_DIRECTORY, METADATA_LOG
 from fencepost_player.kafka_files.stored_records import Content, Record
 from fencepost_player.releases.distribution import numbers_of
 from fencepost_player.script import ZOOKEEPER, Consumer, Producer, Script, split_partition
 
 _FIRST_REBOOTSTRAP = (4, 0)  # by default (KIP-1102)
-# The brokers' names for a topic's setting, with their units. The first one that is set applies.
-_OF_BROKERS = {
-    "retention.ms": {"log.retention.ms": 1, "log.retention.minutes": 60_000, "log.retention.hours": 3_600_000},
-    "retention.bytes": {"log.retention.bytes": 1},
-    "delete.retention.ms": {"log.cleaner.delete.retention.ms": 1},
-    "cleanup.policy": {"log.cleanup.policy": 1},
-}
-
-
-def _default_in(config: Mapping[str, str], key: str) -> str | None:
-    names = _OF_BROKERS.get(key, {})
-    values = (str(int(config[n]) * unit) if unit > 1 else config[n] for n, unit in names.items() if n in config)
-    return next(values, config.get(key))
+_COMMIT_SEEN = 2.0  # seconds after Kafka's answer, by which a look has the change
 
 
 def settings_in(request: facts.Row) -> Mapping[str, str | None]:
@@ -97,6 +89,9 @@ class Stored:
     script: Script
     now: float = 0  # of the current look, in wall-clock seconds
     logs: defaultdict[tuple[str, str], Log] = field(default_factory=lambda: defaultdict(Log))  # by node and name
+    # When a look first saw each record of a partition, on any disk.
+    written: defaultdict[str, dict[Record, float]] = field(default_factory=lambda: defaultdict(dict))
+    permissions: Permissions = field(default_factory=Permissions)
     quorum_states: dict[str, QuorumState] = field(default_factory=dict)
     topics: set[str] = field(default_factory=set)
     partitions: dict[str, facts.PartitionState] = field(default_factory=dict)  # the last committed ones
@@ -111,26 +106,16 @@ class Stored:
     awaited_since: float | None = None  # as in RecoveryAwaited
     unread_topics: set[str] = field(default_factory=set)  # they are deleted, or their compacted records are compressed
     deleted_topics: set[str] = field(default_factory=set)
-    # By topic and key, each value so far. None: the brokers' default. The topic "" has the brokers' dynamic settings.
-    _settings: dict[tuple[str, str], list[str | None]] = field(default_factory=dict)
-    _requested: dict[tuple[str, str], list[str | None]] = field(default_factory=dict)  # the same, by Kafka's names
     _lowered_counts: dict[str, int] = field(default_factory=dict)
-    _established: set[str] = field(default_factory=set)  # the topics of earlier looks; a topic comes with its settings
     _broker_lists: set[frozenset[str]] = field(default_factory=set)  # that the metadata of a client can have
     _voter_directories: dict[str, str] = field(default_factory=dict)
     _new_directories: dict[str, str] = field(default_factory=dict)
 
     def __post_init__(self) -> None:
-        self.authors = authors_of(self.script)
+        self.authors, self.settings = authors_of(self.script), Settings(self.script, self.permissions)
         self.voters = [server.name for server in self.script.servers if server.voter]
         for topic in self.script.topics:
             self.assignments.update({f"{topic.name}-{n}": self.names(row) for n, row in enumerate(topic.assignment)})
-            self._declare(topic.name)
-
-    def _declare(self, name: str) -> None:
-        for topic in (each for each in self.script.topics if each.name == self.authors.declaration_of(name)):
-            for key, value in topic.config.items():
-                self._settings.setdefault((name, key), [value])
 
     def names(self, node_ids: list[int] | None) -> list[str]:
         return [self.script.name_of(node_id) for node_id in node_ids or []]
@@ -163,7 +148,11 @@ class Stored:
         return self.was_deleted(topic) or len(self.partitions_of(topic)) > next(declared, 0)
 
     def may_compact(self, partition: str) -> bool:
-        return any("compact" in each for each in self.values_of(partition, "cleanup.policy", "delete"))
+        """Whether any broker may have compacted it so far."""
+        brokers = (each.name for each in self.script.servers if each.is_broker)
+        return any(
+            "compact" in each for b in brokers for each in self.settings.values(b, partition, "cleanup.policy", 0)
+        )
 
     def awake_brokers(self) -> list[str]:
         return [each.name for each in self.script.servers if each.is_broker and each.name in self.awake]
@@ -192,29 +181,23 @@ class Stored:
         strategy = client.config.get("metadata.recovery.strategy", "rebootstrap" if is_default else "none")
         return strategy == "none" and any(map(self.awake.isdisjoint, self._broker_lists))
 
-    def values_of(self, partition: str, key: str, default: str) -> set[str]:
-        """Every value that a topic's setting may have had so far, on some server."""
-        name = split_partition(partition)[0]
-        values = [*self._settings.get((name, key), [None])]
-        values += self._requested.get((name_in_kafka(name), key), [])
-        if None in values:
-            brokers = (each for each in self.script.servers if each.is_broker or key not in _OF_BROKERS)
-            values += (_default_in(each.config, key) or default for each in brokers)
-            dynamic = "", next(iter(_OF_BROKERS.get(key, [key])))
-            values += [*self._settings.get(dynamic, []), *self._requested.get(dynamic, [])]
-        return {value.strip().lower() for value in values if value is not None}
+    def open_requests(self, *kinds: str) -> dict[int, facts.Row]:
+        """The operator's requests that may take effect now, by their numbers."""
+        numbers = (each.item for each in self.permissions.all(Scope(Allowed.REQUEST)))
+        return {number: self.requests[number] for number in numbers if self.requests[number]["what"] in kinds}
 
     def apply_look(self, look: Look) -> None:
-        self.now = look.t
+        self.now = self.permissions.now = look.t
         for fact in look.facts:
             self.apply(fact)
-        self._established |= self.topics
         if self.topics and self.active:
             self._broker_lists.add(frozenset(self.active))
 
     def apply(self, fact: facts.Fact) -> None:
         if isinstance(fact, LogChanged):
             self.logs[fact.node, fact.log].apply(fact)
+            for record in fact.appended if fact.log != METADATA_LOG else ():
+                self.written[fact.log].setdefault(record, self.now)
         elif isinstance(fact, QuorumState):
             self.quorum_states[fact.node] = fact
         elif isinstance(fact, DiskDamaged) and fact.is_replaced:
@@ -223,17 +206,15 @@ class Stored:
         elif isinstance(fact, Conditions):
             self.conditions, self.awake = fact, set(fact.awake)
         elif isinstance(fact, OperatorAsked):
+            self.permissions.grant("the operator's request", Scope(Allowed.REQUEST), len(self.requests))
             self.requests.append(fact.request)
-            for key, value in settings_in(fact.request).items():
-                self._requested.setdefault((name_in_kafka(fact.request.get("topic", "")), key), []).append(value)
+        elif isinstance(fact, OperatorAnswered) and fact.error not in UNKNOWN_ANSWERS:
+            seconds = _COMMIT_SEEN if fact.error == "NONE" else 0
+            self.permissions.grant("the operator's request", Scope(Allowed.REQUEST), fact.number, seconds)
         elif isinstance(fact, CountsLowered):
             self._lowered_counts = fact.counts
         elif isinstance(fact, RecoveryAwaited):
             self.awaited_since = fact.since
-        elif isinstance(fact, (facts.ConfigChanged, facts.ConfigDeleted)):
-            if self.authors.may_configure(fact.topic):  # otherwise only the requests count
-                values = self._settings.setdefault((fact.topic, fact.key), [None] * (fact.topic in self._established))
-                values.append(fact.value if isinstance(fact, facts.ConfigChanged) else None)
         elif isinstance(fact, (TopicCompacted, facts.TopicDeleted)):
             self._forget(fact.topic, is_deleted=isinstance(fact, facts.TopicDeleted))
         elif not isinstance(fact, facts.NodeFact):
@@ -249,9 +230,9 @@ class Stored:
 
     def _apply_metadata(self, fact: facts.Fact) -> None:
         name_of = self.script.name_of
+        self.settings.apply(fact)
         if isinstance(fact, facts.TopicCreated):
             self.topics.add(fact.topic)
-            self._declare(fact.topic)
             self.assignments.update(
                 {f"{fact.topic}-{n}": self.names(row) for n, row in (fact.assignment or {}).items()}
             )

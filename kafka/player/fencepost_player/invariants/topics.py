@@ -24,7 +24,8 @@ class TopicCheck:
     def __init__(self, stored: Stored, history: History, findings: Findings) -> None:
         self._stored, self._history, self._findings = stored, history, findings
         self._topics = {each.name: each for each in stored.script.topics if each.name != OFFSETS_TOPIC}
-        self._created: set[str] = set()
+        self._created: dict[str, float] = {}  # when
+        self._present: dict[tuple[str, str], str] = {}  # the last value, by Kafka's name and key
         self._deletions: Counter[str] = Counter()  # by Kafka's name
         self._committed: defaultdict[str, set[str]] = defaultdict(set)  # each "KEY=VALUE" so far, by topic
 
@@ -33,7 +34,7 @@ class TopicCheck:
             if isinstance(fact, facts.TopicCreated):
                 if fact.topic in self._created:
                     self._breach("created-twice", fact.topic, "is created again, although it was not deleted")
-                self._created.add(fact.topic)
+                self._created[fact.topic] = self._stored.now
             elif isinstance(fact, facts.ConfigChanged):
                 self._committed[fact.topic].add(f"{fact.key}={fact.value}")
             elif isinstance(fact, RecoveryEnded):
@@ -60,12 +61,19 @@ class TopicCheck:
             if is_added and not any(number < row["to"] for row in self._requests(topic, "add_partitions")):
                 self._breach("partition-added", topic, f"gets the partition {number} without a request")
         elif isinstance(fact, (facts.ConfigChanged, facts.ConfigDeleted)) and name_in_kafka(fact.topic) in self._topics:
-            value = fact.value if isinstance(fact, facts.ConfigChanged) else ""
-            asked = map(settings_in, self._requests(fact.topic, "config", "alter_config"))
-            wanted = [self._topics[name_in_kafka(fact.topic)].config, *asked]
-            if not any(fact.key in each and (each[fact.key] or "") == value for each in wanted):
-                change = f"gets {fact.key}={value}" if value else f"loses its setting {fact.key}"
-                self._breach("setting-changed", fact.topic, f"{change} without a request")
+            self._check_setting(fact.topic, fact.key, fact.value if isinstance(fact, facts.ConfigChanged) else "")
+
+    def _check_setting(self, topic: str, key: str, value: str) -> None:
+        """ZooKeeper stores all settings of a topic again with each change. An empty value is a deletion."""
+        name, now = name_in_kafka(topic), self._stored.now
+        declared = self._topics[name].config.get(key, "")
+        before, self._present[name, key] = self._present.get((name, key), declared), value
+        rows = self._stored.open_requests("config", "alter_config").values()
+        asked = (settings_in(row) for row in rows if name_in_kafka(row["topic"]) == name)
+        is_initial = value == declared and self._created.get(topic, now) == now
+        if not (value == before or is_initial or any(key in each and (each[key] or "") == value for each in asked)):
+            change = f"gets {key}={value}" if value else f"loses its setting {key}"
+            self._breach("setting-changed", topic, f"{change} without a request")
 
     def _check_declared(self) -> None:
         self._findings.observe("topics-stay")
