@@ -40,6 +40,7 @@ DEAD_BROKERS_REPORTED = "kafka.server.KafkaApis handleTopicMetadataRequest renam
 COMMITS_ALONE = "kafka.cluster.Partition $anonfun$maybeIncrementLeaderHW$2 return void"
 MARKS_ALL_COMMITTED = "org.apache.kafka.common.requests.WriteTxnMarkersRequest markers call transactionResult 1"
 NEVER_TIMES_OUT = "kafka.coordinator.transaction.TransactionCoordinator abortTimedOutTransactions return void"
+IGNORES_SETTINGS = "kafka.log.LogManager updateTopicConfig return void"  # of Kafka 3.9
 # These two defects of Kafka 4.4 show only in an upgrade.
 FETCHES_TOO_NEW = "org.apache.kafka.server.common.MetadataVersion fetchRequestVersion return 18"
 REFUSES_FEATURES = f"{CONTROLLER}.FeatureControlManager updateFeatures throw java.lang.UnsupportedOperationException"
@@ -47,12 +48,14 @@ REFUSES_FEATURES = f"{CONTROLLER}.FeatureControlManager updateFeatures throw jav
 SKIPPED_EPOCH_FIX = "org.apache.kafka.server.replica.Replica resetReplicaState parameter 2 1"
 
 
-def java_with_asm(version: str) -> list[str]:
+def java_with_asm(version: str, *before: str) -> list[str]:
     """The beginning of a command that runs a source file of bytecode/ with the jars of that Kafka release."""
-    class_path = os.pathsep.join([*map(str, asm_jars()), f"{from_maven(version).jars[0].parent}/*"])
+    class_path = os.pathsep.join([*before, *map(str, asm_jars()), f"{from_maven(version).jars[0].parent}/*"])
     return [find_jdk(installed_homes()).tool("java"), "-cp", class_path]
 
 
 def write_classes(version: str, edit: str, folder: str) -> str:
-    subprocess.run([*java_with_asm(version), HERE / "bytecode/EditMethod.java", folder, *edit.split()], check=True)
+    """A later edit reads the class that an earlier one has written into the folder."""
+    java = java_with_asm(version, folder)
+    subprocess.run([*java, HERE / "bytecode/EditMethod.java", folder, *edit.split()], check=True)
     return folder
