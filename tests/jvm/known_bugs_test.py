@@ -100,6 +100,13 @@ NEARBY = {
         scenario=f"{GAPS}/new-disk-wide.json",
         faults_of_bug=0,
     ),
+    "gap-restart-keeps-leadership": Nearby(
+        f"{CONTROLLER}.ReplicationControlManager generateLeaderAndIsrUpdates return void",
+        "inactive-brokers-lead-nothing",
+        ["crash b1 at 1s for 12s"],
+        scenario=f"{GAPS}/new-disk-wide.json",
+        faults_of_bug=0,
+    ),
     "unreported-directory": Nearby(
         f"{CONTROLLER}.ReplicationControlManager$LeaderAcceptor test return 0",
         "partition-led",
@@ -205,6 +212,12 @@ NEARBY = {
         [0, 1],
         scenario="tests/jvm/scenarios/directories/long-move.json",
         faults_of_bug=0,
+    ),
+    "directory-fails-in-start": Nearby(
+        "org.apache.kafka.storage.internals.log.LogDirFailureChannel maybeAddOfflineLogDir throw java.lang.Error",
+        "no-fatal-fault",
+        [0, {"at": "3s", "fail_directory": "b1", "directory": 2, "for": "8s"}],
+        scenario=f"{KNOWN}/directory-fails-in-start.json",
     ),
     "kafka-17754": Nearby(
         "org.apache.kafka.common.requests.EndTxnRequest result call committed 1",

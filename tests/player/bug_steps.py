@@ -10,7 +10,7 @@ from transaction_steps import FIRST, appended, coordinator, logged, stored_state
 from fencepost_player import facts
 from fencepost_player.inspection.log_watch import logged_facts
 from fencepost_player.invariants import looks, markers, recovery, timeouts, views
-from fencepost_player.invariants.directory_facts import DirectoryListed
+from fencepost_player.invariants.directory_facts import DirectoriesImpaired, DirectoryListed
 from fencepost_player.invariants.group_facts import CommitStored
 from fencepost_player.invariants.log_facts import ProgrammingErrorLogged
 from fencepost_player.invariants.transaction_calls import Rewound
@@ -32,6 +32,7 @@ class Case(NamedTuple):
     cure: tuple[facts.Fact, ...] = ()  # these facts end the taint without a recovery
     later: tuple[facts.Fact, ...] = ()  # if the flawed state outlasts a recovery, these facts show it again
     consumers: tuple[Consumer, ...] = ()  # if there are any, they replace those of the play
+    version: str = ""  # if there is one, it replaces that of the play
 
 
 def stored_record(back: int) -> Any:
@@ -105,6 +106,7 @@ PROGRAM_DIES = looks.ApplicationEnded("application", "dies", exception="InvalidT
 OF_PROGRAM: facts.Row = {"invariant": "application-passes", "node": "application", "later": (PROGRAM_DIES,)}
 CONVERSION = "org.apache.kafka.coordinator.group.modern.consumer.ConsumerGroup.lambda$fromClassicGroup"
 FIRST_HEARTBEAT = "with ConsumerGroupHeartbeatRequestData(groupId='g', memberId='m', memberEpoch=0, instanceId=null"
+FAILED_CHECKPOINT = "java.nio.file.FileSystemException: b2/data2/cleaner-offset-checkpoint: Input/output error"
 COPIER = Copier("x1", "t", None, 0, None, {"transactional.id": "w", "group.id": "g"}, destination="t")
 
 CASES = {
@@ -215,6 +217,15 @@ CASES = {
         ],
         **FENCED,
         cure=(looks.ProcessStarted("b2"),),
+    ),
+    "gap-restart-keeps-leadership": Case(
+        KRAFT,
+        [facts.BrokerChanged(1, 500, fenced=False), facts.BrokerRegistered(1, 501, fenced=True)],
+        "inactive-brokers-lead-nothing",
+        "c1",
+        "t-0",
+        cure=(facts.BrokerChanged(1, 501, fenced=False), state()),
+        version="3.9",
     ),
     "gap-new-disk": Case(
         KRAFT, [WIPE, state(leader=-1, isr=[1]), state(leader=-1, isr=[1])], **UNLED, cure=(state(leader=1),)
@@ -342,6 +353,11 @@ CASES = {
         code="NullPointerException kafka.server.ReplicaAlterLogDirsThread.reassignmentState",
         cure=(DirectoryListed("b2", 2, ["t-0"], []), looks.ProcessStarted("b2")),
         later=(state(),),
+    ),
+    "directory-fails-in-start": Case(
+        KRAFT,
+        [looks.ProcessStarted("b2"), DirectoriesImpaired("b2", [2]), death("b2", FAILED_CHECKPOINT)],
+        **DEATH,
     ),
     "kafka-17754": Case(
         KRAFT,

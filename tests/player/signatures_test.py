@@ -48,6 +48,7 @@ def after(case, steps, **clients):
     """Returns a function that gives the cause of the case's breach, with changed members. `clients` are new ones."""
     before = stored_after(case.play)
     clients |= {"consumers": [*case.consumers]} if case.consumers else {}
+    clients = {"version": case.version, **clients} if case.version else clients
     logs = {
         key: replace(each, entries={**each.entries}, contents=each.contents.copy()) for key, each in before.logs.items()
     }
@@ -170,6 +171,28 @@ def test_exception_before_death():
         same(after(case, [*steps, own])(), None)
         for ending, cause in (([own], bug), ([[fatal, other]], bug), ([own, other], None), ([[other, fatal]], None)):
             same(after(case, [*steps, *ending])(invariant="no-programming-error"), cause)
+
+
+def test_restart_keeps_leadership():
+    """A registration explains no ISR in a release with the fix, after a fencing, or with another inactive member"""
+    case = CASES["gap-restart-keeps-leadership"]
+    unfenced, registered = case.steps
+    same(after(case, case.steps, version="4.0")(), None)
+    same(after(case, [unfenced, replace(unfenced, fenced=True), registered])(), None)
+    same(after(case, [*case.steps, facts.BrokerChanged(2, 400, fenced=True)])(), None)
+
+
+def test_directory_fails_in_start():
+    """Only a checkpoint in a directory that has failed during the start explains a broker's death"""
+    case = CASES["directory-fails-in-start"]
+    start, failure, fatal = case.steps
+    for steps in (
+        [failure, start, fatal],
+        [start, facts.Started("b2"), failure, fatal],
+        [start, replace(failure, directories=[3]), fatal],
+        [start, failure, replace(fatal, exception=fatal.exception.replace("cleaner-offset", "leader-epoch"))],
+    ):
+        same(after(case, steps)(), None)
 
 
 def test_unlisted_leader_on_older_release():

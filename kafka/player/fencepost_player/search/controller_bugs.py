@@ -2,11 +2,15 @@
 
 from __future__ import annotations
 
+import math
+
 from fencepost_player import facts
 from fencepost_player.invariants import looks, recovery
 from fencepost_player.invariants.directories import LEADS_NOTHING
 from fencepost_player.invariants.directory_facts import DirectoryListed, DirectoryOffline
+from fencepost_player.invariants.findings import Breach
 from fencepost_player.invariants.stored import Stored
+from fencepost_player.releases.distribution import line_of
 from fencepost_player.search.signature import Signature
 
 
@@ -149,3 +153,38 @@ class LateRegistration(Signature):
             self._epochs.setdefault(self._name_of(fact.broker), set()).add(fact.broker_epoch)
         elif isinstance(fact, looks.HeartbeatRefused) and fact.error == "STALE_BROKER_EPOCH":
             self._taint([fact.node] if len(self._epochs.get(fact.node, ())) > 1 else [])
+
+
+class RestartKeepsLeadership(Signature):
+    """A new process has replaced a registration that was not yet fenced, and no partition changed (KAFKA-18106)."""
+
+    invariants = ("inactive-brokers-lead-nothing",)
+
+    def __init__(self, stored: Stored) -> None:
+        super().__init__(stored)
+        self._releases = [stored.script.version, *(step.release for step in stored.script.upgrades)]
+        self._unfenced: set[str] = set()
+        self._kept: dict[str, float] = {}  # by broker, the time of the last look that its registration explains
+
+    def note(self, fact: facts.Fact) -> None:
+        stored = self._stored
+        if isinstance(fact, looks.UpgradeEnded) and not fact.complaint:
+            self._releases = self._releases[1:] or self._releases
+        elif isinstance(fact, (facts.BrokerRegistered, facts.BrokerChanged)):
+            broker = stored.script.name_of(fact.broker)
+            is_replaced = isinstance(fact, facts.BrokerRegistered) and broker in self._unfenced
+            if fact.fenced is False:
+                self._unfenced.add(broker)
+                self._kept[broker] = min(self._kept.get(broker, 0), stored.now)
+                return
+            if is_replaced and line_of(self._releases[0]) < (4, 0):
+                self._kept[broker] = math.inf
+                for partition in (name for name, state in stored.partitions.items() if fact.broker in state.isr):
+                    self._taint((each.name for each in stored.script.servers if each.is_controller), partition)
+            self._unfenced.discard(broker)
+
+    def confirms(self, _invariant: str, breach: Breach, /) -> bool:
+        """The breach names the controller, so the bug must explain each inactive member of the ISR."""
+        kept = {broker for broker, until in self._kept.items() if breach.t <= until}
+        members = {*self._stored.names(self._stored.partitions[breach.partition].isr)}
+        return bool(members & kept) and members - self._stored.active <= kept

@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+import re
+
 from fencepost_player import facts
 from fencepost_player.invariants import looks
-from fencepost_player.invariants.directory_facts import DirectoryListed
+from fencepost_player.invariants.directory_facts import DirectoriesImpaired, DirectoryListed
 from fencepost_player.invariants.stored import Stored
-from fencepost_player.search.signature import Signature
+from fencepost_player.search.signature import OwnException, Signature
 
 _OF_MOVE = "NullPointerException kafka.server.ReplicaAlterLogDirsThread"
+# The constructors of LogCleanerManager and ReplicaManager create these files in every directory that was live before.
+_CHECKPOINT_FAILS = re.compile(r"FileSystemException: \S*/data(\d?)/(?:cleaner|replication)-offset-checkpoint: ")
 
 
 class InterruptedMove(Signature):
@@ -28,3 +32,28 @@ class InterruptedMove(Signature):
         elif isinstance(fact, looks.ProcessStarted):
             self._cure(fact.node)
         self._taint(node for node, _ in self._moving)
+
+
+class DirectoryFailsInStart(OwnException):
+    """A directory has failed after a starting broker had checked it, and the broker creates a checkpoint file there."""
+
+    def __init__(self, stored: Stored) -> None:
+        super().__init__(stored)
+        self._impaired: dict[str, set[int]] = {}
+        self._impaired_at_start: dict[str, set[int]] = {}  # of each broker that is still starting
+
+    def note(self, fact: facts.Fact) -> None:
+        if isinstance(fact, DirectoriesImpaired):
+            self._impaired[fact.node] = {*fact.directories}
+            self._impaired_at_start.get(fact.node, set()).intersection_update(fact.directories)
+        elif isinstance(fact, looks.ProcessStarted):
+            self._impaired_at_start[fact.node] = {*self._impaired.get(fact.node, ())}
+        elif isinstance(fact, facts.Started):
+            self._impaired_at_start.pop(fact.node, None)
+        super().note(fact)
+
+    def _is_of_bug(self, error: looks.ErrorLogged) -> bool:
+        found = _CHECKPOINT_FAILS.search(error.exception)
+        if found is None or error.node not in self._impaired_at_start:
+            return False
+        return int(found[1] or 1) in self._impaired.get(error.node, set()) - self._impaired_at_start[error.node]
