@@ -17,6 +17,7 @@ from typing import Any, TypeVar
 ROOT = Path(__file__).resolve().parents[2]
 sys.path[:0] = [str(ROOT / "kafka/player"), str(ROOT / "tests" / "cli")]
 
+from fencepost_player.application.cluster_defaults import with_topic_defaults  # noqa: E402
 from fencepost_player.facts import Fact, PartitionState  # noqa: E402
 from fencepost_player.invariants import looks  # noqa: E402
 from fencepost_player.invariants.findings import Findings  # noqa: E402
@@ -38,7 +39,7 @@ def saved(name: str) -> tuple[Script, list[looks.Look]]:
         assert script
         assert lines
         Path(copy.name).write_bytes(script.read())
-        return read_script(Path(copy.name)), [looks.read_look(line.decode()) for line in lines]
+        return with_topic_defaults(read_script(Path(copy.name))), [looks.read_look(line.decode()) for line in lines]
 
 
 def saved_json(name: str, file: str) -> Any:

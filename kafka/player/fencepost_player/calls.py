@@ -37,7 +37,6 @@ from collections.abc import Iterator
 from datetime import datetime, timezone
 from pathlib import Path
 
-from fencepost_player.application.cluster_defaults import with_offsets_topic
 from fencepost_player.application.command import parse_command
 from fencepost_player.application.diagnosis import note_on_levels
 from fencepost_player.application.hosts import judged_logs
@@ -119,7 +118,7 @@ def _play(folder: Path, code: Code) -> int:
 def _play_inside(stage: Stage) -> None:
     script = stage.script
     real = RealMachine(script, hosts_of(script), stage.kafka, needs_mounts(script))
-    cluster = stage.start_cluster(with_offsets_topic(script) if script.application else script, real)
+    cluster = stage.start_cluster(script, real)
     if script.application:
         cluster.boot()
         result = play_application(script.application, cluster, stage.progress, stage.logs)
