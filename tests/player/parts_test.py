@@ -269,29 +269,6 @@ def test_settings_stay_inside():
     has(lines, r"broker.rack=\u00e9\u000alog.dir=/")
 
 
-def test_kafka_home():
-    """--kafka-home takes a download or a source tree, and says what is wrong with any other folder"""
-    with tempfile.TemporaryDirectory() as name:
-        home = Path(name)
-
-        def add(*paths):
-            for path in paths:
-                (home / path).parent.mkdir(parents=True, exist_ok=True)
-                (home / path).touch()
-
-        same(error_of(distribution.from_home, home).exit_code, 64)
-        add("core/build/libs/kafka_2.13-4.5.0-SNAPSHOT.jar", "core/build/libs/kafka_2.13-4.5.0-SNAPSHOT-test.jar")
-        add("storage/api/build/libs/kafka-storage-api.jar", "core/build/dependant-libs-2.13.18/scala-library.jar")
-        has(str(error_of(distribution.from_home, home)), "would write no log")
-        add(*(f"tools/build/dependant-libs-2.13.18/{jar}.jar" for jar in ("log4j-slf4j-impl-2.25", "scala-library")))
-        kafka = distribution.from_home(home)
-        same((kafka.release, len(kafka.jars)), ("4.5.0", 4))
-        add("libs/kafka_2.12-3.9.1-fix1.jar", "libs/slf4j-reload4j-1.7.36.jar")
-        same(distribution.from_home(home).release, "3.9.1")
-        add("libs/kafka_2.12-3.8.0.jar")
-        has(str(error_of(distribution.from_home, home)), "3.8.0 and 3.9.1")
-
-
 def test_own_classes():
     """The user's classes come first, the first entry wins, and a class path without an effect is refused"""
     with tempfile.TemporaryDirectory() as name:

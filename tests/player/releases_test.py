@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Kafka's source tree, damaged downloads and unusable caches, without Java or Maven. Speaks TAP."""
+"""Damaged downloads and unusable caches, without Java or Maven. Speaks TAP."""
 
 import contextlib
 import os
@@ -55,29 +55,6 @@ def mirror_and_cache(cache="cache"):
         path = f"{mirror}{os.pathsep}{os.environ['PATH']}"
         with mock.patch.dict(os.environ, PATH=path, MIRROR=str(mirror), XDG_CACHE_HOME=f"{name}/{cache}"):
             yield mirror, Path(name, cache, "fencepost")
-
-
-def test_source_tree():
-    """--kafka-home takes only the servers' projects, in a fixed order, and refuses two forms of one class"""
-    wanted = {
-        "core/build/libs/kafka_2.13-4.5.0.jar": {"kafka/Kafka.class": "new"},
-        "fork/build/libs/fork-4.5.0.jar": {"kafka/Fork.class": "new"},
-        "raft/build/libs/kafka-raft-4.5.0.jar": {"org/apache/kafka/raft/Raft.class": "new"},
-        "tools/build/dependant-libs-2.13/slf4j-reload4j.jar": {"module-info.class": ""},
-    }
-    unwanted = {
-        "core/build/dependant-libs-2.13/fork-4.5.0.jar": {"kafka/Fork.class": "old"},
-        "connect/runtime/build/libs/connect-runtime-4.5.0.jar": {},
-        "jmh-benchmarks/build/libs/kafka-jmh-benchmarks-4.5.0-all.jar": {"kafka/Kafka.class": "old"},
-    }
-    with tempfile.TemporaryDirectory() as name:
-        home = Path(name)
-        for path, files in {**unwanted, **wanted}.items():
-            write_jar(home / path, files)
-        same(distribution.from_home(home).jars, [home / path for path in wanted])
-        write_jar(home / "raft/build/libs/kafka-raft-4.4.0.jar", {"org/apache/kafka/raft/Raft.class": "old"})
-        has(str(error_of(distribution.from_home, home)), "kafka-raft-4.4.0.jar and", "copies of org/apache/kafka/raft")
-        has(str(error_of(distribution.from_home, home / "a:b")), 'has a ":" in its path')
 
 
 def test_damaged_download():

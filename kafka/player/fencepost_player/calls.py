@@ -1,5 +1,6 @@
 """The calls that `fencepost rehearse` makes.
 
+release HOME     prints the release of the Kafka in that folder; --kafka-version is the release that the user expects
 check SCRIPT...  starts nothing, and prints {"refused": [...]} with one list of sentences for each script
 play FOLDER      plays FOLDER/script.json, and writes FOLDER/recording.json and FOLDER/logs
                  (FOLDER/result.json instead of the recording, if the script has an application,
@@ -10,7 +11,7 @@ If FENCEPOST_GOES_ON is set, `check` says "goes_on" in its answer, and then read
 input: a line of words, and a line of NAME=VALUE for the environment. Each word is hexadecimal, and ends with a space.
 The first play of a command therefore needs no second start of Python.
 
-With --virtual, both calls are about the virtual clock, and `play` takes a --seed. With --inspect as well, `play`
+With --virtual, the calls are about the virtual clock, and `play` takes a --seed. With --inspect as well, `play`
 checks invariants, and writes FOLDER/findings.json even if the play fails. A virtual play has two more options:
 
 --log LOGGER=LEVEL  adds that logger's lines to the logs, and removes none
@@ -61,6 +62,7 @@ from fencepost_player.progress import Progress
 from fencepost_player.recordings.recording import make_recording, save_final_logs, text_of
 from fencepost_player.refusals import refusals_of
 from fencepost_player.releases import distribution
+from fencepost_player.releases.home import from_home, notes_on
 from fencepost_player.releases.log_levels import LogLevel, parse_log_level
 from fencepost_player.script import Script, Search, read_feed
 from fencepost_player.search.searched_play import searched_play
@@ -71,22 +73,25 @@ _GOES_ON = "FENCEPOST_GOES_ON"
 _DELAYED_CODE = ["kafka.", "org.apache.kafka.", "org.apache.zookeeper.", "scala.", "Clients"]
 
 
-def _refusals_of_code(script: Script, code: Code) -> list[str]:
+def _refusals_of_code(script: Script, code: Code, own_release: str | None) -> list[str]:
     refusals = [*refusals_of_options(script, bool(code.commands))]
-    if code.home and script.upgrades:
-        release, target = distribution.from_home(code.home).release, script.upgrades[0].release
-        if not f"{release}.".startswith(f"{target}."):
-            refusals.append(f'"upgrade": --kafka-home must have the target, Kafka {target}, but has {release}')
+    target = script.tested_version
+    if own_release and script.upgrades and not f"{own_release}.".startswith(f"{target}."):
+        refusals.append(f'"upgrade": --kafka-home must have the target, Kafka {target}, but has {own_release}')
     return refusals
 
 
 def _check(paths: list[Path], code: Code, is_virtual: bool) -> int:
-    scripts = [read_played_script(path, code) for path in paths]
-    own_release = distribution.from_home(code.home).release if code.home else None
+    scripts, own_release = [read_played_script(path, code) for path in paths], None
+    notes = [note for command in code.commands for note in command.notes()]
+    if code.home:
+        own = from_home(code.home, scripts[0].tested_version)
+        own_release, notes = own.release, [*notes_on(code.home, own), *notes]
 
     def refusals_for(script: Script, can_mount_disks: bool) -> list[str]:
         release = script.version if script.upgrades else own_release or script.version
-        return [*refusals_of(script, release, can_mount_disks, is_virtual), *_refusals_of_code(script, code)]
+        of_script = refusals_of(script, release, can_mount_disks, is_virtual)
+        return [*of_script, *_refusals_of_code(script, code, own_release)]
 
     refused = [refusals_for(script, can_mount_disks=True) for script in scripts]
     playable = [script for script, sentences in zip(scripts, refused) if not sentences]
@@ -100,7 +105,7 @@ def _check(paths: list[Path], code: Code, is_virtual: bool) -> int:
         tools.require_tools(needed)
         can_mount_disks = tools.can_mount_disks(tools.isolating_command())
         refused = [refusals_for(script, can_mount_disks) for script in scripts]
-    for note in (note for command in code.commands for note in command.notes()):
+    for note in notes:
         print(note, file=sys.stderr)
     keys = [program.key() for script in playable[:1] for program in code.programs(script)]
     answer = {"refused": refused, **({"programs": " ".join(keys)} if keys else {}), "goes_on": _GOES_ON in os.environ}
@@ -230,6 +235,9 @@ def _call(arguments: argparse.Namespace) -> int:
     of_programs = arguments.instances, arguments.feed and read_feed(arguments.feed), arguments.debug
     code = Code(arguments.kafka_home, arguments.classpath, commands, arguments.client_folder, *of_programs)
     folder = arguments.paths[0]
+    if arguments.call == "release":
+        print(from_home(folder, arguments.kafka_version).release)
+        return 0
     if arguments.call == "check":
         return _check(arguments.paths, code, arguments.virtual)
     if arguments.virtual:
@@ -249,13 +257,14 @@ def _call(arguments: argparse.Namespace) -> int:
 
 def _arguments_in(words: list[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m fencepost_player", description="Use `fencepost rehearse`.")
-    parser.add_argument("call", choices=["check", "play", "play-inside"])
+    parser.add_argument("call", choices=["release", "check", "play", "play-inside"])
     parser.add_argument("--virtual", action="store_true")
     parser.add_argument("--inspect", action="store_true")
     parser.add_argument("--log", action="append", default=[], metavar="LOGGER=LEVEL")
     parser.add_argument("--keep-disks", action="store_true")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--kafka-home", type=lambda text: Path(text).absolute())
+    parser.add_argument("--kafka-version", default="")
     parser.add_argument("--classpath", action="append", default=[], type=lambda text: Path(text).absolute())
     parser.add_argument("--client", metavar="COMMAND")
     parser.add_argument("--check", metavar="COMMAND")
@@ -271,8 +280,9 @@ def _exit_code_of(arguments: argparse.Namespace) -> int:
     try:
         return _call(arguments)
     except (RehearsalError, OSError) as error:
-        print(f"fencepost{'' if arguments.inspect else ' rehearse'}: {error}", file=sys.stderr)
-        if arguments.call != "check":
+        command = f"fencepost{'' if arguments.inspect else ' rehearse'}: "
+        print(f"{'' if arguments.call == 'release' else command}{error}", file=sys.stderr)
+        if arguments.call.startswith("play"):
             with contextlib.suppress(OSError):
                 (arguments.paths[0] / "failure.txt").write_text(f"{error}\n", encoding="utf-8", errors="replace")
         return error.exit_code if isinstance(error, RehearsalError) else RehearsalError.exit_code

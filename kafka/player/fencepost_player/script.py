@@ -286,6 +286,11 @@ class Script:
         return sorted(steps, key=lambda step: math.inf if step.at_ms is None else step.at_ms)
 
     @property
+    def tested_version(self) -> str:
+        """The release to which --kafka-home and --classpath belong."""
+        return self.upgrades[0].release if self.upgrades else self.version
+
+    @property
     def needs_application(self) -> bool:
         """Only the command line names that program."""
         return bool(self.on_kafka.get("application"))

@@ -24,6 +24,7 @@ from fencepost_player.machines.virtual.runtime import runtime_for
 from fencepost_player.progress import Progress
 from fencepost_player.releases import distribution
 from fencepost_player.releases.distribution import Kafka
+from fencepost_player.releases.home import from_home
 from fencepost_player.releases.own_classes import replaced_classes
 from fencepost_player.script import Feed, Script, read_script
 
@@ -41,7 +42,7 @@ class Code:
     debug_port: int | None = None
 
     def tested_kafka(self, version: str) -> Kafka:
-        kafka = distribution.from_home(self.home) if self.home else distribution.from_maven(version)
+        kafka = from_home(self.home, version) if self.home else distribution.from_maven(version)
         return dataclasses.replace(kafka, own_classes=tuple(self.own_classes))
 
     def fetched_versions(self, script: Script) -> set[str]:
@@ -52,8 +53,7 @@ class Code:
 
     def programs(self, script: Script) -> list[Program]:
         runtime = runtime_for(find_jdk(installed_homes())) if self.commands else None
-        is_changed = bool(script.upgrades and (self.home or self.own_classes))
-        version = script.upgrades[0].release if is_changed else script.version
+        version = script.tested_version if self.home or self.own_classes else script.version
         kafka = partial(kafka_entries, version, self.home, self.own_classes)
         return [program_of(each, self.folder, kafka, runtime) for each in self.commands if runtime]
 
@@ -122,7 +122,8 @@ def read_played_script(path: Path, code: Code) -> Script:
 def prepare_stage(folder: Path, code: Code, log_limit: int) -> Stage:
     script = read_played_script(folder / "script.json", code)
     releases, targets = releases_of(script, code), _targets_of(script, code)
-    replaced = replaced_classes(next(iter(targets.values()), releases[None]))
+    tested = next(iter(targets.values()), releases[None])
+    replaced = replaced_classes(tested)
     programs, progress = code.programs(script), Progress(script.end)
     stage = Stage(folder, script, releases, targets, programs, replaced, progress, code.debug_port, log_limit)
     stage.logs.mkdir()

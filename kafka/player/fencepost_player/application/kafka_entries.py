@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from fencepost_player.releases import distribution
+from fencepost_player.releases.home import from_home, streams_jars
 
 # The libraries of the servers stay out, because they would hide the user's own releases of them.
 _FOR_CLIENTS = re.compile(
@@ -14,17 +15,13 @@ _FOR_CLIENTS = re.compile(
 )
 
 
-def _jars_of_home(home: Path) -> list[Path]:
-    """The servers of a source tree do not need Kafka Streams, so `from_home` may lack it."""
-    of_streams = distribution.jars_in(
-        [home / "streams/build/libs", *sorted(home.glob("streams/build/dependant-libs*"))]
-    )
+def _jars_of_home(home: Path, version: str) -> list[Path]:
     by_name: dict[str, Path] = {}
-    for jar in [*distribution.from_home(home).jars, *of_streams]:
+    for jar in [*from_home(home, version).jars, *streams_jars(home)]:
         by_name.setdefault(jar.name, jar)
     return [jar for name, jar in by_name.items() if _FOR_CLIENTS.match(name)]
 
 
 def kafka_entries(version: str, home: Path | None, own_classes: Sequence[Path]) -> list[Path]:
     """The classes of --classpath come first, as they do for the servers."""
-    return [*own_classes, *(_jars_of_home(home) if home else distribution.client_libraries(version))]
+    return [*own_classes, *(_jars_of_home(home, version) if home else distribution.client_libraries(version))]

@@ -1,8 +1,7 @@
-"""Finds the jars of a Kafka release: in a folder of the user, or through Maven."""
+"""Fetches the jars of a Kafka release through Maven, and keeps them in the cache."""
 
 from __future__ import annotations
 
-import contextlib
 import fcntl
 import os
 import re
@@ -34,16 +33,7 @@ _PATCHES = {
     "3.2": 3, "3.3": 2, "3.4": 1, "3.5": 2, "3.6": 2, "3.7": 2, "3.8": 1, "3.9": 1, "4.0": 2, "4.1": 1,
     "4.2": 2, "4.3": 2,
 }  # fmt: skip
-_SERVER_JAR = re.compile(r"kafka_2\.\d+-(\d+\.\d+\.\d+)(-.+)?\.jar")
 _NOT_CODE = re.compile(r"-(test|tests|test-sources|test-fixtures|sources|javadoc|scaladoc)\.jar$")
-# In Kafka's source tree, bin/kafka-run-class.sh takes these projects with their dependencies. The tools have the
-# SLF4J binding.
-_MAIN_PROJECTS = ["core", "shell", "tools", "trogdor"]
-# The projects on which the servers depend. Gradle's copies of the dependencies name any further ones.
-_SERVER_PROJECTS = re.compile(r"clients|metadata|raft|(server|storage|coordinator|\w+-coordinator)([-/].+)?")
-_KAFKA_CLASS = re.compile(r"(org/apache/)?kafka/.*(?<!-info)\.class")
-_NOT_FOR_SERVERS = re.compile(r"connect-|trogdor-|kafka-(streams|examples|shell|tools-\d)")
-_LOG_BINDING = re.compile(r"slf4j-(reload4j|log4j12)|log4j-slf4j2?-impl")
 _OF_CLIENTS = ("kafka-clients-", "slf4j-api-", "reload4j-")
 _OF_SERVERS = ("kafka_2.", "scala-library-", "metrics-core-", *_OF_CLIENTS)
 _OF_STREAMS = ("kafka-streams-", *_OF_CLIENTS)
@@ -83,66 +73,9 @@ def jars_in(folders: Iterable[Path]) -> list[Path]:
     return [jar for folder in folders for jar in sorted(folder.glob("*.jar")) if not _NOT_CODE.search(jar.name)]
 
 
-def _jars_of_source_tree(home: Path) -> list[Path]:
-    """Leaves out the other projects, such as jmh-benchmarks, whose jar has an old copy of the whole server."""
-    copies = jars_in(each for name in _MAIN_PROJECTS for each in sorted(home.glob(f"{name}/build/dependant-libs*")))
-    copied = {jar.name for jar in copies}
-
-    def is_needed(jar: Path) -> bool:
-        project = jar.parents[2].relative_to(home).as_posix()
-        return jar.name in copied or project in _MAIN_PROJECTS or bool(_SERVER_PROJECTS.fullmatch(project))
-
-    built = jars_in(sorted([*home.glob("*/build/libs"), *home.glob("*/*/build/libs")]))
-    # A project's own jar hides the copies of the same name, which can be stale.
-    by_name: dict[str, Path] = {}
-    for jar in [*filter(is_needed, built), *copies]:
-        by_name.setdefault(jar.name, jar)
-    return list(by_name.values())
-
-
-def _refuse_conflicts(jars: list[Path]) -> None:
-    """Java would silently take the first copy of a class."""
-    first_copies: dict[str, tuple[int, Path]] = {}
-    for jar in jars:
-        if _NOT_FOR_SERVERS.match(jar.name):
-            continue
-        with contextlib.suppress(zipfile.BadZipFile), zipfile.ZipFile(jar) as opened:  # Java loads no class from it
-            for entry in filter(lambda each: _KAFKA_CLASS.fullmatch(each.filename), opened.infolist()):
-                checksum, other = first_copies.setdefault(entry.filename, (entry.CRC, jar))
-                if checksum != entry.CRC:
-                    raise WrongArgumentError(
-                        f"--kafka-home: {other} and {jar} have different copies of {entry.filename}; "
-                        "delete the stale jar, or name your own with --classpath"
-                    )
-
-
 def refuse_separator(option: str, path: Path) -> None:
     if os.pathsep in str(path):
         raise WrongArgumentError(f'{option}: {path} has a "{os.pathsep}" in its path, which Java takes for a separator')
-
-
-def from_home(home: Path) -> Kafka:
-    """`home` is an unpacked download of Kafka, or Kafka's source tree after `./gradlew jar`."""
-    home = home.absolute()
-    refuse_separator("--kafka-home", home)
-    jars = jars_in([home / "libs"]) if (home / "libs").is_dir() else _jars_of_source_tree(home)
-    releases = sorted({found[1] for jar in jars if (found := _SERVER_JAR.fullmatch(jar.name))})
-    if not releases:
-        raise WrongArgumentError(
-            f"--kafka-home: {home} has no kafka_2.13-VERSION.jar in libs/ or core/build/libs/; "
-            "name an unpacked download of Kafka, or its source tree after `./gradlew jar`"
-        )
-    if len(releases) > 1:
-        raise WrongArgumentError(
-            f"--kafka-home: {home} has the jars of {' and '.join(releases)}; keep only one release"
-        )
-    if not any(_LOG_BINDING.match(jar.name) for jar in jars):
-        raise WrongArgumentError(
-            f"--kafka-home: {home} has neither slf4j-reload4j nor log4j-slf4j-impl, so its servers would write no log; "
-            "in a source tree, run `./gradlew jar` for all projects"
-        )
-    _refuse_conflicts(jars)
-    return Kafka(releases[0], jars)
 
 
 def _damage_of_jars(folder: Path, needed: Sequence[str] = _OF_SERVERS) -> str:

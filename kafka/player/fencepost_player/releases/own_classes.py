@@ -11,7 +11,7 @@ from fencepost_player.errors import WrongArgumentError
 from fencepost_player.releases.distribution import Kafka, refuse_separator
 
 
-def _class_files(entry: Path, option: str = "--classpath") -> set[str]:
+def class_files(entry: Path, option: str = "--classpath") -> set[str]:
     if entry.is_dir():
         names = [path.relative_to(entry).as_posix() for path in entry.rglob("*.class")]
     else:
@@ -38,17 +38,17 @@ def replaced_classes(kafka: Kafka) -> dict[str, str]:
     """
     if not kafka.own_classes:
         return {}
-    released = {name for jar in kafka.jars for name in _class_files(jar, "--kafka-home")}
+    released = {name for jar in kafka.jars for name in class_files(jar, "--kafka-home")}
     digests: dict[str, str] = {}
     for entry in reversed(kafka.own_classes):
         refuse_separator("--classpath", entry)
-        digests |= _digests(entry, _class_files(entry) & released)
+        digests |= _digests(entry, class_files(entry) & released)
     if not digests:
         raise WrongArgumentError(
             f"--classpath replaces no class of Kafka {kafka.release}; "
             "name a jar, or the folder that `javac -d` wrote, which contains org/ or kafka/"
         )
     for entry in kafka.own_classes:
-        if not _class_files(entry) & released:  # it may be a library that the other entries need
+        if not class_files(entry) & released:  # it may be a library that the other entries need
             print(f"fencepost rehearse: warning: {entry} of --classpath replaces no class of Kafka", file=sys.stderr)
     return {name.removesuffix(".class").replace("/", "."): digests[name] for name in sorted(digests)}
