@@ -2,7 +2,6 @@
 
 #include <unistd.h>
 
-#include <algorithm>
 #include <cerrno>
 #include <cstdlib>
 #include <cstring>
@@ -12,21 +11,6 @@
 #include "cli/output.h"
 
 namespace cli {
-
-std::string release_in(const std::string& kafka_home) {
-  std::string newest;
-  for (const char* folder : {"libs", "core/build/libs"}) {
-    std::error_code error;
-    for (const auto& entry : std::filesystem::directory_iterator(std::filesystem::path(kafka_home) / folder, error)) {
-      const std::string name = entry.path().stem().string();
-      const std::size_t dash = name.find('-');
-      if (!name.starts_with("kafka_2.") || entry.path().extension() != ".jar" || dash == std::string::npos) continue;
-      // A suffix may follow, as in "-SNAPSHOT". The player refuses a folder with the jars of several releases.
-      newest = std::max(newest, name.substr(dash + 1, name.find('-', dash + 1) - dash - 1));
-    }
-  }
-  return newest;
-}
 
 std::optional<std::string> make_play_folder(const std::string& out, const std::string& name) {
   std::error_code error;

@@ -1,13 +1,10 @@
-// The folders that a rehearsal looks into or makes.
+// The folders that a rehearsal makes.
 #pragma once
 
 #include <optional>
 #include <string>
 
 namespace cli {
-
-// Returns "3.9.1" for a download or a built source tree with the jar kafka_2.13-3.9.1.jar. Empty: it has no such jar.
-std::string release_in(const std::string& kafka_home);
 
 // Makes OUT/NAME-1, or the first such folder with a higher number that does not exist yet. nullopt: that failed, and
 // standard error has said why.

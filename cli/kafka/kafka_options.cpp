@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "cli/arguments/feed.h"
-#include "cli/kafka/folders.h"
+#include "cli/kafka/player.h"
 #include "cli/load.h"
 #include "cli/paths.h"
 #include "reports/text/escape.h"
@@ -19,11 +19,12 @@
 namespace cli {
 namespace {
 
-// The prediction needs the version of the Kafka in --kafka-home. The player reports a folder without a Kafka.
+// The prediction needs the version of the Kafka in --kafka-home.
 Wrong read_kafka_home(RehearseArguments& rehearse) {
-  const std::string release = rehearse.kafka_home.empty() ? "" : release_in(rehearse.kafka_home);
-  if (release.empty() || rehearse.has_upgrade) return std::nullopt;
+  if (rehearse.kafka_home.empty() || rehearse.has_upgrade) return std::nullopt;
   std::string& version = rehearse.run.version;
+  const auto [release, complaint] = release_in(rehearse.kafka_home, version);
+  if (release.empty()) return complaint.empty() ? Wrong() : complaint;
   if (scenarios::is_known_version(release)) {
     const bool fits = version.empty() || (release + ".").starts_with(version + ".");
     if (!fits)

@@ -176,6 +176,17 @@ std::optional<Player> find_player(const std::string& kafka_home, const std::vect
   return player;
 }
 
+HomeRelease release_in(const std::string& kafka_home, const std::string& version) {
+  const Player player = find_player(kafka_home, {}, true).value_or(Player{});
+  const ProcessResult result = run_process(
+      python_call(player, {"-m", "fencepost_player", "release", "--kafka-version=" + version, player.kafka_home},
+                  ProcessOutput::captured, ProcessOutput::captured));
+  if (result.end == ProcessEnd::interrupted) std::raise(result.interruption);
+  const auto first_line = [](const std::string& text) { return text.substr(0, text.find('\n')); };
+  return {result.end == ProcessEnd::succeeded ? first_line(result.out) : "",
+          result.exit_code == kUsage ? first_line(result.err) : ""};
+}
+
 PlayerRefusals check_scripts(Player& player, const std::vector<std::string>& scripts) {
   const TemporaryFolder folder;
   return folder.path().empty() ? PlayerRefusals{kUsage, {}} : check_in_folder(player, scripts, folder.path());

@@ -37,6 +37,14 @@ struct Player {
 std::optional<Player> find_player(const std::string& kafka_home, const std::vector<std::string>& classpath,
                                   bool is_virtual = false);
 
+struct HomeRelease {
+  std::string release;    // such as "3.9.1"
+  std::string complaint;  // why the folder has no usable Kafka
+};
+// Asks the player, which reads the jars. `version` is the release that the user expects, or is empty. Both members are
+// empty if there is no player, which check_scripts() then reports.
+HomeRelease release_in(const std::string& kafka_home, const std::string& version);
+
 struct PlayerRefusals {
   int exit = 0;  // other than 0: there is no answer, and standard error has said why
   std::vector<std::vector<std::string>> by_script;

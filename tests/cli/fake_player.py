@@ -69,6 +69,9 @@ def play(folder: Path) -> int:
 def main() -> int:
     assert sys.argv[1:3] == ["-m", "fencepost_player"], sys.argv
     call, *words = sys.argv[3:]
+    if call == "release":
+        print(Path(words[-1], "release").read_text(encoding="utf-8"))
+        return 0
     note({"call": call, "words": words, "folder": os.getcwd(), "bytecode": not sys.dont_write_bytecode})
     paths = [word for word in words if word != "--virtual"]
     while paths[0] in ("--kafka-home", "--classpath", "--seed"):

@@ -120,9 +120,9 @@ def test_options():
 
 
 def test_kafka_home():
-    """The jars in --kafka-home decide the version, and the player gets that folder as an absolute path"""
-    PLACE.write("new/libs/kafka_2.13-4.4.0.jar", "")
-    PLACE.write("own/core/build/libs/kafka_2.13-9.0.0-SNAPSHOT.jar", "")
+    """The release in --kafka-home decides the version, and the player gets that folder as an absolute path"""
+    PLACE.write("new/release", "4.4.0")
+    PLACE.write("own/release", "9.0.0")
     same(json.loads(dry_run("skipped-epoch-wide", "--as-written", "--kafka-home", "new")[1])["version"], "4.4.0")
     (check,) = rehearse(PLACE, "skipped-epoch-wide", "--dry-run", "--as-written", "--kafka-home", "new").calls
     same(check["words"][:2], ["--kafka-home", str(Path(PLACE.name, "new").resolve())])
