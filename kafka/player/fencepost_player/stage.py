@@ -17,6 +17,7 @@ from fencepost_player.application.processes import Application
 from fencepost_player.application.programs import Program, prepare, program_of
 from fencepost_player.cluster.cluster import Cluster
 from fencepost_player.cluster.settings import bootstrap_servers
+from fencepost_player.kafka_files.needed_lines import require_lines
 from fencepost_player.machines.contract import Machine
 from fencepost_player.machines.virtual.jdk import find_jdk, installed_homes
 from fencepost_player.machines.virtual.machine import VirtualMachine
@@ -124,6 +125,8 @@ def prepare_stage(folder: Path, code: Code, log_limit: int) -> Stage:
     releases, targets = releases_of(script, code), _targets_of(script, code)
     tested = next(iter(targets.values()), releases[None])
     replaced = replaced_classes(tested)
+    if code.home or code.own_classes:
+        require_lines(script, tested)
     programs, progress = code.programs(script), Progress(script.end)
     stage = Stage(folder, script, releases, targets, programs, replaced, progress, code.debug_port, log_limit)
     stage.logs.mkdir()

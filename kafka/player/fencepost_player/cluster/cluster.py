@@ -31,6 +31,9 @@ _SETTLING = 3  # seconds from the creation of the topics to 0, as in the simulat
 _ELECTIONS_MAX = 12
 # A virtual broker serves the moment it has started. The model replays a cold JVM, which needs up to this many seconds.
 _WARM_UP = 1
+# The boot learns a node's state from its log, so each failure names the line that did not come.
+_TRANSITION = '"Completed transition to"'
+_NO_LEADER = 'no controller logged "Completed transition to Leader"'
 
 
 def _hosts_of_nodes(script: Script) -> dict[str, str]:
@@ -97,7 +100,8 @@ class Cluster:
         self.servers.start(names)
         brokers = {name for name in names if self.script.server(name).is_broker}
         self._await("the brokers did not register", lambda: brokers <= self.state.registered)
-        self._await('not every broker logged the usual line "started"', lambda: brokers <= self.state.started)
+        started = "Kafka Server started" if self.script.is_kraft else "started"
+        self._await(f'not every broker logged "{started}"', lambda: brokers <= self.state.started)
         if self.machine.is_virtual:
             self._clock.sleep(_WARM_UP)
         for topic in self.script.topics:
@@ -105,6 +109,10 @@ class Cluster:
                 self._create(topic)
         settled = self._clock.time() + _SETTLING
         self._await("the clients did not start", lambda: self.clients.are_ready() and self._clock.time() >= settled)
+        if not self.script.is_kraft:
+            self._await(
+                'no broker logged "successfully elected as the controller"', lambda: bool(self.state.controllers)
+            )
         for disk in self.servers.disks.values():
             disk.flush()
         wanted, controller = self.script.controller_at_0, self.state.controller
@@ -129,15 +137,15 @@ class Cluster:
         if wanted is not None:  # its election timeout then expires first, and no rival can ask for votes
             self.machine.hold_connections({(a, b) for a in controllers for b in controllers if a not in (wanted, b)})
             self.servers.start([wanted])
-            self._await(f"{wanted} did not start", lambda: wanted in self.state.quorum_members)
+            self._await(f"{wanted} did not log {_TRANSITION}", lambda: wanted in self.state.quorum_members)
         self.servers.start(controllers)
-        self._await("the controllers did not start", lambda: set(controllers) <= self.state.quorum_members)
-        self._await("the quorum elected no leader", lambda: self.state.controller is not None)
+        self._await(f"not every controller logged {_TRANSITION}", lambda: set(controllers) <= self.state.quorum_members)
+        self._await(_NO_LEADER, lambda: self.state.controller is not None)
         self.machine.hold_connections(set())
         voters = [name for name in controllers if self.script.server(name).voter]
         can_replace_leader = 2 * (len(voters) - 1) > sum(server.voter for server in self.script.servers)
         for _ in range(_ELECTIONS_MAX):
-            self._await("the quorum elected no leader", self._has_settled_leader)
+            self._await(_NO_LEADER, self._has_settled_leader)
             leader = self.state.controller
             if wanted in (None, leader) or not can_replace_leader:
                 return
@@ -172,7 +180,7 @@ class Cluster:
             if self.servers.is_running(name)
         }
         self._await(
-            f"not every replica of {topic.name} logged that it leads or follows",
+            f'not every replica of {topic.name} logged "starts at leader epoch"',
             lambda: replicas <= self.state.roles.keys(),
         )
 

@@ -1,6 +1,7 @@
 """Turns the lines of Kafka's logs into facts: errors, commits, resets, and the clues to documented bugs.
 
-The checks depend on Kafka's wording only through this module and kafka_files/.
+The checks depend on Kafka's wording only through this module, directory_watch.py and kafka_files/. Add each line that
+a check needs to kafka_files/needed_lines.py.
 """
 
 from __future__ import annotations

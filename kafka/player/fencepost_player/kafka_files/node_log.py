@@ -1,7 +1,7 @@
 """Turns the log of a broker or controller into facts about what that node believed.
 
 Kafka's log lines change between releases. Each rule therefore has a short marker and an exact pattern, and a line that
-has the marker but does not match the pattern is an error.
+has the marker but does not match the pattern is an error. needed_lines.py notices a marker that has gone.
 """
 
 from __future__ import annotations
