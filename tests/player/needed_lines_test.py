@@ -66,7 +66,7 @@ def test_readers_agree():
     of_recordings = (facts.SessionEstablished, facts.IsrCheckStarts)
     markers = [each.marker for each in node_log._RULES if each.fact not in of_recordings]
     markers += [words for words in log_watch._CAUSES if not words.endswith("Exception")]
-    markers += [log_watch._INVALID_SESSION_TIMEOUT, *log_watch._FENCING.pattern.split("|")]
+    markers += [log_watch._INVALID_SESSION_TIMEOUT, log_watch._DROP, *log_watch._FENCING.pattern.split("|")]
     unlisted = {each for each in markers if not any(each.strip("]( ") in line.words for line in LINES)}
     # The boot awaits the first. The second is the name of a setting.
     same(unlisted, {"] started (kafka.server.KafkaServer)", r"group\.instance\.id"})

@@ -91,6 +91,10 @@ class Producer:
         return bool(self.config.get("transactional.id"))
 
     @property
+    def is_idempotent(self) -> bool:
+        return self.is_transactional or self.config.get("enable.idempotence") == "true"
+
+    @property
     def can_restart(self) -> bool:
         """Only the start of a transaction tells the next process where to go on."""
         return self.is_transactional

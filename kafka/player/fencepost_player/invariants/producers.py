@@ -27,17 +27,13 @@ _UNPROVOKED = ("InvalidTxnState", "InvalidProducerEpoch", "OutOfOrderSequence", 
 _CHANGES = (looks.FaultStruck, looks.Conditions, looks.OperatorAnswered, facts.PartitionState, facts.BecameLeader)
 
 
-def is_idempotent(producer: Producer) -> bool:
-    return producer.is_transactional or producer.config.get("enable.idempotence") == "true"
-
-
 class ProducerCheck:
     def __init__(
         self, stored: Stored, history: History, records: RecordCheck, lost: LostRecords, findings: Findings
     ) -> None:
         self._stored, self._history, self._records = stored, history, records
         self._lost, self._findings = lost, findings
-        self._idempotent = {each.name for each in stored.script.producers if is_idempotent(each)}
+        self._idempotent = {each.name for each in stored.script.producers if each.is_idempotent}
         self._plain = [each for each in stored.script.producers if not each.is_transactional]
         self._doubles: list[Placed] = []  # second copies, whose calls have no outcome yet
         self._greatest: dict[tuple[str, str], tuple[int, Record]] = {}  # the committed value, by partition and producer

@@ -10,7 +10,6 @@ from fencepost_player.invariants import deadlines, looks
 from fencepost_player.invariants.history import History, Outcome, has_client_records
 from fencepost_player.invariants.log_facts import BatchDropped, BatchRetried
 from fencepost_player.invariants.permissions import Allowed, Scope
-from fencepost_player.invariants.producers import is_idempotent
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.kafka_files.stored_records import Numbered, Record
 
@@ -20,7 +19,7 @@ _LOOK = 1.0  # seconds; a record that no look has seen has vanished this soon af
 class WeakSettings:
     def __init__(self, stored: Stored, history: History) -> None:
         self._stored, self._history, self._permissions = stored, history, stored.permissions
-        self._weak = {each.name: each for each in stored.script.producers if not is_idempotent(each)}
+        self._weak = {each.name: each for each in stored.script.producers if not each.is_idempotent}
         self._elections: dict[str, facts.PartitionState] = {}  # the first state of each partition's last leader
 
     def note(self, new: list[facts.Fact]) -> None:

@@ -55,6 +55,10 @@ _OF_DIRECTORIES = [
     Line("Stopping serving replicas in dir", "ReplicaManager"),
     Line("couldn't communicate offline log dir", "BrokerLifecycleManager", (3, 8)),
 ]
+_OF_WEAK_PRODUCERS = [
+    Line("Got error produce response ... retrying", "Sender"),
+    Line("Closing connection due to error during produce request", "KafkaApis"),
+]
 _OF_CONSUMERS = [
     Line("Resetting offset for partition", "SubscriptionState"),
     Line("Truncation detected for partition", "SubscriptionState"),
@@ -74,7 +78,7 @@ _OF_CONSUMERS = [
     Line("member epoch is stale", "Errors", (3, 7)),
     Line("session timeout is not within the range", "Errors"),
 ]
-LINES = [*_OF_BROKERS, *_OF_KRAFT, *_OF_ZOOKEEPER, *_OF_DIRECTORIES, *_OF_CONSUMERS]
+LINES = [*_OF_BROKERS, *_OF_KRAFT, *_OF_ZOOKEEPER, *_OF_DIRECTORIES, *_OF_WEAK_PRODUCERS, *_OF_CONSUMERS]
 
 
 def needed_lines(script: Script, release: str) -> list[Line]:
@@ -82,6 +86,7 @@ def needed_lines(script: Script, release: str) -> list[Line]:
     has_consumers = not script.upgrades and any(each.version is None for each in script.consumers)
     lines = [*_OF_BROKERS, *(_OF_KRAFT if script.is_kraft else _OF_ZOOKEEPER)]
     lines += _OF_DIRECTORIES if script.log_directories > 1 else []
+    lines += [] if all(each.is_idempotent for each in script.producers) else _OF_WEAK_PRODUCERS
     lines += _OF_CONSUMERS if has_consumers else []
     return [each for each in lines if each.since <= line_of(release)]
 
