@@ -16,21 +16,10 @@
 namespace scenarios {
 namespace {
 
-// The checks of an application's topics allow for compression.
-bool has_only_application(const sim::Plan& plan) {
-  return needs_application(plan) && plan.config.producers.empty() && plan.config.consumers.empty() &&
-         !has_copiers(plan);
-}
-
 sim::Plan with_recovery(sim::Plan plan) {
   constexpr model::Duration kRecovery = model::seconds(120);
   plan.until = plan.until + kRecovery;
   return plan;
-}
-
-bool is_compression(const FileSetting& setting) {
-  return setting.key == "compression.type" && setting.value != "none" && setting.value != "producer" &&
-         setting.value != "uncompressed";
 }
 
 void give_to_owners(const FileSetting& setting, const model::ClusterConfig& config, Value& scenario) {
@@ -80,7 +69,7 @@ void add_file_settings(const sim::Plan& plan, PlayJudge judge, Value& scenario) 
   for (const FileSetting& setting : settings) {
     if (!is_played_key(setting.key) || setting.value.find(kUnsavedValue) != std::string::npos) continue;
     if (setting.value == sim::kUnknownValue) continue;
-    if (setting.key == kTransactionalId || (is_compression(setting) && !has_only_application(plan))) continue;
+    if (setting.key == kTransactionalId) continue;
     probe.origins.ignored = ignored_settings_of(setting);
     if (judge == PlayJudge::checks || sim::features_that_hide_records(probe).empty())
       give_to_owners(setting, plan.config, scenario);

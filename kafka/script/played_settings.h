@@ -15,8 +15,8 @@ namespace scenarios {
 enum class PlayJudge : std::uint8_t { checks, model };
 
 // Copies the settings of a real cluster's files from "origins" into the "config" of their owners. It skips
-// transactions and compression, because the user did not ask for them, and compaction and retention if the model
-// judges. The scenario's topics are objects.
+// transactions, because the user did not ask for them, and compaction and retention if the model judges. The
+// scenario's topics are objects.
 void add_file_settings(const sim::Plan& plan, PlayJudge judge, Value& scenario);
 
 // In the next two functions, `played` is what played_scenario() returns for the plan.

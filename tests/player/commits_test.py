@@ -17,7 +17,7 @@ from fencepost_player.inspection.log_watch import logged_commits
 from fencepost_player.invariants import commits, looks
 from fencepost_player.invariants.directory_state import DirectoryState
 from fencepost_player.invariants.findings import Findings
-from fencepost_player.invariants.group_facts import CommitEnded, CommitNotFound, CommitsCompressed, CommitStored
+from fencepost_player.invariants.group_facts import CommitEnded, CommitNotFound, CommitStored
 from fencepost_player.invariants.history import History
 from fencepost_player.invariants.lost_records import LostRecords
 from fencepost_player.invariants.permissions import Permissions
@@ -81,7 +81,6 @@ def test_acknowledged():
     same(judged(*COMMITTED).states, {KEPT: "held", RESUMES: "unobserved", FENCED: "held"})
     same(codes(stored(0, 9), done(10)), {KEPT: "never-stored"})
     same(codes(*COMMITTED, done(10)), {KEPT: "never-stored"})
-    same(codes(CommitsCompressed(LOG), done(10)), {})
     same(codes(*COMMITTED, stored(0, 12, epoch=1)), {KEPT: "overwritten"})
     same(codes(*COMMITTED, stored(0, 12, epoch=1), lost=[(LOG, 0)]), {})
     same(codes(*COMMITTED, stored(0, 12, epoch=1), lost=[(LOG, 5)]), {KEPT: "overwritten"})

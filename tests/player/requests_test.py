@@ -126,7 +126,7 @@ def test_role_of_deleted_topic():
 
 
 def recreated(*between):
-    topics = TopicGenerations(saved(KRAFT)[0], may_compact=lambda _: True)
+    topics = TopicGenerations(saved(KRAFT)[0])
     topics.note([facts.TopicCreated("t", topic_id=OLD_ID)])
     list(topics.visible(between))
     return topics, topics.note([facts.TopicDeleted("t"), facts.TopicCreated("t", topic_id=NEW_ID)])
@@ -152,15 +152,6 @@ def test_generations_of_clients():
     assert looks.Owns("r1", ["t#2-0"]) in seen
     look = [log("b2", "t#2-0", appended=[(0, 0, p1(2))]), ack(1, 7), ack(2, 0), read(7, 1), read(0, 2)]
     same([vars(each)["partition"] for each in [*topics.visible(look)][1:]], ["t-0", "t#2-0"] * 2)
-
-
-def test_compressed_keys():
-    """A compacted topic is no longer read once it has a compressed batch"""
-    topics, _ = recreated()
-    readable, compressed = (log("b1", "u-0", appended=[(0, 0, "0:f", key)]) for key in ("key", None))
-    same(([*topics.visible([readable])], topics.note([])), ([readable], []))
-    same(([*topics.visible([compressed])], topics.note([])), ([compressed], [looks.TopicCompacted("u")]))
-    same([*topics.visible([readable])], [])
 
 
 if __name__ == "__main__":

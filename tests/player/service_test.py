@@ -263,7 +263,6 @@ def test_results_without_check():
     has(result({"out": 3}, crash).result, "committed all 3")
     has(result({"out": 3}, last_commit=2).complaint, "end 1 record behind")
     has(result({"out": 2}, crash).what, "only 2 distinct records")
-    has(result({"out": None}, crash).what, "compressed")
     has(result({}, crash).what, "writes to no topic")
 
 

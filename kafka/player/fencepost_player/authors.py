@@ -34,10 +34,6 @@ class Authors:
         """The player reads the values of their records."""
         return {each.name for each in self._script.topics}
 
-    def may_compress(self) -> bool:
-        """The player cannot read compressed values. It reads none if it runs a command with real processes."""
-        return self._script.application is not None
-
 
 class _WithProgram(Authors):
     may_administer = may_write_unnumbered = True
@@ -54,9 +50,6 @@ class _WithProgram(Authors):
 
     def numbered_topics(self) -> set[str]:
         return {each.topic for each in self._script.clients}
-
-    def may_compress(self) -> bool:
-        return super().may_compress() or not self._script.clients
 
 
 def authors_of(script: Script) -> Authors:

@@ -50,6 +50,7 @@ from fencepost_player.faults.table import needs_mounts
 from fencepost_player.inspection.inspection import Inspection
 from fencepost_player.inspection.retry_loops import doubts_about, spins_of
 from fencepost_player.invariants.judge import Judge
+from fencepost_player.kafka_files.compression import Codecs
 from fencepost_player.machines import tools
 from fencepost_player.machines.real import isolation
 from fencepost_player.machines.real.machine import RealMachine
@@ -129,7 +130,7 @@ def _play_inside(stage: Stage) -> None:
         result = play_application(script.application, cluster, stage.progress, stage.logs)
         (stage.folder / "result.json").write_text(text_of({"kafka_version": stage.kafka.release, **result}))
     else:
-        _record(stage, _boot(cluster, stage.progress).run())
+        _record(stage, _boot(cluster, stage.progress).run(), real.codecs)
 
 
 @contextlib.contextmanager
@@ -175,7 +176,7 @@ def _play_virtual(stage: Stage, seed: int, inspects: bool, log_levels: list[LogL
                     stage.progress.say(f"at {spin.start - play.zero:.3f} s, {spin.sentence()}")
                 play.deviations += [each.what for each in doubts_about(spins, script)]
         play.virtual = {"seed": seed, "jdk": jdk.version, **virtual.identity()}
-        _record(dataclasses.replace(stage, script=script), play)
+        _record(dataclasses.replace(stage, script=script), play, virtual.codecs)
 
 
 @contextlib.contextmanager
@@ -216,10 +217,10 @@ def _boot(cluster: Cluster, progress: Progress) -> Player:
     return player
 
 
-def _record(stage: Stage, play: Play) -> None:
+def _record(stage: Stage, play: Play, codecs: Codecs | None) -> None:
     save_final_logs(stage.script, stage.logs)
     (stage.logs / "play.json").write_text(json.dumps(dataclasses.asdict(play)) + "\n")
-    recording = make_recording(stage.script, stage.kafka.release, play, stage.logs)
+    recording = make_recording(stage.script, stage.kafka.release, play, stage.logs, codecs)
     if stage.replaced:
         recording["recorded_from"] += ", with replaced classes"
         recording["replaced_classes"] = stage.replaced

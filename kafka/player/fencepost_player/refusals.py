@@ -7,7 +7,6 @@ import os
 from collections.abc import Iterator
 
 from fencepost_player.application.refusals import refusals_of_step
-from fencepost_player.authors import authors_of
 from fencepost_player.faults.table import KINDS
 from fencepost_player.faults.triggers import OBSERVABLE_FACTS, UNOBSERVABLE_STATES
 from fencepost_player.invariants.judge import names_in
@@ -36,14 +35,6 @@ def _of_release(script: Script, release: str) -> Iterator[str]:
 
 
 def _of_cluster(script: Script) -> Iterator[str]:
-    configs = [each.config for each in script.servers] + [each.config for each in script.topics]
-    configs += [each.config for each in script.producers]
-    if not authors_of(script).may_compress() and any(
-        config.get("compression.type", config.get("compression.codec", "none"))
-        not in ("none", "producer", "uncompressed")
-        for config in configs
-    ):
-        yield '"compression.type": a rehearsal cannot read compressed records'
     groups = [each.config["group.id"] for each in script.consumers if each.config.get("group.id")]
     if any(not each.subscribes and groups.count(each.config.get("group.id", "")) > 1 for each in script.consumers):
         yield '"group.id": a rehearsal cannot play a group with several members unless they subscribe'

@@ -79,15 +79,13 @@ class FeedWriter:
         for partition, numbers in self._numbers.items():
             if [*numbers.values()] != sorted(numbers.values()) or [*numbers] != sorted(numbers):
                 return f"{partition} has the fed records in another order"
-            if not stored.is_read(partition):  # deleted by the program, or compacted and compressed
+            if not stored.is_read(partition):  # deleted by the program
                 found += len(numbers)
                 continue
             if stored.partitions[partition].leader < 0:
                 return f"{partition} has no leader"
             log, may_compact = stored.logs[stored.leader_of(partition), partition], stored.may_compact(partition)
-            own = [
-                each for at, each in log.entries.items() if at in numbers and each.key in (None, _key_of(numbers[at]))
-            ]
+            own = [each for at, each in log.entries.items() if at in numbers and each.key == _key_of(numbers[at])]
             removed = (at for at in numbers if at not in log.entries and (at < log.start or may_compact))
             found += len(own) + len([*removed])
             for writer, count in Counter(each.producer_id for each in own).items():

@@ -96,9 +96,8 @@ class FeedVerdict:
             return Deviation("feed-unchecked", what, _ADD_CHECK)
         counts = work.output_counts()
         for topic, count in counts.items() if self._player.agenda.rows or work.has_come_late else ():
-            if count is None or count < feed.count:
-                has = "compressed records" if count is None else f"only {count:,} distinct records"
-                what = f"{topic} has {has} for {feed.count:,} fed ones, so some may be lost"
+            if count < feed.count:
+                what = f"{topic} has only {count:,} distinct records for {feed.count:,} fed ones, so some may be lost"
                 return Deviation("feed-unchecked", what, _ADD_CHECK)
         if application.hits and not counts:
             what = "the application writes to no topic, so the cluster does not show whether its fault has lost work"

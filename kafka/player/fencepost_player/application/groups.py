@@ -7,10 +7,10 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
 
 from fencepost_player.cluster.state import State
-from fencepost_player.errors import RehearsalError
 from fencepost_player.facts import Fact, TopicCreated
 from fencepost_player.inspection.commit_watch import OffsetsReplica
 from fencepost_player.invariants.group_facts import CommitStored
+from fencepost_player.kafka_files.compression import Codecs
 from fencepost_player.kafka_files.group_members import Group, Member, Memberships
 from fencepost_player.kafka_files.offsets_topic import count_of_offsets_logs
 from fencepost_player.kafka_files.record_batches import Batch, Record
@@ -28,9 +28,11 @@ class GroupState:
 class _Coordinator(OffsetsReplica):
     """Knows the groups of one replica, as far as its log goes."""
 
-    def __init__(self, script: Script, node: str, log: str, name_of_topic: Callable[[str], str]) -> None:
+    def __init__(
+        self, script: Script, node: str, log: str, codecs: Codecs | None, name_of_topic: Callable[[str], str]
+    ) -> None:
         self.node, self._name_of_topic = node, name_of_topic
-        super().__init__(script, node, log)
+        super().__init__(script, node, log, codecs)
 
     def _rewind(self) -> None:
         super()._rewind()
@@ -58,10 +60,10 @@ class _Coordinator(OffsetsReplica):
 class GroupWatch:
     """Every group that no consumer of the scenario names belongs to the program."""
 
-    def __init__(self, script: Script, state: State) -> None:
+    def __init__(self, script: Script, state: State, codecs: Codecs | None = None) -> None:
         self.groups: dict[str, GroupState] = {}
-        self.is_unreadable = False  # the offsets log is compressed, or has an unknown format
-        self._script, self._state = script, state
+        self.is_unreadable = False  # the offsets log has an unknown format
+        self._script, self._state, self._codecs = script, state, codecs
         self._foreign = {each.config.get("group.id") for each in script.consumers}
         self._logs = [f"{OFFSETS_TOPIC}-{number}" for number in range(count_of_offsets_logs(script))]
         self._coordinators: dict[str, _Coordinator] = {}  # by log
@@ -75,7 +77,7 @@ class GroupWatch:
         for log in [] if self.is_unreadable else self._logs:
             try:
                 states = list(self._read(log, changed_paths))
-            except (RehearsalError, struct.error, UnicodeDecodeError):
+            except (struct.error, UnicodeDecodeError):
                 self.is_unreadable = True
                 return
             for name, state in states:
@@ -89,6 +91,8 @@ class GroupWatch:
         if leader is None:
             return iter(())
         if log not in self._coordinators or self._coordinators[log].node != leader:
-            self._coordinators[log] = _Coordinator(self._script, leader, log, lambda key: self._topics.get(key, key))
+            self._coordinators[log] = _Coordinator(
+                self._script, leader, log, self._codecs, lambda key: self._topics.get(key, key)
+            )
             changed_paths = None
         return self._coordinators[log].new_states(changed_paths)

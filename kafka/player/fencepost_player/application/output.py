@@ -9,7 +9,7 @@ from fencepost_player.kafka_files.record_batches import Batch
 
 
 def committed_contents(log: Iterable[Batch]) -> Iterator[tuple[bytes, bytes]]:
-    """The keys and values that a reader with read_committed gets. Raises RehearsalError for compressed records."""
+    """The keys and values that a reader with read_committed gets."""
     pending: dict[int, list[tuple[bytes, bytes]]] = {}  # by producer id
     for batch in log:
         header, records = batch.header(), list(batch.records())

@@ -11,7 +11,6 @@ from fencepost_player.application.output import committed_contents
 from fencepost_player.application.processes import Hit
 from fencepost_player.cluster.cluster import Cluster
 from fencepost_player.cluster.replica_folders import ReplicaFolder
-from fencepost_player.errors import RehearsalError
 from fencepost_player.facts import Fact, name_in_kafka
 from fencepost_player.faults.agenda import Agenda
 from fencepost_player.invariants.looks import LogChanged
@@ -138,15 +137,12 @@ class Work:
                     return True
         return False
 
-    def output_counts(self) -> dict[str, int | None]:
-        """The distinct records of each topic that the service has written. None: they are compressed."""
-        state = self._cluster.state
-        counts: dict[str, int | None] = {}
+    def output_counts(self) -> dict[str, int]:
+        """The distinct records of each topic that the service has written."""
+        state, codecs = self._cluster.state, self._cluster.machine.codecs
+        counts: dict[str, int] = {}
         for topic in sorted(each for each in self._outputs if not each.endswith(_OF_STREAMS)):
             leaders = {p: each.leader for p, each in state.partitions.items() if split_partition(p)[0] == topic}
-            logs = (read_log(ReplicaFolder(state.script, node, p).path) for p, node in leaders.items() if node)
-            try:
-                counts[topic] = len({content for log in logs for content in committed_contents(log)})
-            except RehearsalError:
-                counts[topic] = None
+            logs = (read_log(ReplicaFolder(state.script, node, p).path, codecs) for p, node in leaders.items() if node)
+            counts[topic] = len({content for log in logs for content in committed_contents(log)})
         return counts

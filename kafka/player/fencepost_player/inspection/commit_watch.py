@@ -7,21 +7,22 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from fencepost_player.cluster.replica_folders import ReplicaFolder
-from fencepost_player.errors import RehearsalError
 from fencepost_player.facts import Fact
-from fencepost_player.invariants.group_facts import CommitsCompressed, CommitStored
+from fencepost_player.invariants.group_facts import CommitStored
+from fencepost_player.kafka_files.compression import Codecs
 from fencepost_player.kafka_files.offsets_topic import Commit, Members, change_in, is_commit_marker, partition_of_group
 from fencepost_player.kafka_files.record_batches import Batch, LogTail, Record
 from fencepost_player.script import Script
 
 
 class OffsetsReplica:
-    def __init__(self, script: Script, node: str, log: str) -> None:
+    def __init__(self, script: Script, node: str, log: str, codecs: Codecs | None) -> None:
+        self._codecs = codecs
         self._node, self.log, self._folder = node, log, ReplicaFolder(script, node, log)
         self._rewind()
 
     def _rewind(self) -> None:
-        self._tail = LogTail(self._folder.path)
+        self._tail = LogTail(self._folder.path, self._codecs)
         self._last: Batch | None = None
         self._members: defaultdict[str, dict[str | None, list[str]]] = defaultdict(dict)  # by group and Members.key
         self._empty_since: dict[str, float] = {}
@@ -29,7 +30,7 @@ class OffsetsReplica:
         self._pending: dict[tuple[str, str], list[CommitStored]] = {}
 
     def new_commits(self, changed_paths: set[str] | None) -> Iterator[CommitStored]:
-        """Repeats the whole log after a truncation. Raises RehearsalError for compressed records."""
+        """Repeats the whole log after a truncation."""
         if self._folder.follow(changed_paths):
             self._rewind()
         elif changed_paths is not None and str(self._folder.path) not in changed_paths:
@@ -85,21 +86,18 @@ class OffsetsReplica:
 
 
 class CommitWatch:
-    def __init__(self, script: Script) -> None:
+    def __init__(self, script: Script, codecs: Codecs | None = None) -> None:
         self._groups = {each.config["group.id"] for each in script.consumers if each.config.get("group.id")}
         logs = sorted({partition_of_group(script, group) for group in self._groups})
         self._replicas = [
-            OffsetsReplica(script, each.name, log) for each in script.servers if each.is_broker for log in logs
+            OffsetsReplica(script, each.name, log, codecs) for each in script.servers if each.is_broker for log in logs
         ]
         self._seen: set[tuple[object, ...]] = set()
 
     def changes(self, changed_paths: set[str] | None) -> Iterator[Fact]:
         """None: any file may have changed."""
         for replica in self._replicas:
-            try:
-                yield from filter(self._is_new, replica.new_commits(changed_paths))
-            except RehearsalError:
-                yield CommitsCompressed(replica.log)
+            yield from filter(self._is_new, replica.new_commits(changed_paths))
 
     def _is_new(self, commit: CommitStored) -> bool:
         key = commit.log, commit.place, commit.t, commit.group, commit.partition

@@ -15,6 +15,7 @@ from fencepost_player.cluster.settings import data_folder, data_folders
 from fencepost_player.facts import Fact, PartitionState, name_in_kafka
 from fencepost_player.inspection.transaction_watch import states_stored
 from fencepost_player.invariants.looks import Checkpoint, ElectionRecord, LogChanged, QuorumState, VotersRecord
+from fencepost_player.kafka_files.compression import Codecs
 from fencepost_player.kafka_files.metadata_log import METADATA_LOG, election_in, voters_in
 from fencepost_player.kafka_files.offsets_topic import partition_of_group
 from fencepost_player.kafka_files.record_batches import Batch
@@ -40,10 +41,12 @@ def _decoder(producers: Sequence[Producer] = ()) -> _Decoder:
 
 
 class _Log:
-    def __init__(self, script: Script, node: str, partition: str, decode: _Decoder, name_of: _Namer) -> None:
+    def __init__(
+        self, script: Script, node: str, partition: str, decode: _Decoder, name_of: _Namer, codecs: Codecs | None
+    ) -> None:
         self._node, self._name, self._decode, self._name_of = node, partition, decode, name_of
         self._replica = ReplicaFolder(script, node, partition)
-        self._segments = Segments()
+        self._segments = Segments(codecs)
         self._start = 0
         self._snapshot: tuple[int, int] | None = None
 
@@ -106,8 +109,8 @@ class _SmallFile:
 class DiskWatch:
     """Reads the metadata logs, and every partition except the offsets logs that no group can use."""
 
-    def __init__(self, script: Script, name_of: _Namer) -> None:
-        self._script, self._name_of = script, name_of
+    def __init__(self, script: Script, name_of: _Namer, codecs: Codecs | None = None) -> None:
+        self._script, self._name_of, self._codecs = script, name_of, codecs
         self._brokers = [server.name for server in script.servers if server.is_broker]
         members = [server.name for server in script.servers if script.is_kraft]
         self._logs: list[_Log] = []
@@ -131,7 +134,7 @@ class DiskWatch:
         for node in nodes:
             self._in_folder |= {str(each / partition): len(self._logs) for each in data_folders(self._script, node)}
             self._unread.add(len(self._logs))
-            self._logs.append(_Log(self._script, node, partition, decode, self._name_of))
+            self._logs.append(_Log(self._script, node, partition, decode, self._name_of, self._codecs))
 
     def _watch(self, partition: str) -> None:
         folders = [str(data_folder(node) / partition) for node in self._brokers]

@@ -50,14 +50,14 @@ class Inspection:
     ) -> None:
         """The cluster has not booted yet. `after_look` gets each judged look, which is then not saved."""
         self._cluster, self._script, self._logs = cluster, cluster.script, logs
-        self._topics = TopicGenerations(cluster.script, judge.stored.may_compact)
-        self._judge, self._disks = judge, DiskWatch(cluster.script, self._topics.log_in)
+        self._topics = TopicGenerations(cluster.script)
+        self._judge, self._disks = judge, DiskWatch(cluster.script, self._topics.log_in, cluster.machine.codecs)
         self._after_look = after_look
         self._appends = AppendTimes(cluster.script)
         self._unread_lines: list[tuple[str, list[str]]] = []
         self._errors = LogWatch(cluster.script)
         self._saved_looks = BoundedLog(logs / "looks.jsonl", cluster.log_limit)
-        self._commits = CommitWatch(cluster.script)
+        self._commits = CommitWatch(cluster.script, cluster.machine.codecs)
         self._application = ApplicationWatch(cluster, judge.stored)
         self._directories = DirectoryWatch(cluster)
         self._survey = survey.Survey(cluster, self._judge.stored)

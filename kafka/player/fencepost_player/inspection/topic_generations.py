@@ -8,7 +8,7 @@ folder says which generation it means. A client's record belongs to the generati
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -41,11 +41,10 @@ def _named(topic: str, number: int) -> str:
 
 
 class TopicGenerations:
-    """The members have Kafka's names as keys, except where a comment says otherwise."""
+    """The members have Kafka's names as keys."""
 
-    def __init__(self, script: Script, may_compact: Callable[[str], bool]) -> None:
-        """`may_compact` takes the name of a partition."""
-        self._script, self._may_compact = script, may_compact
+    def __init__(self, script: Script) -> None:
+        self._script = script
         self._authors = authors_of(script)
         self._of_clients = {client.topic for client in script.clients} | script.written_topics
         self._brokers = {each.name for each in script.servers if each.is_broker}
@@ -54,15 +53,10 @@ class TopicGenerations:
         self._absent: set[str] = set()
         self._stored_in: defaultdict[tuple[str, Content], dict[int, str]] = defaultdict(dict)  # the log, by offset
         self._owned: dict[str, looks.Owns] = {}  # by consumer
-        # These have the invariants' names.
-        self._compressed: dict[str, str] = {}  # a partition of each topic that has compressed records
-        self._unread: set[str] = set()
 
     def note(self, committed_and_logged: Iterable[facts.Fact]) -> list[facts.Fact]:
         """Takes the facts of a look before its logs are read. Returns what the invariants see of them."""
-        unreadable = [t for t, log in self._compressed.items() if t not in self._unread and self._may_compact(log)]
-        self._unread.update(unreadable)
-        seen: list[facts.Fact] = [*map(looks.TopicCompacted, unreadable)]
+        seen: list[facts.Fact] = []
         for fact in committed_and_logged:
             if isinstance(fact, facts.TopicCreated) and (fact.topic in self._absent or not self._ids[fact.topic]):
                 self._absent.discard(fact.topic)
@@ -93,14 +87,13 @@ class TopicGenerations:
             elif isinstance(fact, looks.ProcessStarted):
                 self._owned.pop(fact.node, None)
             if isinstance(fact, looks.LogChanged):  # the DiskWatch has asked for the name
-                yield from self._of_log(fact)
+                self._note_log(fact)
+                yield fact
             elif (renamed := self._renamed(fact) if self._deleted else fact) is not None:
                 yield renamed
 
-    def _of_log(self, change: looks.LogChanged) -> Iterator[facts.Fact]:
+    def _note_log(self, change: looks.LogChanged) -> None:
         topic, partition = split_partition(change.log)[0], name_in_kafka(change.log)
-        if topic in self._unread:
-            return
         if topic != OFFSETS_TOPIC and name_in_kafka(topic) in self._of_clients:
             for record in change.appended:
                 is_own = isinstance(record.content, Numbered) or is_copy(record.content) or record.marker
@@ -110,9 +103,6 @@ class TopicGenerations:
                         "give one of them another topic"
                     )
                 self._stored_in[partition, record.content][record.offset] = change.log
-        elif topic != OFFSETS_TOPIC and any(each.key is None for each in change.appended):
-            self._compressed[topic] = change.log
-        yield change
 
     def _renamed(self, fact: facts.Fact) -> facts.Fact | None:
         """None: the fact concerns only a deleted generation."""

@@ -10,7 +10,6 @@ from fencepost_player.kafka_files.transaction_log import is_transaction_log, sta
 
 
 def states_stored(node: str, log: str, appended: Iterable[Batch]) -> Iterator[TransactionStored]:
-    """Kafka never compresses the coordinators' records."""
     for batch in appended if is_transaction_log(log) else ():
         for record in batch.records():
             if (state := state_in(record)) is not None:

@@ -22,7 +22,6 @@ from fencepost_player.invariants.permissions import Allowed, Scope
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.invariants.transaction_facts import TransactionStored
 from fencepost_player.invariants.visibility import Visibility
-from fencepost_player.kafka_files.offsets_topic import partition_of_group
 from fencepost_player.kafka_files.transaction_log import Status
 from fencepost_player.script import Consumer
 
@@ -68,7 +67,6 @@ class CommitCheck:
         # The commits whose markers no coordinator has confirmed yet, by producer id; the first copy of each.
         self._marked: defaultdict[int, dict[tuple[str, str, int], CommitStored]] = defaultdict(dict)
         self._completions: dict[str, tuple[int, int]] = {}  # the place of the latest, by transactional.id
-        self._unreadable: set[str] = set()
         self._disturbed_at = 0.0  # the last look at which a fault was under way
         self._cut_at = 0.0  # the last look at which a link was cut or delayed
 
@@ -78,7 +76,6 @@ class CommitCheck:
             self._disturbed_at = self._findings.now
         if self._stored.conditions.links:
             self._cut_at = self._findings.now
-        self._unreadable.update(each.log for each in facts if isinstance(each, group_facts.CommitsCompressed))
         if self._stored.deleted_topics:
             facts = [each for each in facts if not self._is_of_deleted_topic(each)]
         records = sorted((each for each in facts if isinstance(each, CommitStored)), key=lambda each: each.place)
@@ -133,8 +130,6 @@ class CommitCheck:
 
     def _check_acknowledgement(self, consumer: Consumer, commit: CommitEnded, has_damage: bool) -> None:
         history, name, partition = self._history(consumer, commit.partition), consumer.name, commit.partition
-        if partition_of_group(self._script, consumer.config["group.id"]) in self._unreadable:
-            return
         last = history.acked_by.get(name)
         matches = [each for each in history.since(last) if each.offset == commit.offset and each is not last]
         what = f"{name} has committed offset {commit.offset} of {partition}"

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from fencepost_player.facts import Fact, NodeFact
+from fencepost_player.facts import NodeFact
 
 DONE, REFUSED, UNKNOWN = "done", "refused", "unknown"
 NO_COMMIT = -1
@@ -55,11 +55,3 @@ class CommitStored(NodeFact):
     def place(self) -> tuple[int, int]:
         """Orders the records of a log, even those that a new leader has replaced."""
         return self.leader_epoch, self.log_offset
-
-
-@dataclass(frozen=True)
-class CommitsCompressed(Fact):
-    """The player cannot read this partition of the offsets topic."""
-
-    kind = "commits_compressed"
-    log: str

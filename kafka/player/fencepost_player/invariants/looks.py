@@ -268,14 +268,6 @@ class UpgradeEnded(NodeFact):
     result: str = ""
 
 
-@dataclass(frozen=True)
-class TopicCompacted(Fact):
-    """The topic is compacted, but its keys are compressed. Its logs are therefore no longer read."""
-
-    kind = "topic_compacted"
-    topic: str
-
-
 # What the running servers answer after the faults.
 
 

@@ -21,7 +21,6 @@ from fencepost_player.invariants.looks import (
     OperatorAsked,
     QuorumState,
     RecoveryAwaited,
-    TopicCompacted,
 )
 from fencepost_player.invariants.permissions import Allowed, Permissions, Scope
 from fencepost_player.invariants.settings import Settings
@@ -104,7 +103,6 @@ class Stored:
     voters: list[str] = field(default_factory=list)
     requests: list[facts.Row] = field(default_factory=list)  # of the operator, so far
     awaited_since: float | None = None  # as in RecoveryAwaited
-    unread_topics: set[str] = field(default_factory=set)  # they are deleted, or their compacted records are compressed
     deleted_topics: set[str] = field(default_factory=set)
     _lowered_counts: dict[str, int] = field(default_factory=dict)
     _broker_lists: set[frozenset[str]] = field(default_factory=set)  # that the metadata of a client can have
@@ -131,7 +129,8 @@ class Stored:
         return partition in self.partitions and self.leader_of(partition) == node
 
     def is_read(self, partition: str) -> bool:
-        return partition in self.partitions and split_partition(partition)[0] not in self.unread_topics
+        """A broker can still have the log of a deleted topic."""
+        return partition in self.partitions and split_partition(partition)[0] not in self.deleted_topics
 
     def partitions_of(self, topic: str) -> list[str]:
         """Of the generation that exists now, under the invariants' names. An absent topic has none."""
@@ -215,18 +214,16 @@ class Stored:
             self._lowered_counts = fact.counts
         elif isinstance(fact, RecoveryAwaited):
             self.awaited_since = fact.since
-        elif isinstance(fact, (TopicCompacted, facts.TopicDeleted)):
-            self._forget(fact.topic, is_deleted=isinstance(fact, facts.TopicDeleted))
+        elif isinstance(fact, facts.TopicDeleted):
+            self._forget(fact.topic)
         elif not isinstance(fact, facts.NodeFact):
             self._apply_metadata(fact)
 
-    def _forget(self, topic: str, is_deleted: bool) -> None:
-        self.unread_topics.add(topic)
-        if is_deleted:
-            self.topics.discard(topic)
-            self.deleted_topics.add(topic)
-            for partition in self.partitions_of(topic):
-                del self.partitions[partition]
+    def _forget(self, topic: str) -> None:
+        self.topics.discard(topic)
+        self.deleted_topics.add(topic)
+        for partition in self.partitions_of(topic):
+            del self.partitions[partition]
 
     def _apply_metadata(self, fact: facts.Fact) -> None:
         name_of = self.script.name_of

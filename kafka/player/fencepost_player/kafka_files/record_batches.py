@@ -1,16 +1,20 @@
-"""Reads Kafka's log segments: uncompressed record batches of format 2 (KIP-98)."""
+"""Reads Kafka's log segments: record batches of format 2 (KIP-98).
+
+Only a reader of the records of a log that may be compressed needs codecs. The metadata log never is.
+"""
 
 from __future__ import annotations
 
 import contextlib
 import struct
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import NamedTuple
 
 from fencepost_player.errors import RehearsalError
 from fencepost_player.kafka_files.binary import Reader
+from fencepost_player.kafka_files.compression import Codecs
 
 # Base offset, length, partition leader epoch, magic, CRC, attributes, last offset delta and base timestamp. Then come
 # the greatest timestamp and the producer's id, epoch and sequence number, which are skipped, and the number of records.
@@ -43,7 +47,6 @@ class Record:
 class Header(NamedTuple):
     """-1: the batch has no such member."""
 
-    is_compressed: bool
     has_append_time: bool  # the greatest timestamp is that of every record
     is_transactional: bool
     max_timestamp_ms: int
@@ -59,6 +62,8 @@ class Batch:
     leader_epoch: int
     is_control: bool
     data: bytes
+    codecs: Codecs | None = field(default=None, compare=False)
+    log: str = field(default="a log", compare=False)  # for messages
 
     @property
     def checksum(self) -> int:
@@ -66,8 +71,7 @@ class Batch:
 
     def header(self) -> Header:
         attributes, *members = _ORIGIN.unpack_from(self.data)
-        flags = bool(attributes & _COMPRESSION), bool(attributes & _APPEND_TIME), bool(attributes & _TRANSACTIONAL)
-        return Header(*flags, *members)
+        return Header(bool(attributes & _APPEND_TIME), bool(attributes & _TRANSACTIONAL), *members)
 
     def has_valid_checksum(self) -> bool:
         checksum = 0xFFFFFFFF
@@ -75,11 +79,20 @@ class Batch:
             checksum = _CRC32C[(checksum ^ byte) & 0xFF] ^ (checksum >> 8)
         return checksum ^ 0xFFFFFFFF == self.checksum
 
+    def _decompressed(self, codec: int) -> bytes:
+        try:
+            if self.codecs is None:
+                raise OSError("this log should not be compressed")
+            return self.codecs.decompress(codec, self.data[_HEADER.size :])
+        except OSError as error:
+            what = f"{self.log} cannot be read at offset {self.base_offset} ({error})"
+            raise RehearsalError(f"{what}; choose another compression.type") from error
+
     def records(self) -> Iterator[Record]:
+        """A RehearsalError says why compressed records cannot be read."""
         *_, attributes, _, base_timestamp, count = _HEADER.unpack_from(self.data)
-        if attributes & _COMPRESSION:
-            raise RehearsalError("a log has compressed records, which a rehearsal cannot read")
-        batch = Reader(self.data[_HEADER.size :])
+        codec = attributes & _COMPRESSION
+        batch = Reader(self._decompressed(codec) if codec and count else self.data[_HEADER.size :])
         for _ in range(count):
             record = Reader(batch.take(batch.varint()))
             record.take(1)
@@ -93,7 +106,7 @@ class Batch:
                 yield Record(offset, time, key, b"", True, b"".join(parts[1:]))
 
 
-def batches_of(data: bytes) -> Iterator[Batch]:
+def batches_of(data: bytes, codecs: Codecs | None = None, log: str = "a log") -> Iterator[Batch]:
     """Ends before a batch that is incomplete, because it is being written or a power loss has cut it."""
     position = 0
     while position + _HEADER.size <= len(data):
@@ -102,8 +115,10 @@ def batches_of(data: bytes) -> Iterator[Batch]:
         if length <= 0 or end > len(data):
             return
         if magic != 2:
-            raise RehearsalError(f"a log has records of format {magic}, and a rehearsal can read only format 2")
-        batch = Batch(base_offset, base_offset + last_delta + 1, epoch, bool(attributes & _CONTROL), data[position:end])
+            cure = "remove message.format.version and log.message.format.version"
+            raise RehearsalError(f"{log} cannot be read, because its records have format {magic}; {cure}")
+        is_control = bool(attributes & _CONTROL)
+        batch = Batch(base_offset, base_offset + last_delta + 1, epoch, is_control, data[position:end], codecs, log)
         # In a preallocated segment, zeros complete a batch that a power loss has cut.
         if data.startswith(bytes(_HEADER.size), end) and not batch.has_valid_checksum():
             return
@@ -111,20 +126,20 @@ def batches_of(data: bytes) -> Iterator[Batch]:
         position = end
 
 
-def read_log(folder: Path) -> list[Batch]:
+def read_log(folder: Path, codecs: Codecs | None = None) -> list[Batch]:
     """The batches of all segments in a partition's folder, which Kafka may be changing."""
     batches: list[Batch] = []
     for segment in sorted(folder.glob("*.log")):
         with contextlib.suppress(FileNotFoundError):
-            batches += batches_of(segment.read_bytes())
+            batches += batches_of(segment.read_bytes(), codecs, folder.name)
     return batches
 
 
 class LogTail:
     """Reads a growing log again and again, at a cost that does not grow with the log."""
 
-    def __init__(self, folder: Path) -> None:
-        self.folder = folder
+    def __init__(self, folder: Path, codecs: Codecs | None = None) -> None:
+        self.folder, self._codecs = folder, codecs
         self._anchors: dict[Path, tuple[int, bytes]] = {}  # the position and bytes of each segment's first wanted batch
 
     def read(self, start: float) -> list[Batch]:
@@ -144,7 +159,7 @@ class LogTail:
             data = file.read()
         if not data.startswith(anchor):  # the segment was truncated or replaced
             position, data = 0, segment.read_bytes()
-        batches = list(batches_of(data))
+        batches = list(batches_of(data, self._codecs, self.folder.name))
         for batch in batches:
             if batch.base_offset <= start:
                 self._anchors[segment] = position, batch.data

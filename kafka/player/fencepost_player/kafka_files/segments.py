@@ -5,14 +5,16 @@ from __future__ import annotations
 import os
 from collections.abc import Sequence
 
+from fencepost_player.kafka_files.compression import Codecs
 from fencepost_player.kafka_files.record_batches import Batch, batches_of
 
 _DIGITS = 20  # of the base offset, with which the name of a segment's file begins
 
 
 class _Segment:
-    def __init__(self, path: str) -> None:
-        self._path, self._inode = path, 0
+    def __init__(self, path: str, codecs: Codecs | None) -> None:
+        self._path, self._codecs, self._inode = path, codecs, 0
+        self._log = os.path.basename(os.path.dirname(path))
         self.batches: list[Batch] = []
         self.size = 0  # of the batches
 
@@ -28,7 +30,7 @@ class _Segment:
                 removed.append(self.batches.pop())
                 self.size -= len(last)
             file.seek(self.size)
-            appended = list(batches_of(file.read()))
+            appended = list(batches_of(file.read(), self._codecs, self._log))
         self.batches += appended
         self.size += sum(len(batch.data) for batch in appended)
         return removed[::-1], appended
@@ -57,7 +59,8 @@ def segment_names(folder: str, names: Sequence[str]) -> list[str]:
 class Segments:
     """The offsets are 0 while there is no segment."""
 
-    def __init__(self) -> None:
+    def __init__(self, codecs: Codecs | None = None) -> None:
+        self._codecs = codecs
         self._segments: dict[str, _Segment] = {}  # by path, in order
         self.start = 0  # the base offset of the first segment
         self.active = 0  # and of the last one
@@ -81,7 +84,7 @@ class Segments:
         for name in files:
             path = f"{folder}/{name}"
             may_differ = path not in before or changed_paths is None or path in changed_paths or name == files[-1]
-            self._segments[path] = before.pop(path) if path in before else _Segment(path)
+            self._segments[path] = before.pop(path) if path in before else _Segment(path, self._codecs)
             gone, new = self._segments[path].changes() if may_differ else ([], [])
             removed += gone
             appended += new

@@ -31,13 +31,13 @@ class Record(NamedTuple):
     offset: int
     epoch: int  # of the leader that has appended it
     content: Content
-    key: str | None = None  # one character for each byte; empty for a null key; None: the batch is compressed
+    key: str = ""  # one character for each byte; empty for a null key
     producer_id: int = -1
     producer_epoch: int = -1
     sequence: int = -1
     is_transactional: bool = False
     marker: str = ""  # "commit" or "abort", if the record ends a transaction
-    timestamp_ms: int = -1  # in a compressed batch, the greatest one
+    timestamp_ms: int = -1
     size: int = 0  # the bytes of its batch, for the batch's last record
     is_tombstone: bool = False
 
@@ -71,26 +71,23 @@ def _checksum(header: Header, body: Body, time_ms: int) -> int:
 
 def records_of(batch: Batch, producers: Sequence[Producer]) -> list[Record]:
     """`producers` may write to the batch's topic. Compaction may have thinned the batch out, or left it empty."""
-    header, records = batch.header(), []
-    bodies = {} if header.is_compressed else {each.offset: each for each in batch.records()}
-    offsets = range(batch.base_offset, batch.end_offset) if header.is_compressed else [*bodies]
-    for offset in offsets:
-        body = bodies.get(offset)
-        time_ms = round(body.time * 1000) if body and not header.has_append_time else header.max_timestamp_ms
-        content = _content_of(body.value or body.first_header, producers) if body and producers else None
+    header, bodies, records = batch.header(), [*batch.records()], []
+    for body in bodies:
+        time_ms = header.max_timestamp_ms if header.has_append_time else round(body.time * 1000)
+        content = _content_of(body.value or body.first_header, producers) if producers else None
         record = Record(
-            offset,
+            body.offset,
             batch.leader_epoch,
-            content or f"{offset}:{_checksum(header, body, time_ms) if body else batch.checksum:x}",
-            body.key.decode("latin-1") if body else None,
+            content or f"{body.offset}:{_checksum(header, body, time_ms):x}",
+            body.key.decode("latin-1"),
             header.producer_id,
             header.producer_epoch,
-            -1 if header.base_sequence < 0 else header.base_sequence + offset - batch.base_offset,
+            -1 if header.base_sequence < 0 else header.base_sequence + body.offset - batch.base_offset,
             header.is_transactional,
-            _MARKERS.get(int.from_bytes(body.key[2:4], "big"), "") if body and batch.is_control else "",
+            _MARKERS.get(int.from_bytes(body.key[2:4], "big"), "") if batch.is_control else "",
             time_ms,
-            len(batch.data) if offset == offsets[-1] else 0,
-            body is not None and body.is_tombstone,
+            len(batch.data) if body is bodies[-1] else 0,
+            body.is_tombstone,
         )
         records.append(record)
     return records

@@ -14,6 +14,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Protocol
 
+from fencepost_player.kafka_files.compression import Codecs
 from fencepost_player.machines.real.delay_line import Delays
 from fencepost_player.machines.real.network import Direction
 from fencepost_player.releases.distribution import Kafka
@@ -107,6 +108,7 @@ class Machine(ABC):
     network: Network
     random: random.Random
     is_virtual: bool
+    codecs: Codecs | None = None  # of a machine that runs Kafka
 
     @abstractmethod
     def mount(self, hosts: Sequence[str]) -> Mapping[str, Disk]:

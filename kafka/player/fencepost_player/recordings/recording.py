@@ -14,6 +14,7 @@ from fencepost_player.cluster.replica_folders import ReplicaFolder
 from fencepost_player.cluster.state import State
 from fencepost_player.errors import RehearsalError
 from fencepost_player.facts import Row, Timed
+from fencepost_player.kafka_files.compression import Codecs
 from fencepost_player.kafka_files.metadata_log import METADATA_LOG, MetadataDecoder
 from fencepost_player.kafka_files.node_log import node_facts
 from fencepost_player.kafka_files.record_batches import Batch, batches_of, read_log
@@ -47,7 +48,9 @@ def save_final_logs(script: Script, logs: Path) -> None:
                 (logs / server.name / f"{partition}.bin").write_bytes(b"".join(b.data for b in read_log(folder)))
 
 
-def _final_logs(script: Script, play: Play, state: State, logs: Path) -> dict[str, dict[str, list[Batch]]]:
+def _final_logs(
+    script: Script, play: Play, state: State, logs: Path, codecs: Codecs | None
+) -> dict[str, dict[str, list[Batch]]]:
     """A replica that has lost its disk and has not come back has an empty log."""
     emptied = {name for row in play.faults if row["what"] in ("wipe", "power_loss") for name in row["who"]}
     emptied |= {server.name for server in script.servers if server.ephemeral}
@@ -55,7 +58,7 @@ def _final_logs(script: Script, play: Play, state: State, logs: Path) -> dict[st
     for partition in filter(state.partitions.__contains__, _partitions_of(script)):
         for server in sorted(script.servers, key=lambda each: each.id):
             if (path := logs / server.name / f"{partition}.bin").exists():
-                found.setdefault(partition, {})[server.name] = list(batches_of(path.read_bytes()))
+                found.setdefault(partition, {})[server.name] = list(batches_of(path.read_bytes(), codecs, partition))
             elif server.name in emptied and server.name in state.assignments[partition]:
                 found.setdefault(partition, {})[server.name] = []
     return found
@@ -210,7 +213,9 @@ def overload_of(script: Script, play: Play, logs: Path) -> list[str]:
     return signs_of_overload(script, play.faults, environment, stored)
 
 
-def make_recording(script: Script, release: str, play: Play, logs: Path) -> dict[str, Any]:
+def make_recording(
+    script: Script, release: str, play: Play, logs: Path, codecs: Codecs | None = None
+) -> dict[str, Any]:
     metadata = _metadata_facts(script, logs)
     stored, believed = _facts_of(script, play, logs, metadata)
     _require_leaders(script, stored, believed)
@@ -218,7 +223,7 @@ def make_recording(script: Script, release: str, play: Play, logs: Path) -> dict
     for each in metadata:
         if round(each.t - play.zero, 3) <= play.end:
             state.apply(each.fact)
-    final_logs = _final_logs(script, play, state, logs)
+    final_logs = _final_logs(script, play, state, logs, codecs)
     decoded = authors_of(script).numbered_topics() - {OFFSETS_TOPIC}
     records = {
         p: {name: identities_in(log) for name, log in held.items()}

@@ -11,6 +11,7 @@ from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+from fencepost_player.kafka_files.compression import Codecs
 from fencepost_player.machines.contract import Address, Connection, Machine
 from fencepost_player.machines.real.disks import Disk
 from fencepost_player.machines.real.network import Direction, Network
@@ -54,6 +55,7 @@ class RealMachine(Machine):
         self.clock = WallClock()
         self.network = Network(hosts, script.delays_packets)
         self.random = random.Random()
+        self.codecs = Codecs("java", kafka.jars)  # its JVM ends with the namespaces
         self._needs_disks = needs_disks
         if script.clients:
             compile_clients("javac", kafka, Path())

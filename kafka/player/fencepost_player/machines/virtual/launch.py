@@ -12,6 +12,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
 
 from fencepost_player.errors import UnavailableError
+from fencepost_player.kafka_files.compression import Codecs
 from fencepost_player.machines.virtual.driver import Debugging, Driver
 from fencepost_player.machines.virtual.jdk import Jdk, find_jdk, installed_homes
 from fencepost_player.machines.virtual.machine import VirtualMachine
@@ -100,13 +101,16 @@ def launched(
     with _temporary_working_directory():
         properties = property_options(*write_log_settings(log_levels, Path.cwd())) if log_levels else PROPERTY_OPTIONS
         debugging = Debugging(log_levels, debug_port)
-        with contextlib.closing(Driver(program, seed, log, [*properties, *_OPTIONS], debugging=debugging)) as driver:
-            yield VirtualMachine(
+        driver = Driver(program, seed, log, [*properties, *_OPTIONS], debugging=debugging)
+        with contextlib.closing(driver), Codecs(jdk.tool("java"), servers.jars) as codecs:
+            machine = VirtualMachine(
                 driver,
                 seed,
                 hosts,
                 lambda kafka: "" if kafka == servers else class_path_for(kafka),
                 tears_writes,
             )
+            machine.codecs = codecs
+            yield machine
             driver.finish()
             archive_classes(program, _LOADED_CLASSES)
