@@ -106,4 +106,9 @@ inline constexpr auto kDrawnSettings = std::to_array<DrawnSettings>({
      {R"("partition.assignment.strategy": "org.apache.kafka.clients.consumer.CooperativeStickyAssignor")"}},
 });
 
+// These two codecs need no native library, so they work with every release on every processor.
+inline constexpr auto kDrawnCompression = std::to_array<DrawnSettings>({
+    {DrawnFor::producer, 15, {R"("compression.type": "gzip")", R"("compression.type": "lz4")"}},
+});
+
 }  // namespace scenarios

@@ -86,6 +86,7 @@ class WorldDraw {
     if (chance(95) && part_or_null(scenario_, "faults").items.empty()) add_rows(kDrawnTimeouts);
     add_rows(kDrawnSettings);
     if (chance(35)) put_unless_named(member_in(scenario_, kOnKafka), R"("delayed_threads": true)");
+    add_rows(kDrawnCompression);
   }
 
  private:
