@@ -87,7 +87,8 @@ std::optional<SearchedPlay> read_searched_play(const std::string& text, const Pl
   play.coverage.runs = 1;
   play.coverage.undecided_runs = play.cut_off.empty() ? 0 : 1;
   for (const Member& row : part_or_null(*result, "invariants").members) {
-    play.coverage.invariants[row.key].exercised = row.value.text == "unobserved" ? 0 : 1;
+    const bool is_exercised = row.value.text != "unobserved" && row.value.text != "unchecked";
+    play.coverage.invariants[row.key].exercised = is_exercised ? 1 : 0;
     play.has_other_breach |= row.value.text == "broken" && !play.breach && play.known.empty();
   }
   return play;

@@ -282,6 +282,7 @@ void add_play(sim::Summary& summary, const sim::Plan& plan, const sim::Moment& m
   if (evidence.findings) {
     for (const std::string& report : evidence.findings->reports)
       summary.caveats.insert(fmt::format("reported (seed {}): {}", moment.seed, report));
+    summary.caveats.insert(evidence.findings->unchecked.begin(), evidence.findings->unchecked.end());
   }
   const sim::Verdict verdict = outcome.verdict;
   sim::RunResult result{moment, verdict, outcome.impact.harms};

@@ -33,7 +33,8 @@ sim::Check found_invariant(model::InvariantId id, const Value& row, const std::s
   const std::string& state = part_or_null(row, "state").text;
   if (invariant.kind == model::InvariantKind::safety) check.if_broken = sim::Verdict::safety_violated;
   check.is_suspended = state == "excused";
-  check.is_required = state != "unobserved";
+  check.is_required = state != "unobserved" && state != "unchecked";
+  if (state == "unchecked") check.reason = "not checked, because a fault lasts";
   if (state == "held" || state == "excused") check.state = sim::CheckState::held;
   if (state != "broken") return check;
   check.state = sim::CheckState::broken;
@@ -85,6 +86,7 @@ void read_ending(const Value& root, const model::ClusterConfig& config, KafkaFin
     findings.losses.push_back({part_or_null(row, "producer").text, part_or_null(row, "partition").text,
                                part_or_null(row, "records").integer});
   }
+  for (const Value& row : part_or_null(root, "unchecked").items) findings.unchecked.push_back(row.text);
   findings.writes_wait = part_or_null(root, "writes_wait").boolean;
   findings.reads_wait = part_or_null(root, "reads_wait").boolean;
   findings.lacks_leader = part_or_null(root, "lacks_leader").boolean;

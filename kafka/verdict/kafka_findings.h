@@ -44,7 +44,8 @@ struct PlayedLoss {
 };
 
 struct KafkaFindings {
-  // One for each invariant that a play of this mode can show. A broken one names the log file and its clock time.
+  // One for each invariant that a play of this mode can show. A broken one names the log file and its clock time. An
+  // undecided one has a reason only if a lasting fault has kept it from being checked.
   std::vector<sim::Check> invariants;
   std::vector<PlayDoubt> undecided;        // an invariant that this program does not know is one of them
   std::vector<std::string> reports;        // sentences about harms and exits that break no invariant
@@ -61,6 +62,7 @@ struct KafkaFindings {
   std::vector<model::NodeId> impaired{};  // at the end, they were down or paused, or had a faulty link or disk
   std::optional<sim::Time> until{};       // that the player has chosen for an open end
   std::string release{};                  // with which the servers have started, such as "3.9.1"
+  std::vector<std::string> unchecked{};   // for each lasting fault, a sentence about the recovery that it prevents
 };
 
 // Knows the invariants of the model, and those that only a play checks.

@@ -58,11 +58,11 @@ VerdictLine kafka_verdict_line(const TestedScenario& scenario, const KafkaTest& 
 }
 
 std::string text_of_unobserved(const std::vector<TestedScenario>& scenarios, std::size_t columns) {
-  std::map<std::string, bool> is_observed;
+  std::map<std::string, bool> is_observed;  // or named beside the verdict, with the reason
   for (const TestedScenario& scenario : scenarios) {
     for (const sim::Check& check : scenario.summary.checks) {
       if (check.subject == sim::Check::Subject::invariant)
-        is_observed[check.name] |= check.state != sim::CheckState::undecided;
+        is_observed[check.name] |= check.state != sim::CheckState::undecided || !check.reason.empty();
     }
   }
   std::vector<std::string> names;

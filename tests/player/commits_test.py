@@ -46,7 +46,7 @@ def judged(*edits, lost=(), subscribes=True, links=(), markers=(), **config):
     for partition, offset in lost:
         record = Record(offset, 0, f"lost:{offset}", timestamp_ms=1000)
         LostRecords(now, DirectoryState(now)).abandon(partition, record, "a power loss")
-    check = commits.CommitCheck(now, history, findings)
+    check = commits.CommitCheck(now, history, DirectoryState(now), findings)
     findings.now = 1
     for edit in edits:
         findings.now += edit if isinstance(edit, int) else 0

@@ -178,8 +178,8 @@ def test_timeouts():
     same(judged(KRAFT, *LAGGING, proposal).states["timeouts-kept"], "held")
     others = [name for name in ("c1", "c2", "c3") if name != CONTROLLER.node]
     alone = [RECOVERED, cut(CONTROLLER.node, *others), 5]
-    same(broken(KRAFT, *alone), {"timeouts-kept"})
-    same(broken(KRAFT, *alone, script=replace(saved(KRAFT)[0], version="3.6.2")), set())
+    same(broken(KRAFT, *alone), {"timeouts-kept", "quorum-led"})
+    same(broken(KRAFT, *alone, script=replace(saved(KRAFT)[0], version="3.6.2")), {"quorum-led"})
     same(broken(KRAFT, RECOVERED, cut(CONTROLLER.node, others[0]), 60), set())
 
 
@@ -299,12 +299,6 @@ def test_late_member():
         owned = [looks.Owns(*each) for each in owners.items()]
         judge = judge_after(GROUP, looks.RecoveryAwaited(50), started, owned, 60, script=script)
         same([each.code for each in judge.consumers.of_groups()], [code])
-
-
-def test_no_recovery_due():
-    """Recovery is unobserved while a cut lasts, or without a majority of the voters"""
-    for edit in (conditions(links=[("b1", "b3")]), conditions(slow_disks=["b3"]), conditions(down="c2 c3")):
-        same(judged(KRAFT, state(isr=[1, 2]), edit).states["isr-recovers"], "unobserved")
 
 
 def test_recovery_after_breach():

@@ -13,6 +13,7 @@ from fencepost_player.invariants import looks, markers
 from fencepost_player.invariants.directory_state import DirectoryState
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.lost_records import LostRecords
+from fencepost_player.invariants.obstacles import Obstacles
 from fencepost_player.invariants.recovery import Recovery
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.invariants.transaction_facts import TransactionStored
@@ -32,8 +33,9 @@ class Cluster:
 
     def __init__(self, version=2):
         self.stored = Stored(replace(saved(KRAFT)[0], on_kafka={"application": True}))
-        self.findings, self.lost = Findings(markers.NAMES), LostRecords(self.stored, DirectoryState(self.stored))
-        self.recovery = Recovery(self.stored, self.findings)
+        self.findings, directories = Findings(markers.NAMES), DirectoryState(self.stored)
+        self.lost = LostRecords(self.stored, directories)
+        self.recovery = Recovery(self.stored, Obstacles(self.stored, directories), self.findings)
         self.check = markers.MarkerCheck(self.stored, self.recovery, self.findings)
         self.version, self.producer, self.epoch, self.start_ms = version, 7, 0, 0
         self.look(looks.Conditions(awake=BROKERS))

@@ -66,7 +66,9 @@ class FeedVerdict:
             return Deviation("feed-damaged", damage, "choose faults and settings with which Kafka keeps its records")
         is_paused = bool(self._application.paused())
         is_available = all(map(self._judge.recovery.is_available, stored.topics))
-        if any(self._work.lags().values()) and (is_paused or stored.is_impaired() or not is_available):
+        hosts = [*stored.script.processes, *stored.script.instances]
+        is_hindered = self._judge.obstacles.of_cluster() or stored.is_slow_among(hosts)
+        if any(self._work.lags().values()) and (is_paused or is_hindered or not is_available):
             what = "the application has not caught up with the feed, but a fault lasts for ever"
             return Deviation("feed-blocked", what, 'end the fault with "for"')
         return None

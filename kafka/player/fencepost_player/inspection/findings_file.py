@@ -96,6 +96,7 @@ def ending_of(judge: Judge, cut_off: StoryEnd | None = None) -> Row:
         "is_losing": bool(cut_off and cut_off.is_losing),
         "lacks_leader": not all(map(judge.recovery.is_led, written & judge.stored.partitions.keys())),
         "impaired": _impaired_nodes(judge.stored),
+        "unchecked": judge.unchecked,
         "counts": judge.harms.counts(),
         "losses": [
             {"producer": producer, "partition": name_in_kafka(partition), "records": records}

@@ -60,7 +60,7 @@ class Inspection:
         self._commits = CommitWatch(cluster.script, cluster.machine.codecs)
         self._application = ApplicationWatch(cluster, judge.stored)
         self._directories = DirectoryWatch(cluster)
-        self._survey = survey.Survey(cluster, self._judge.stored)
+        self._survey = survey.Survey(cluster, judge.stored, judge.obstacles)
         self.recovery = RecoveryWatch(judge, self._survey, self._save_and_judge)
         self._workloads = workloads_of(cluster.script)
         self._outputs = {name: GrowingFile(output_of(logs, name)) for name in self._workloads}
@@ -109,7 +109,9 @@ class Inspection:
         upgrades = player.faults.upgrades
         if self._script.checks_each_recovery:
             self.recovery.check(player)
-        upgrades.advance(self.recovery.has_recovered, self._judge.stored.is_impaired())
+        upgrades.advance(
+            self.recovery.has_recovered, upgrades.is_under_way and bool(self._judge.obstacles.of_cluster())
+        )
         if ended := upgrades.take_facts():
             self._save_and_judge(ended)
         return self.recovery.has_failed or upgrades.has_stalled
@@ -154,7 +156,7 @@ class Inspection:
 
     def _fault_state(self, player: Player) -> FaultState:
         servers, upgrades, agenda = self._cluster.servers, player.faults.upgrades, player.agenda
-        is_blocked = self._judge.stored.is_impaired() or bool(upgrades.is_under_way and upgrades.absent_servers())
+        is_blocked = upgrades.is_under_way and bool(self._judge.obstacles.of_cluster() or upgrades.absent_servers())
         return FaultState(
             last=math.inf if agenda.planned() else agenda.last_due,
             is_busy=player.is_busy() or player.awaits_first_trigger() or (upgrades.is_under_way and not is_blocked),
@@ -215,13 +217,9 @@ class Inspection:
         is_early = now < self._until + deadlines.LEAST
         if self._story and (self._story.is_cut_off or now + _CHECK_INTERVAL > self._story.latest):
             is_early = False  # only the deadline of an invariant can keep the play going
-        if not judge.requires_recovery():  # after a breach, the verdict is certain, and the nodes may spin
-            is_waiting = (
-                is_early and bool(judge.busy_topics() or judge.failovers.is_waiting) and not judge.findings.breaches
-            )
-            self._has_waited |= is_waiting
-            return not is_waiting
-        duties = list(judge.duties())
+        if judge.has_broken_metadata():  # the verdict is certain, and the nodes may spin
+            return True
+        duties = judge.duties()
         undone = {duty.invariant for duty in duties if not duty.is_done}
         self._overdue = self._duty_clock.overdue(now, duties)
         if self._overdue:
@@ -231,6 +229,8 @@ class Inspection:
             self._next_check, self._next_survey = now, now + _CHECK_INTERVAL
         # Once the nodes have done all that they can, more time does not help the client of an unavailable topic.
         can_finish = is_early and any(map(judge.recovery.is_available, judge.busy_topics()))
+        if is_early and judge.stored.is_impaired() and not judge.findings.breaches:  # Kafka may yet notice the fault
+            can_finish = bool(judge.busy_topics() or judge.failovers.is_waiting)
         self._has_waited |= can_finish or bool(undone - survey.INVARIANTS)
         return not undone and not can_finish
 

@@ -38,8 +38,12 @@ class RecoveryWatch:
             self.stop_waiting()
         elif now >= self._next_check and not (self.has_recovered or self._survey.is_running):
             self._next_check = now + _CHECK_INTERVAL
-            if not player.is_busy() and self._judge.requires_recovery():
+            if not player.is_busy() and self._can_recover():
                 self._check_duties(now)
+
+    def _can_recover(self) -> bool:
+        judge = self._judge
+        return not (judge.has_broken_metadata() or (judge.stored.is_impaired() and judge.obstacles.to_controller))
 
     def stop_waiting(self) -> None:
         if self._clock is not None:
@@ -50,7 +54,7 @@ class RecoveryWatch:
         if self._clock is None:
             self._clock = DutyClock()
             self._look([looks.RecoveryAwaited(round(now, 3))])
-        duties = list(self._judge.duties())
+        duties = self._judge.duties()
         undone, overdue = {duty.invariant for duty in duties if not duty.is_done}, self._clock.overdue(now, duties)
         if overdue or not undone:
             self.has_recovered, self.has_failed = not undone, bool(overdue)

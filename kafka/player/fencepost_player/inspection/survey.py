@@ -14,6 +14,7 @@ from fencepost_player.cluster.settings import BROKER_PORT
 from fencepost_player.facts import Fact, name_in_kafka
 from fencepost_player.invariants.consumers import commits_automatically
 from fencepost_player.invariants.looks import BrokerView, ControllerView, EarliestOffset, ReplicaFolders, StoredCommits
+from fencepost_player.invariants.obstacles import Obstacles
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.kafka_files.metadata_log import METADATA_LOG
 from fencepost_player.kafka_files.offsets_topic import partition_of_group
@@ -32,8 +33,8 @@ _TIMEOUT = 10  # seconds; an unanswered question is asked again
 
 
 class Survey:
-    def __init__(self, cluster: Cluster, stored: Stored) -> None:
-        self._cluster, self._stored = cluster, stored
+    def __init__(self, cluster: Cluster, stored: Stored, obstacles: Obstacles) -> None:
+        self._cluster, self._stored, self._obstacles = cluster, stored, obstacles
         self._answers: list[Fact] = []
         self._open = 0
 
@@ -46,7 +47,7 @@ class Survey:
         return answers
 
     def start(self) -> None:
-        """The stored metadata has a controller, and every awake broker is active."""
+        """The stored metadata has a controller, and every awake broker without an obstacle is active."""
         stored = self._stored
         questions: list[Callable[[], Fact]] = [partial(self._ask_controller, stored.controller or "")]
         for broker in stored.awake_brokers():
@@ -91,7 +92,7 @@ class Survey:
         def connect(_: float) -> Connection:
             return self._cluster.admin_port(name)(_TIMEOUT)
 
-        for broker in stored.awake_brokers() if stored.script.is_kraft else []:
+        for broker in self._obstacles.free_brokers() if stored.script.is_kraft else []:
             _, offset = stored.logs[broker, METADATA_LOG].last_before(2**31) or (0, 0)
             # A process that is still starting waits for the end of its old session, which a heartbeat would prolong.
             if broker in stored.active & self._cluster.state.started:

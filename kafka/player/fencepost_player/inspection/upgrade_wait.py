@@ -14,7 +14,7 @@ def await_upgrade(player: Player, judge: Judge, until: float, advance: Callable[
     upgrades, agenda = player.faults.upgrades, player.agenda
 
     def is_blocked() -> bool:
-        is_stopped = judge.stored.is_impaired() or bool(upgrades.absent_servers())
+        is_stopped = bool(judge.obstacles.of_cluster() or upgrades.absent_servers())
         return is_stopped and not math.isfinite(agenda.next_due())
 
     def is_over() -> bool:

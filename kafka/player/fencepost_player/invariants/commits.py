@@ -14,6 +14,7 @@ from dataclasses import dataclass, field
 
 from fencepost_player.facts import Fact
 from fencepost_player.invariants import deadlines, group_facts, looks
+from fencepost_player.invariants.directory_state import DirectoryState
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.group_facts import NO_COMMIT, CommitEnded, CommitStored
 from fencepost_player.invariants.history import History
@@ -22,6 +23,7 @@ from fencepost_player.invariants.permissions import Allowed, Scope
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.invariants.transaction_facts import TransactionStored
 from fencepost_player.invariants.visibility import Visibility
+from fencepost_player.kafka_files.offsets_topic import partition_of_group
 from fencepost_player.kafka_files.transaction_log import Status
 from fencepost_player.script import Consumer
 
@@ -56,7 +58,8 @@ class _History:
 
 
 class CommitCheck:
-    def __init__(self, stored: Stored, history: History, findings: Findings) -> None:
+    def __init__(self, stored: Stored, history: History, directories: DirectoryState, findings: Findings) -> None:
+        self._directories = directories
         self._stored, self._script, self._findings = stored, stored.script, findings
         self._logs, self._visibility = history.logs, Visibility(stored, history)
         self._consumers = {each.name: each for each in stored.script.consumers if each.config.get("group.id")}
@@ -72,10 +75,10 @@ class CommitCheck:
 
     def check(self, facts: list[Fact]) -> None:
         """A look does not order the facts of different files, so each pass gives Kafka the benefit of the doubt."""
-        if self._stored.is_impaired() or any(isinstance(each, looks.Conditions) for each in facts):
+        if self._stored.is_impaired():
+            self._note_lasting_faults()
+        if any(isinstance(each, looks.Conditions) for each in facts):
             self._disturbed_at = self._findings.now
-        if self._stored.conditions.links:
-            self._cut_at = self._findings.now
         if self._stored.deleted_topics:
             facts = [each for each in facts if not self._is_of_deleted_topic(each)]
         records = sorted((each for each in facts if isinstance(each, CommitStored)), key=lambda each: each.place)
@@ -96,6 +99,21 @@ class CommitCheck:
                 self._note_completion(fact)
         for record in (each for each in records if each.is_transactional):
             self._marked[record.producer_id].setdefault((record.group, record.partition, record.offset), record)
+
+    def _note_lasting_faults(self) -> None:
+        """Only those count that can hinder a coordinator."""
+        stored, failed = self._stored, self._stored.conditions.failed_disks
+        logs = {partition_of_group(self._script, each.config["group.id"]) for each in self._consumers.values()}
+        replicas = [(name, log) for log in logs for name in stored.assignments.get(log, [])]
+        nodes = stored.with_deciders(*(name for name, _ in replicas))
+        if any(map(nodes.issuperset, stored.conditions.links)):
+            self._cut_at = self._findings.now
+        if stored.is_slow_among(nodes) or any(self._has_failed(*each) for each in replicas if each[0] in failed):
+            self._disturbed_at = self._findings.now
+
+    def _has_failed(self, broker: str, log: str) -> bool:
+        directories = self._directories
+        return broker not in directories.impaired or directories.is_in(directories.impaired[broker], broker, log)
 
     def _is_of_deleted_topic(self, fact: Fact) -> bool:
         """Kafka deletes a topic's commits at some later time, and a consumer can commit its old positions again."""

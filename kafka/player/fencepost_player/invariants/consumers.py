@@ -16,8 +16,9 @@ from fencepost_player.invariants.producers import ProducerCheck
 from fencepost_player.invariants.recovery import Recovery
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.invariants.visibility import Visibility
+from fencepost_player.kafka_files.offsets_topic import partition_of_group
 from fencepost_player.kafka_files.stored_records import Content, Numbered, Record, is_copy
-from fencepost_player.script import OFFSETS_TOPIC, TRANSACTIONS_TOPIC, Consumer, Copier, split_partition
+from fencepost_player.script import TRANSACTIONS_TOPIC, Consumer, Copier, split_partition
 
 NAMES = ["reads-progress", "group-settles", "commits-progress"]
 # A consumer that begins at the end of the log must have its position this many seconds after its start.
@@ -85,7 +86,8 @@ class ConsumerDuties:
         return self._is_able(consumer) and (since is None or since * 1000 >= consumer.start_ms)
 
     def _is_able(self, consumer: Consumer) -> bool:
-        has_coordinator = not consumer.config.get("group.id") or self._recovery.is_available(OFFSETS_TOPIC)
+        group = consumer.config.get("group.id")
+        has_coordinator = not group or self._recovery.takes_writes(partition_of_group(self._script, group))
         is_running = consumer.name in self._stored.awake and consumer.name not in self._failed
         needed = [consumer.topic]
         if isinstance(consumer, Copier):  # it does not poll while a write blocks

@@ -65,7 +65,7 @@ class FailoverCheck:
         self._since = {each: now if each.node in exited else self._since.get(each, now) for each in successors}
         for replica, since in self._since.items():
             node, partition = replica
-            if now - max(since, self._directories.calm_from()) > self._deadline:
+            if now - max(since, self._directories.calm_from(node)) > self._deadline:
                 directory, successor = self._directories.copies_of(*replica)[-1], successors[replica]
                 what = (
                     f"{partition} has no new leader {now - since:.1f} s after {node} lost its directory {directory}, "

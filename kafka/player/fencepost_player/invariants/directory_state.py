@@ -17,6 +17,7 @@ from fencepost_player.invariants.looks import Began, Exited, FaultStruck, Proces
 from fencepost_player.invariants.stored import Stored
 
 FAULTS = ("fail_directory", "fill_disk")
+_IN_CONDITIONS = ("cut", "delay", "heal", "slow_disk", "hang_disk")
 TIMEOUT, _DEFAULT_TIMEOUT_MS = "log.dir.failure.timeout.ms", 30_000
 _METADATA_DIRECTORY = 1
 
@@ -34,12 +35,14 @@ class DirectoryState:
         self._timed_out: set[str] = set()
         self._controller: str | None = None
         self._disturbed_at = -math.inf  # by anything else that can delay the controller, or a report to it
+        self._slowed_at: dict[str, float] = {}  # by broker: when a link or a disk could last delay its report
 
     def note(self, facts: list[Fact]) -> None:
         """`Stored` has these facts already."""
         self._left_behind = {}
         if self._is_disturbed():
             self._disturbed_at = self._stored.now
+        self._note_slowness()
         self._controller = self._stored.controller
         for fact in facts:
             self._note(fact)
@@ -58,9 +61,9 @@ class DirectoryState:
     def has_future(self, node: str, partition: str) -> bool:
         return any(partition in each.futures for each in self._listings.values() if each.node == node)
 
-    def calm_from(self) -> float:
-        """From this time on, no other fault explains a delay."""
-        return self._disturbed_at + deadlines.for_brokers(self._script)
+    def calm_from(self, node: str) -> float:
+        """From this time on, no other fault explains a delay of that broker's report."""
+        return max(self._disturbed_at, self._slowed_at.get(node, -math.inf)) + deadlines.for_brokers(self._script)
 
     def cause_of_loss(self, node: str, partition: str) -> str | None:
         """Whether the broker has just begun a new copy of the replica, because it cannot know of the offline one.
@@ -81,8 +84,13 @@ class DirectoryState:
     def _is_disturbed(self) -> bool:
         stored = self._stored
         has_controller = stored.controller in stored.awake and stored.can_have_controller()
-        is_impaired = bool(stored.conditions.links or stored.conditions.slow_disks)
-        return is_impaired or not has_controller or stored.controller != self._controller
+        return not has_controller or stored.controller != self._controller
+
+    def _note_slowness(self) -> None:
+        stored = self._stored
+        for name in (each.name for each in self._script.servers if stored.is_impaired()):
+            if stored.is_slow_among(stored.with_deciders(name)):
+                self._slowed_at[name] = stored.now
 
     def _note(self, fact: Fact) -> None:
         now = self._stored.now
@@ -102,16 +110,16 @@ class DirectoryState:
             self._timed_out.discard(fact.node)
             self._impaired_at_start[fact.node] = self.impaired.get(fact.node, set())
             self._known_offline = {each for each in self._known_offline if each[0] != fact.node}
-        elif isinstance(fact, FaultStruck) and fact.what not in FAULTS:
+        elif isinstance(fact, FaultStruck) and fact.what not in (*FAULTS, *_IN_CONDITIONS):
             self._disturbed_at = now
         elif isinstance(fact, Began) or (isinstance(fact, RecoveryEnded) and not fact.overdue and not self.offline):
-            self._disturbed_at = -math.inf
+            self._disturbed_at, self._slowed_at = -math.inf, {}
 
     def _may_time_out(self, node: str) -> bool:
         """A look can come a second after the line that it reads."""
         noticed = min(self.offline.get(node, {}).values(), default=math.inf)
         timeout = float(self._script.server(node).config.get(TIMEOUT, _DEFAULT_TIMEOUT_MS)) / 1000
-        is_hindered = self.calm_from() > noticed or timeout < deadlines.of_heartbeat(self._script)
+        is_hindered = self.calm_from(node) > noticed or timeout < deadlines.of_heartbeat(self._script)
         return self._stored.now - noticed >= timeout - 1 and is_hindered
 
     def _note_listing(self, listing: DirectoryListed) -> None:

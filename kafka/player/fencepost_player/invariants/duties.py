@@ -6,6 +6,8 @@ from collections import Counter
 from collections.abc import Sequence
 from typing import NamedTuple
 
+_SHOWN = 4  # of the names in a sentence
+
 
 class Duty(NamedTuple):
     invariant: str
@@ -16,6 +18,24 @@ class Duty(NamedTuple):
     backlog: int = 0  # the records that are still to be copied; each new minimum restarts the deadline
     code: str = ""  # this and the partition are as in a Breach
     partition: str = ""
+    obstacle: str = ""  # the lasting fault because of which the duty is not required
+
+
+def _listed(names: Sequence[str]) -> str:
+    shown = [*names[:_SHOWN], f"{len(names) - _SHOWN} more"] if len(names) > _SHOWN + 1 else names
+    return f"{', '.join(shown[:-1])} and {shown[-1]}" if len(shown) > 1 else shown[0]
+
+
+def sentences_about(waived: Sequence[Duty]) -> list[str]:
+    """One for each obstacle. Kafka's own partitions come last."""
+    sentences = []
+    for obstacle in dict.fromkeys(each.obstacle for each in waived):
+        duties = [each for each in waived if each.obstacle == obstacle]
+        subjects = dict.fromkeys(each.partition or each.node for each in duties if each.partition or each.node)
+        names = _listed(sorted(subjects, key=lambda name: name.startswith("__")))
+        invariants = ", ".join(dict.fromkeys(each.invariant for each in duties))
+        sentences.append(f"not checked because of {obstacle}: the recovery of {names} ({invariants})")
+    return sentences
 
 
 class DutyClock:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from itertools import chain
 
 from fencepost_player.facts import UnknownRecord
@@ -33,12 +33,14 @@ from fencepost_player.invariants import (
     transaction_duties,
     views,
 )
+from fencepost_player.invariants.client_obstacles import ClientObstacles
 from fencepost_player.invariants.directory_state import DirectoryState
-from fencepost_player.invariants.duties import Duty
+from fencepost_player.invariants.duties import Duty, sentences_about
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.history import History
 from fencepost_player.invariants.looks import ClientFailed, End, Look, RecoveryEnded
 from fencepost_player.invariants.lost_records import LostRecords
+from fencepost_player.invariants.obstacles import Obstacles
 from fencepost_player.invariants.old_settings import OldSettings
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.invariants.weak_settings import WeakSettings
@@ -72,19 +74,22 @@ class Judge:
         self._directories = DirectoryState(stored)
         self._lost = lost = LostRecords(stored, self._directories)
         self._old_settings = OldSettings(stored)
-        self.recovery = recovery.Recovery(stored, findings)
+        self.obstacles = obstacles = Obstacles(stored, self._directories)
+        self.unchecked: list[str] = []  # at the end, a sentence about each lasting fault that has waived duties
+        self.recovery = recovery.Recovery(stored, obstacles, findings)
         self.history = history = History(script)
         self._weak = WeakSettings(stored, history)
-        self._views = views.ViewCheck(stored, findings)
+        self._views = views.ViewCheck(stored, obstacles, findings)
+        self._clients = ClientObstacles(stored, obstacles, self.recovery, self._views)
         self._processes = processes.ProcessCheck(stored, self._directories, findings)
-        self._commits = commits.CommitCheck(stored, history, findings)
+        self._commits = commits.CommitCheck(stored, history, self._directories, findings)
         self.markers = markers.MarkerCheck(stored, self.recovery, findings)
         self._quorum = quorum.QuorumCheck(stored, findings)
         self._controller = controller.ControllerCheck(script, findings)
         self._leaders = leaders.LeaderCheck(stored, lost, findings)
         self._shape = log_shape.LogShapeCheck(stored, findings)
         self._topics = topics.TopicCheck(stored, history, findings)
-        self._requests = requests.RequestCheck(stored, history, findings)
+        self._requests = requests.RequestCheck(stored, history, obstacles, findings)
         self._compaction = compaction.CompactionCheck(stored, history, findings)
         self._starts = log_starts.LogStartCheck(stored, history, findings)
         self._records = records.RecordCheck(stored, history, findings)
@@ -119,8 +124,8 @@ class Judge:
         self.findings.of_look.clear()
         self.history.note(look.t, look.facts)
         self.stored.apply_look(look)
-        for source in (self._directories, self._lost, self._old_settings, self._weak):  # of permissions
-            source.note(look.facts)
+        for source in (self._directories, self._lost, self._old_settings, self._weak, self.obstacles):
+            source.note(look.facts)  # they say what is permitted
         self._topics.check(look.facts)
         self._processes.check(look.facts)
         outcomes.check(look.facts, self.findings)
@@ -155,47 +160,59 @@ class Judge:
             duties.check(look.facts)
         for end in (fact for fact in look.facts if isinstance(fact, RecoveryEnded)):
             self.harms.check(is_end)
-            self._finish(end.overdue)
+            self._finish(end.overdue, is_end)
 
     def has_broken_metadata(self) -> bool:
         return not _OF_METADATA.isdisjoint(self.findings.breaches)
-
-    def requires_recovery(self) -> bool:
-        return not self.stored.is_impaired() and not self.has_broken_metadata()
 
     def busy_topics(self) -> set[str]:
         """The topics of the running clients that have not finished."""
         busy = {*self.producers.waiting(), *self.transactors.busy(), *self.consumers.busy()}
         return {each.topic for each in self.stored.script.clients if each.name in busy}
 
-    def duties(self) -> Iterator[Duty]:
-        """Each stage needs the earlier ones, so the duties end with the first stage that is not done."""
-        control = list(self.recovery.of_controller())
-        stages = [control, self.recovery.of_brokers(), self.recovery.of_partitions()]
-        of_writes = chain(self.producers.duties(self.recovery), self.transactors.duties(), self.consumers.of_groups())
-        of_reads = self.consumers.of_reads()
-        if self.requires_recovery():  # otherwise nobody asks the servers, and nobody waits for a group
-            of_commits = chain(self.consumers.of_commits(), self._copies.duties(self.consumers, self.transactors))
-            of_servers = chain(self._views.duties(), self._moves.duties())
-            stages += [of_servers, of_writes, self.markers.duties(), of_reads, of_commits]
-        else:
-            stages += [of_writes, of_reads]
-        for stage in stages if control else []:
+    def duties(self) -> list[Duty]:
+        """Those that are required now."""
+        return [duty for duty in self._all_duties() if not duty.obstacle]
+
+    def _all_duties(self) -> Iterator[Duty]:
+        """Each stage needs the earlier ones, so the duties end with the first stage that lacks a required one."""
+        for stage in () if self.has_broken_metadata() else self._stages():
             duties = list(stage)
             yield from duties
-            if not all(duty.is_done for duty in duties):
+            if not all(duty.is_done or duty.obstacle for duty in duties):
                 return
 
-    def _finish(self, overdue: list[str]) -> None:
+    def _stages(self) -> Iterator[Iterable[Duty]]:
+        yield self.recovery.of_controller()
+        yield self.recovery.of_brokers()
+        yield self.recovery.of_partitions()
+        moves = (duty._replace(obstacle=self.obstacles.of_server(duty.node)) for duty in self._moves.duties())
+        yield chain(self._views.duties(), moves)
+        yield (waived := list(self._clients.waived_duties()))
+
+        def of_free_clients(*duties: Iterable[Duty]) -> Iterator[Duty]:
+            return (duty for duty in chain(*duties) if all(duty.node != each.node for each in waived))
+
+        consumers = self.consumers
+        yield of_free_clients(self.producers.duties(self.recovery), self.transactors.duties(), consumers.of_groups())
+        yield self.markers.duties()
+        yield of_free_clients(consumers.of_reads())
+        yield of_free_clients(consumers.of_commits(), self._copies.duties(consumers, self.transactors))
+
+    def _finish(self, overdue: list[str], is_end: bool) -> None:
         self._processes.finish()
-        duties = list(self.duties())
+        duties, states = self.duties(), self.findings.states
         undone = {duty.invariant for duty in duties if not duty.is_done}
         for duty in duties:
             if duty.invariant not in undone:
                 self.findings.observe(duty.invariant)
-            elif not duty.is_done and duty.invariant in overdue and self.requires_recovery():
+            elif not duty.is_done and duty.invariant in overdue:
                 self.findings.breach(
                     duty.invariant, duty.node, duty.complaint, code=duty.code, partition=duty.partition
                 )
+        if is_end:
+            waived = [duty for duty in self._all_duties() if duty.obstacle]
+            self.unchecked = sentences_about(waived)
+            states.update({duty.invariant: "unchecked" for duty in waived if states[duty.invariant] == "unobserved"})
         self._leaders.finish()
         self.findings.first_errors.clear()  # they do not explain a later breach

@@ -128,15 +128,26 @@ class MarkerCheck:
         self._awaited_until = self._awaited_until or self._stored.now
         for partition in sorted(set(filter(self._is_watched, self._partitions)) - self._findings.broken_logs):
             known, leader = self._partitions[partition], self._stored.leader_of(partition)
+            if obstacle := self._recovery.obstacle_to_writes(partition):
+                yield Duty(END, False, leader, "", 0, partition=partition, obstacle=obstacle)
+                continue
             for producer_id, offsets in known.of_producers.items() if self._recovery.takes_writes(partition) else ():
                 records = self._open_before(partition, producer_id, offsets[-1] + 1)
                 if not records or known.seen[_place(records[0])] > self._awaited_until:
                     yield Duty(END, True, leader, "", 0)
+                elif obstacle := self._obstacle_to_marker(producer_id, leader):
+                    yield Duty(END, False, leader, "", 0, partition=partition, obstacle=obstacle)
                 elif self._has_coordinator(producer_id) and not self._excuse(partition, records[0], records[0]):
                     yield from self._duty_to_end(leader, partition, records[0])
 
     def _is_watched(self, partition: str) -> bool:
         return partition in self._partitions and self._stored.is_read(partition)
+
+    def _obstacle_to_marker(self, producer_id: int, leader: str) -> str:
+        log, recovery = self._decisions.log_of(producer_id), self._recovery
+        if log not in self._stored.partitions:
+            return ""
+        return recovery.obstacle_to_writes(log) or recovery.obstacles.between(self._stored.leader_of(log), leader)
 
     def _has_coordinator(self, producer_id: int) -> bool:
         log = self._decisions.log_of(producer_id)

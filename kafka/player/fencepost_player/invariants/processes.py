@@ -74,9 +74,11 @@ class ProcessCheck:
     def check(self, facts: list[Fact]) -> None:
         for fact in facts:
             self._note(fact)
-        is_obstructed = self._stored.is_impaired() or not self._stored.can_have_controller()
+        stored, lacks_controller = self._stored, not self._stored.can_have_controller()
         for name, life in self._lives.items():
-            life.was_obstructed |= is_obstructed and name in self._stored.awake
+            if name in stored.awake and not life.has_started:
+                life.was_obstructed |= lacks_controller or name in stored.conditions.failed_disks
+                life.was_obstructed |= stored.is_slow_among(stored.with_deciders(name))
         for fact in facts:
             if isinstance(fact, ErrorLogged) and fact.is_fatal:
                 self._check_fatal(fact)

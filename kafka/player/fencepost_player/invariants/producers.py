@@ -223,5 +223,6 @@ class ProducerCheck:
 
     def _patience(self, producer: Producer) -> float:
         """The producer may ask each silent broker before it finds the leaders."""
-        silent = sum(each.is_broker and each.name not in self._stored.awake for each in self._stored.script.servers)
+        stored, brokers = self._stored, [each.name for each in self._stored.script.servers if each.is_broker]
+        silent = sum(name not in stored.awake or stored.is_slow_among([name, producer.name]) for name in brokers)
         return (1 + silent) * deadlines.of_reconnection([producer])

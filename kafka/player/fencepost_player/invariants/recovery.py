@@ -3,12 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from functools import partial
 
 from fencepost_player import facts
 from fencepost_player.invariants import deadlines
 from fencepost_player.invariants.duties import Duty
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.looks import MetadataCommitted, ProcessStarted, QuorumState, RecoveryAwaited
+from fencepost_player.invariants.obstacles import Obstacles, first
+from fencepost_player.invariants.overload import Overload
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.kafka_files.metadata_log import METADATA_LOG
 
@@ -21,7 +24,8 @@ NOT_ADMITTED, NOT_FENCED, NOT_STARTED = "not-admitted", "not-fenced", "not-start
 
 
 class Recovery:
-    def __init__(self, stored: Stored, findings: Findings) -> None:
+    def __init__(self, stored: Stored, obstacles: Obstacles, findings: Findings) -> None:
+        self.obstacles, self._overload = obstacles, Overload(stored)
         self._stored, self._script, self._findings = stored, stored.script, findings
         self._leading: set[tuple[str, str]] = set()  # by broker and partition, as the brokers have logged it
         self._believers: set[str] = set()
@@ -32,6 +36,7 @@ class Recovery:
 
     def check(self, new: list[facts.Fact]) -> None:
         for fact in new:
+            self._overload.note(fact)
             if isinstance(fact, facts.BecameLeader):
                 self._leading.add((fact.node, fact.partition))
             elif isinstance(fact, facts.BecameFollower):
@@ -58,8 +63,9 @@ class Recovery:
                 self._awaited_end = 0 if fact.since is None else self._committed_end
 
     def of_controller(self) -> Iterator[Duty]:
-        """There is no duty if no controller can be elected."""
-        if self._stored.can_have_controller():
+        if obstacle := self.obstacles.to_controller:
+            yield Duty("quorum-led" if self._script.is_kraft else "one-controller", False, "", "", 0, obstacle=obstacle)
+        else:
             yield from self._of_quorum() if self._script.is_kraft else self._of_zookeeper()
 
     def _suspect(self, nodes: list[str]) -> str:
@@ -67,11 +73,12 @@ class Recovery:
         return min(nodes, key=lambda name: name not in self._findings.first_errors)
 
     def _of_quorum(self) -> Iterator[Duty]:
-        stored, running, deadline = self._stored, self._stored.awake_voters(), deadlines.for_controller(self._script)
+        stored, running, deadline = self._stored, self.obstacles.electors, deadlines.for_controller(self._script)
         views = (stored.quorum_states.get(name, QuorumState(name, 0)) for name in running)
         newest = max(views, key=lambda view: (view.epoch, view.leader))
         leader = self._script.name_of(newest.leader)
         has_leader = leader in stored.awake and newest.epoch == self._committed_epoch and leader in self._believers
+        has_leader &= leader in running or leader not in stored.awake_voters()  # or else it is cut off
         complaint = f"the quorum has no leader, although {len(running)} of {len(stored.voters)} voters run"
         yield Duty("quorum-led", has_leader, self._suspect(running), complaint, deadline, code=NO_CONTROLLER)
         for name in (each.name for each in self._script.servers if has_leader and each.name in stored.awake):
@@ -84,48 +91,82 @@ class Recovery:
                 f"{name} does not follow the leader {leader}",
                 deadline,
                 code=NOT_FOLLOWING,
+                obstacle=self.obstacles.of_server(name),
             )
 
     def _of_zookeeper(self) -> Iterator[Duty]:
-        brokers, holder = self._stored.awake_brokers(), self._stored.controller
-        if brokers:
-            acting = sorted(self._believers.intersection(brokers))
-            complaint = f"/controller names {holder or 'nobody'}, and {' and '.join(acting) or 'nobody'} acts"
-            deadline = deadlines.for_controller(self._script)
-            node, code = self._suspect(acting or brokers), WRONG_CONTROLLER if holder else NO_CONTROLLER
-            yield Duty("one-controller", acting == [holder], node, complaint, deadline, code=code)
+        brokers, holder = self.obstacles.electors, self._stored.controller
+        acting = sorted(self._believers.intersection(brokers))
+        complaint = f"/controller names {holder or 'nobody'}, and {' and '.join(acting) or 'nobody'} acts"
+        deadline = deadlines.for_controller(self._script)
+        node, code = self._suspect(acting or brokers), WRONG_CONTROLLER if holder else NO_CONTROLLER
+        yield Duty("one-controller", acting == [holder], node, complaint, deadline, code=code)
 
     def of_brokers(self) -> Iterator[Duty]:
         invariant = "fencing-follows-life" if self._script.is_kraft else "one-controller"
         deadline = deadlines.for_brokers(self._script)
         for name in (each.name for each in self._script.servers if each.is_broker):
-            is_awake = name in self._stored.awake
-            problem = "runs, but is fenced or unregistered" if is_awake else "is down, but counts as live"
-            is_done, code = is_awake == (name in self._stored.active), NOT_ADMITTED if is_awake else NOT_FENCED
-            yield Duty(invariant, is_done, name, f"{name} {problem}", deadline, code=code)
-            if is_awake and name in self._starting and self._stored.awaited_since is not None:
-                yield Duty(invariant, False, name, f"{name} has not finished its start", deadline, code=NOT_STARTED)
+            is_awake, is_active = name in self._stored.awake, name in self._stored.active
+            duty = partial(Duty, invariant, node=name, deadline=deadline, obstacle=self.obstacles.of_server(name))
+            if not is_awake or self.obstacles.is_expelled(name):
+                complaint = f"{name} is {'cut off' if is_awake else 'down'}, but counts as live"
+                yield duty(not is_active, complaint=complaint, code=NOT_FENCED, obstacle=self.obstacles.to_controller)
+                continue
+            yield duty(is_active, complaint=f"{name} runs, but is fenced or unregistered", code=NOT_ADMITTED)
+            if name in self._starting and self._stored.awaited_since is not None:
+                yield duty(False, complaint=f"{name} has not finished its start", code=NOT_STARTED)
 
     def is_led(self, partition: str) -> bool:
         leader = self._stored.leader_of(partition)
         return leader in self._stored.awake and (leader, partition) in self._leading
 
     def of_partitions(self) -> Iterator[Duty]:
-        stored, deadline = self._stored, deadlines.for_partitions(self._script)
-        for partition, state in stored.partitions.items():
-            candidates = stored.names(state.isr or state.eligible or state.last_known)
-            for name in sorted(stored.awake.intersection(candidates))[:1]:
-                complaint = f"{partition} has no leader, although {name} runs and may lead"
-                yield Duty("partition-led", self.is_led(partition), name, complaint, deadline, partition=partition)
+        deadline = deadlines.for_partitions(self._script)
+        for partition in self._stored.partitions:
+            yield from self._of_leader(partition, deadline)
             # A replica that has diverged through a breach may be unable to follow.
-            can_follow = self.is_led(partition) and partition not in self._findings.broken_logs
-            for name in sorted(stored.awake.intersection(stored.assignments.get(partition, []))) if can_follow else []:
-                complaint = f"{name} runs, but is not in the ISR of {partition}"
-                backlog = stored.logs[stored.leader_of(partition), partition].end - stored.logs[name, partition].end
-                is_member = name in stored.names(state.isr)
-                yield Duty("isr-recovers", is_member, name, complaint, deadline, backlog, partition=partition)
+            if self.is_led(partition) and partition not in self._findings.broken_logs:
+                yield from self._of_followers(partition, deadline)
+
+    def _of_leader(self, partition: str, deadline: float) -> Iterator[Duty]:
+        """A hindered leader keeps its role for as long as it counts as live."""
+        stored, state = self._stored, self._stored.partitions[partition]
+        candidates = stored.awake.intersection(stored.names(state.isr or state.eligible or state.last_known))
+        leader, ranked = stored.leader_of(partition), [(self.obstacles.of_replica(n, partition), n) for n in candidates]
+        of_leader = self.obstacles.of_replica(leader, partition)
+        for obstacle, name in sorted(ranked)[:1]:
+            is_done = self.is_led(partition) and not of_leader
+            obstacle = (of_leader if leader in stored.active else "") or obstacle
+            complaint = f"{partition} has no leader, although {name} runs and may lead"
+            yield Duty("partition-led", is_done, name, complaint, deadline, partition=partition, obstacle=obstacle)
+
+    def _of_followers(self, partition: str, deadline: float) -> Iterator[Duty]:
+        stored, leader = self._stored, self._stored.leader_of(partition)
+        duty = partial(Duty, "isr-recovers", deadline=deadline, partition=partition)
+        for name in sorted(stored.awake.intersection(stored.assignments.get(partition, []))):
+            complaint = f"{name} runs, but is not in the ISR of {partition}"
+            backlog = stored.logs[leader, partition].end - stored.logs[name, partition].end
+            is_member = name in stored.names(stored.partitions[partition].isr)
+            obstacle = self._obstacle_to_copying(name, partition) or self._overload.obstacle_to(name, partition)
+            yield duty(is_member, name, complaint, backlog=backlog, obstacle=obstacle)
+
+    def _obstacle_to_copying(self, follower: str, partition: str) -> str:
+        obstacles, leader = self.obstacles, self._stored.leader_of(partition)
+        of_replicas = obstacles.of_replica(leader, partition) or obstacles.of_replica(follower, partition)
+        return of_replicas or obstacles.between(leader, follower)
+
+    def obstacle_to_writes(self, partition: str) -> str:
+        """Kafka creates a partition of its own topics only when it is needed, and may need every broker for that."""
+        stored = self._stored
+        if partition not in stored.partitions:
+            return first(map(self.obstacles.of_server, stored.awake_brokers()))
+        members = stored.names(stored.partitions[partition].isr)
+        needed = members if self.takes_writes(partition) else stored.assignments.get(partition, [])
+        return first(self._obstacle_to_copying(name, partition) for name in needed if name in stored.awake)
 
     def takes_writes(self, partition: str) -> bool:
+        if partition not in self._stored.partitions:
+            return False
         minimums = self._stored.settings.values(self._stored.leader_of(partition), partition, "min.insync.replicas")
         return self.is_led(partition) and len(self._stored.partitions[partition].isr) >= max(map(int, minimums))
 

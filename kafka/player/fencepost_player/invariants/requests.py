@@ -13,6 +13,7 @@ from fencepost_player.facts import Fact, Row, name_in_kafka
 from fencepost_player.invariants import looks
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.history import History, Outcome, words_for
+from fencepost_player.invariants.obstacles import Obstacles
 from fencepost_player.invariants.stored import Stored, settings_in
 from fencepost_player.kafka_files.logged_starts import LogStartMoved
 from fencepost_player.kafka_files.stored_records import Numbered
@@ -52,8 +53,8 @@ class _Deletion:
 
 
 class RequestCheck:
-    def __init__(self, stored: Stored, history: History, findings: Findings) -> None:
-        self._stored, self._history, self._findings = stored, history, findings
+    def __init__(self, stored: Stored, history: History, obstacles: Obstacles, findings: Findings) -> None:
+        self._stored, self._history, self._obstacles, self._findings = stored, history, obstacles, findings
         self._asked = 0
         self._awaited: dict[int, set[_Effect]] = {}  # by the number of the request
         self._deletions: dict[int, _Deletion] = {}  # the same
@@ -142,8 +143,10 @@ class RequestCheck:
         stored = self._stored
         if partition not in stored.partitions:
             return set()
-        members = stored.names(stored.partitions[partition].isr)
-        return stored.active & stored.awake & {*([stored.leader_of(partition)] if stored.is_impaired() else members)}
+        leader, members = stored.leader_of(partition), stored.names(stored.partitions[partition].isr)
+        known = (name for name in members if not stored.is_slow_among(stored.with_deciders(leader, name)))
+        usable = (name for name in known if not self._obstacles.of_replica(name, partition))
+        return stored.active & stored.awake & {leader, *usable}
 
     def _follow_deletions(self, fact: Fact) -> None:
         for deletion in self._deletions.values():

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter, defaultdict
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 
 from fencepost_player import facts
@@ -104,8 +104,8 @@ class Stored:
     requests: list[facts.Row] = field(default_factory=list)  # of the operator, so far
     awaited_since: float | None = None  # as in RecoveryAwaited
     deleted_topics: set[str] = field(default_factory=set)
+    broker_lists: set[frozenset[str]] = field(default_factory=set)  # that the metadata of a client can have
     _lowered_counts: dict[str, int] = field(default_factory=dict)
-    _broker_lists: set[frozenset[str]] = field(default_factory=set)  # that the metadata of a client can have
     _voter_directories: dict[str, str] = field(default_factory=dict)
     _new_directories: dict[str, str] = field(default_factory=dict)
 
@@ -170,15 +170,24 @@ class Stored:
         return 2 * len(self.awake_voters()) > len(self.voters) if self.script.is_kraft else ZOOKEEPER in self.awake
 
     def is_impaired(self) -> bool:
-        """Whether a fault of a link, or of the disk of a server that is awake, lasts."""
+        """Whether any fault of a link, or of the disk of an awake server, lasts. obstacles.py says whom it hinders."""
         now = self.conditions
         return bool(now.links or self.awake.intersection([*now.slow_disks, *now.failed_disks]))
+
+    def with_deciders(self, *nodes: str) -> set[str]:
+        """Adds those that take part in a change of the metadata."""
+        return {*nodes, self.controller or "", *(self.voters if self.script.is_kraft else [ZOOKEEPER])}
+
+    def is_slow_among(self, nodes: Iterable[str]) -> bool:
+        """Whether a link between two of them is cut or delayed, or one of their disks is slow or hangs."""
+        now, names = self.conditions, set(nodes)
+        return any(map(names.issuperset, now.links)) or not names.isdisjoint(now.slow_disks)
 
     def may_be_stranded(self, client: Producer | Consumer) -> bool:
         """A client that never returns to its bootstrap servers may know only brokers that are down now."""
         is_default = numbers_of(client.version or self.script.version) >= _FIRST_REBOOTSTRAP
         strategy = client.config.get("metadata.recovery.strategy", "rebootstrap" if is_default else "none")
-        return strategy == "none" and any(map(self.awake.isdisjoint, self._broker_lists))
+        return strategy == "none" and any(map(self.awake.isdisjoint, self.broker_lists))
 
     def open_requests(self, *kinds: str) -> dict[int, facts.Row]:
         """The operator's requests that may take effect now, by their numbers."""
@@ -190,7 +199,7 @@ class Stored:
         for fact in look.facts:
             self.apply(fact)
         if self.topics and self.active:
-            self._broker_lists.add(frozenset(self.active))
+            self.broker_lists.add(frozenset(self.active))
 
     def apply(self, fact: facts.Fact) -> None:
         if isinstance(fact, LogChanged):

@@ -41,6 +41,7 @@ class TimeoutCheck:
         # Since the cluster last recovered:
         self._hit: set[str] = set()
         self._impaired: set[frozenset[str]] = set()
+        self._delayed: set[frozenset[str]] = set()
         self._changing: set[str] = set()  # partitions
         self._has_faults = False
 
@@ -73,20 +74,30 @@ class TimeoutCheck:
         elif isinstance(fact, (looks.FaultStruck, looks.OperatorAsked)):
             self._has_faults = True
         elif isinstance(fact, looks.RecoveryEnded):
-            self._hit, self._impaired, self._changing, self._has_faults = set(), set(), set(), False
+            self._forget_ended_faults()
         if isinstance(fact, looks.FaultStruck):
-            self._hit.update(fact.who, [*fact.sources, *fact.to] if fact.what == "delay" else [])
-            self._impaired.update(frozenset((a, b)) for a in fact.sources for b in fact.to)
+            links = {frozenset((a, b)) for a in fact.sources for b in fact.to}
+            self._hit.update(fact.who)
+            self._impaired |= links
+            self._delayed |= links if fact.what == "delay" else set()
+
+    def _forget_ended_faults(self) -> None:
+        stored, now = self._stored, self._stored.conditions
+        self._has_faults = stored.is_impaired()
+        self._hit.intersection_update([*now.slow_disks, *now.failed_disks] if self._has_faults else [])
+        self._impaired = set(map(frozenset, now.links))
+        self._delayed &= self._impaired
+        replicas = {each: stored.with_deciders(*stored.assignments.get(each, [])) for each in self._changing}
+        self._changing = {each for each, nodes in replicas.items() if stored.is_slow_among(nodes)}
 
     def _observe_if_awaited(self, node: str, partition: str) -> None:
         if any((wait.node, wait.partition) == (node, partition) for wait in self._since):
             self._findings.observe("timeouts-kept")
 
     def _is_silent(self, node: str, leader: str) -> bool:
-        """No delay has hit the leader, so each of its impaired links is cut."""
-        return node not in self._stored.awake or any(
-            [*link] == [node, leader] for link in self._stored.conditions.links
-        )
+        """A delayed link can still deliver what was sent before a crash or a cut."""
+        is_cut = any([*link] == [node, leader] for link in self._stored.conditions.links)
+        return (is_cut or node not in self._stored.awake) and frozenset((node, leader)) not in self._delayed
 
     def _of_quorum(self) -> Iterator[_Wait]:
         voters = self._stored.voters
