@@ -106,10 +106,17 @@ def test_owners():
         same([values(script["topics"], "segment.ms")[name] for name in "ab"], ["90000", "5000"])
 
 
+def test_compression():
+    """A file's compression reaches Kafka"""
+    script, named = played(
+        f"--from {PLACE.write('lz4.properties', lines(BROKER | {'compression.type': 'lz4'}))} {QUESTION}"
+    )
+    same((script["servers"][0]["config"]["compression.type"], "compression.type" in named), ("lz4", False))
+
+
 def test_left_out():
     """A file's setting that a play would refuse, replace or misread is named, and the cluster still plays"""
     others = {
-        "compression.type": "lz4",
         "auto.create.topics.enable": "true",
         "offsets.topic.num.partitions": "47",
         "log.roll.ms": "${env:ROLL}",
