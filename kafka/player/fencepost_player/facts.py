@@ -67,6 +67,25 @@ class BrokerChanged(Fact):
 
 
 @dataclass(frozen=True)
+class IncarnationChanged(Fact):
+    """The registration of a KRaft server is committed, or removed. A recording leaves this out."""
+
+    kind = "incarnation_changed"
+    node_id: int
+    role: str  # "broker" or "controller"
+    incarnation: str  # each process draws its own; empty: there is no registration
+
+
+@dataclass(frozen=True)
+class FeatureChanged(Fact):
+    """A recording leaves this out."""
+
+    kind = "feature_changed"
+    name: str
+    level: int
+
+
+@dataclass(frozen=True)
 class TopicCreated(Fact):
     kind = "topic_created"
     topic: str

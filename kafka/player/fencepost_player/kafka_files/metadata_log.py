@@ -1,8 +1,7 @@
-"""Turns the metadata log of KRaft into facts. The layouts are those of the schemas in Kafka's metadata module."""
+"""Turns the metadata log of KRaft into facts. The control records have the layouts of Kafka's schemas."""
 
 from __future__ import annotations
 
-import base64
 import errno
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
@@ -17,6 +16,8 @@ from fencepost_player.facts import (
     ConfigChanged,
     ConfigDeleted,
     Fact,
+    FeatureChanged,
+    IncarnationChanged,
     LeaderChange,
     PartitionState,
     ReassignmentChanged,
@@ -27,37 +28,30 @@ from fencepost_player.facts import (
     VotersChanged,
 )
 from fencepost_player.kafka_files.binary import Reader
-from fencepost_player.kafka_files.record_batches import Batch, LogTail
+from fencepost_player.kafka_files.metadata_image import (
+    BROKER_RESOURCE,
+    TOPIC_RESOURCE,
+    UUID,
+    Change,
+    Members,
+    MetadataImage,
+    Type,
+    UnknownRecordError,
+)
+from fencepost_player.kafka_files.record_batches import Batch, LogTail, Record
 
 METADATA_LOG = "__cluster_metadata-0"
 ANY_DIRECTORY = "0" * 32  # a voter without a directory id
 
 _LEADER_CHANGE, _KRAFT_VOTERS = 2, 6  # types of control records
-_REGISTER_BROKER, _UNREGISTER_BROKER, _TOPIC, _PARTITION, _PARTITION_CHANGE = 0, 1, 2, 3, 5
-_FENCE_BROKER, _UNFENCE_BROKER, _REMOVE_TOPIC, _BROKER_CHANGE, _CLEAR_ELR = 7, 8, 9, 17, 28
-# The newest version of each record whose layout is known to begin as this module reads it.
-_NEWEST = {
-    _REGISTER_BROKER: 4,
-    _UNREGISTER_BROKER: 0,
-    _TOPIC: 0,
-    _PARTITION: 2,
-    _PARTITION_CHANGE: 2,
-    _FENCE_BROKER: 0,
-    _UNFENCE_BROKER: 0,
-    _REMOVE_TOPIC: 0,
-    _BROKER_CHANGE: 3,
-    _CLEAR_ELR: 0,
-}
 _NEWEST_CONTROL = {_LEADER_CHANGE: 1, _KRAFT_VOTERS: 0}
-# In any version, these records change no broker's registration, no topic, no leader and no ISR.
+_REPLAYED = {each.value: each for each in Type}
+# In any version, these records change nothing that the image has.
 _HARMLESS = {
-    4: "ConfigRecord",
     6: "AccessControlRecord",
     10: "DelegationTokenRecord",
     11: "UserScramCredentialRecord",
-    12: "FeatureLevelRecord",
     14: "ClientQuotaRecord",
-    15: "ProducerIdsRecord",
     18: "AccessControlEntryRecord",
     19: "RemoveAccessControlEntryRecord",
     20: "NoOpRecord",
@@ -66,53 +60,63 @@ _HARMLESS = {
     23: "BeginTransactionRecord",
     24: "EndTransactionRecord",
     26: "RemoveDelegationTokenRecord",
-    27: "RegisterControllerRecord",
-    29: "UnregisterControllerRecord",
 }
 _HARMLESS_CONTROL = {5: "KRaftVersionRecord"}
-_CONFIG, _TOPIC_RESOURCE, _BROKER_RESOURCE = 4, 2, 4
 _FRAME_VERSION = 1
-_LAST_PARTITION_TAG = 8  # the directories of the replicas
-_UUID = 16
-_NO_LEADER_CHANGE = -2
+_RECORDED = (BrokerRegistered, BrokerUnregistered, BrokerChanged, AssignmentChanged, LeaderChange)
 
 
-def _registration(body: Reader, version: int) -> Fact:
-    broker = body.integer(4)
-    body.take(_UUID + (1 if version >= 2 else 0))  # the incarnation, and whether it migrates from ZooKeeper
-    broker_epoch = body.integer(8)
-    for texts in (2, 1):  # endpoints, then features: each has texts and two 16-bit numbers
-        for _ in range(body.compact_count()):
-            for _ in range(texts):
-                body.compact_text()
-            body.take(4)
-            body.tagged_fields()
-    body.compact_text()  # the rack
-    return BrokerRegistered(broker, broker_epoch, fenced=body.integer(1) == 1)
+def replay(image: MetadataImage, value: bytes) -> tuple[Type | None, list[Change]]:
+    """Takes the value of a record that is no control record. Raises UnknownRecordError."""
+    body = Reader(value)
+    frame, number, version = (body.unsigned_varint() for _ in range(3))
+    if frame != _FRAME_VERSION:
+        raise UnknownRecordError(f"a record of frame version {frame}")
+    if number in _HARMLESS:
+        return None, []
+    if number not in _REPLAYED:
+        raise UnknownRecordError(f"a record of type {number}")
+    return _REPLAYED[number], image.replay(_REPLAYED[number], version, body)
 
 
-def _broker_changes(kind: int, body: Reader) -> Iterator[Fact]:
-    broker, broker_epoch = body.integer(4), body.integer(8)
-    if kind == _UNREGISTER_BROKER:
-        yield BrokerUnregistered(broker, broker_epoch)
-    elif kind != _BROKER_CHANGE:
-        yield BrokerChanged(broker, broker_epoch, fenced=kind == _FENCE_BROKER)
-    else:
-        tags = body.tagged_fields()
-        flags = {
-            key: tags[tag].integer(1) for tag, key in enumerate(("fenced", "in_controlled_shutdown")) if tag in tags
-        }
-        changes = {key: value == 1 for key, value in flags.items() if value != 0}
-        if changes:  # other changes concern log directories
-            yield BrokerChanged(broker, broker_epoch, **changes)
+def _of_server(kind: Type, change: Change) -> Iterator[Fact]:
+    node_id, written = int(change.subject.name), change.written
+    if kind == Type.REGISTER_BROKER:
+        yield BrokerRegistered(node_id, written["epoch"], written["fenced"])
+    elif kind == Type.UNREGISTER_BROKER:
+        yield BrokerUnregistered(node_id, written["epoch"])
+    elif written.keys() & {"fenced", "in controlled shutdown"}:
+        yield BrokerChanged(node_id, written["epoch"], written.get("fenced"), written.get("in controlled shutdown"))
+    if change.members is None or "incarnation" in written:
+        yield IncarnationChanged(node_id, change.subject.kind, written.get("incarnation", ""))
 
 
-def _config_changes(body: Reader, offset: int) -> Iterator[Fact]:
-    if not body.is_at_end() and (resource := body.integer(1)) in (_TOPIC_RESOURCE, _BROKER_RESOURCE):
-        name, key, value = (body.compact_text() for _ in range(3))
-        topic = name if resource == _TOPIC_RESOURCE else ""
-        broker = int(name) if resource == _BROKER_RESOURCE and name.isdecimal() else None
+def _of_setting(change: Change, offset: int) -> Iterator[Fact]:
+    (resource, name), key, value = change.subject.owner, change.subject.name, change.written.get("value")
+    if resource in (TOPIC_RESOURCE, BROKER_RESOURCE):
+        topic = name if resource == TOPIC_RESOURCE else ""
+        broker = int(name) if resource == BROKER_RESOURCE and name.isdecimal() else None
         yield ConfigChanged(topic, key, value, offset, broker) if value else ConfigDeleted(topic, key, broker)
+
+
+def _of_partition(kind: Type, partition: str, members: Members, written: Members) -> Iterator[Fact]:
+    replicas, adding, removing = (members[key] for key in ("replicas", "adding replicas", "removing replicas"))
+    yield PartitionState(
+        partition,
+        leader=members["leader"],
+        leader_epoch=members["leader epoch"],
+        partition_epoch=members["partition epoch"],
+        isr=[node for node in members["ISR"] if node >= 0],  # Kafka 4.0 can store [-1]
+        replicas=replicas,
+        is_recovering=written.get("recovery state") == 1,
+        eligible=members["ELR"],
+        last_known=members["last known ELR"],
+    )
+    is_moving = bool(written.keys() & {"adding replicas", "removing replicas"})
+    if kind == Type.PARTITION_CHANGE and (is_moving or "replicas" in written):
+        yield AssignmentChanged(partition, replicas)
+    if kind == Type.PARTITION_CHANGE and is_moving:
+        yield ReassignmentChanged.of(partition, replicas, adding, removing)
 
 
 def _voters(body: Reader) -> dict[int, str]:
@@ -120,7 +124,7 @@ def _voters(body: Reader) -> dict[int, str]:
     voters = {}
     for _ in range(body.compact_count()):
         voter = body.integer(4)
-        voters[voter] = body.take(_UUID).hex()
+        voters[voter] = body.take(UUID).hex()
         for _ in range(body.compact_count()):  # endpoints
             body.compact_text()
             body.compact_text()
@@ -157,7 +161,7 @@ def election_in(batch: Batch) -> tuple[int, list[int]] | None:
     for ids in (voters, granted):
         for _ in range(body.compact_count()):
             ids.append(body.integer(4))
-            body.take(_UUID if version >= 1 else 0)
+            body.take(UUID if version >= 1 else 0)
             body.tagged_fields()
     return leader, granted
 
@@ -168,18 +172,11 @@ class MetadataDecoder:
     def __init__(self, is_for_recording: bool = True) -> None:
         """The format of recordings has no eligible leader replicas, no directory ids and no unknown records."""
         self._is_for_recording = is_for_recording
-        self._topics: dict[bytes, str] = {}
-        self._partitions: dict[str, PartitionState] = {}
-        self._moving: dict[str, dict[int, list[int]]] = {}  # the replicas being removed and added, by their tag
+        self._image = MetadataImage()
 
     def facts_of(self, batch: Batch) -> Iterator[Timed]:
         for record in batch.records():
-            body = Reader(record.value)
-            facts = (
-                self._control(Reader(record.key), body, batch)
-                if batch.is_control
-                else self._metadata(body, record.offset)
-            )
+            facts = self._control(record, batch) if batch.is_control else self._metadata(record)
             for fact in self._for_recording(facts) if self._is_for_recording else facts:
                 yield Timed(record.time, fact, {"offset": record.offset, "raft_epoch": batch.leader_epoch})
 
@@ -192,12 +189,13 @@ class MetadataDecoder:
                 yield replace(fact, directories=None)
             elif isinstance(fact, TopicCreated):
                 yield replace(fact, topic_id=None)
-            elif not isinstance(fact, (UnknownRecord, ConfigChanged, ConfigDeleted, TopicDeleted, ReassignmentChanged)):
+            elif isinstance(fact, _RECORDED):
                 yield fact
 
-    def _control(self, key: Reader, body: Reader, batch: Batch) -> Iterator[Fact]:
-        key.take(2)
-        kind, version = key.integer(2), body.integer(2)
+    @staticmethod
+    def _control(record: Record, batch: Batch) -> Iterator[Fact]:
+        body = Reader(record.value)
+        kind, version = int.from_bytes(record.key[2:4], "big"), body.integer(2)
         if kind in _HARMLESS_CONTROL:
             return
         if version > _NEWEST_CONTROL.get(kind, -1):
@@ -208,78 +206,29 @@ class MetadataDecoder:
             voters = _voters(body)
             yield VotersChanged([*voters], [*voters.values()])
 
-    def _metadata(self, body: Reader, offset: int) -> Iterator[Fact]:
-        frame, kind, version = (body.unsigned_varint() for _ in range(3))
-        if frame != _FRAME_VERSION:
-            yield UnknownRecord(f"a record of frame version {frame}")
+    def _metadata(self, record: Record) -> Iterator[Fact]:
+        try:
+            kind, changes = replay(self._image, record.value)
+        except UnknownRecordError as error:
+            yield UnknownRecord(str(error))
             return
-        if (kind, version) == (_CONFIG, 0):
-            yield from _config_changes(body, offset)
-        if kind not in _NEWEST:
-            yield from [] if kind in _HARMLESS else [UnknownRecord(f"a record of type {kind}")]
+        if kind is None or (kind == Type.CLEAR_ELR and self._is_for_recording):
             return
-        if version > _NEWEST[kind]:
-            raise RehearsalError(f"the metadata log has version {version} of record type {kind}, which is unknown")
-        if kind == _REGISTER_BROKER:
-            yield _registration(body, version)
-        elif kind == _TOPIC:
-            name, topic_id = body.compact_text(), body.take(_UUID)
-            self._topics[topic_id] = name
-            yield TopicCreated(name, topic_id=base64.urlsafe_b64encode(topic_id).decode().rstrip("="))
-        elif kind == _REMOVE_TOPIC:
-            name = self._topics[body.take(_UUID)]
-            self._partitions = {key: each for key, each in self._partitions.items() if key.rpartition("-")[0] != name}
-            yield TopicDeleted(name)
-        elif kind in (_PARTITION, _PARTITION_CHANGE):
-            number = body.integer(4)
-            partition = f"{self._topics[body.take(_UUID)]}-{number}"
-            yield from self._created(partition, body) if kind == _PARTITION else self._changed(partition, body)
-        elif kind == _CLEAR_ELR:
-            cleared = list(self._clear_eligible(body.compact_text()))
-            yield from [] if self._is_for_recording else cleared
-        else:
-            yield from _broker_changes(kind, body)
-
-    def _clear_eligible(self, topic: str) -> Iterator[Fact]:
-        """An empty name means all topics."""
-        for partition, state in self._partitions.items():
-            if topic in ("", partition.rpartition("-")[0]) and (state.eligible or state.last_known):
-                epoch = (state.partition_epoch or 0) + 1
-                self._partitions[partition] = replace(state, partition_epoch=epoch, eligible=[], last_known=[])
-                yield self._partitions[partition]
-
-    def _created(self, partition: str, body: Reader) -> Iterator[Fact]:
-        replicas, isr, removing, adding = (body.compact_ids() for _ in range(4))
-        self._moving[partition] = {3: removing, 4: adding}
-        leader, leader_epoch, partition_epoch = (body.integer(4) for _ in range(3))
-        self._partitions[partition] = PartitionState(partition, leader, leader_epoch, partition_epoch, isr, replicas)
-        yield self._partitions[partition]
-
-    def _changed(self, partition: str, body: Reader) -> Iterator[Fact]:
-        tags, state = body.tagged_fields(), self._partitions[partition]
-        state = replace(state, partition_epoch=(state.partition_epoch or 0) + 1)
-        if 0 in tags:  # Kafka 4.0 can store [-1]
-            state = replace(state, isr=[node for node in tags[0].compact_ids() if node >= 0])
-        if 1 in tags and (leader := tags[1].integer(4)) != _NO_LEADER_CHANGE:
-            state = replace(state, leader=leader, leader_epoch=state.leader_epoch + 1)
-        if 2 in tags:
-            state = replace(state, replicas=tags[2].compact_ids())
-        state = replace(
-            state,
-            is_recovering=5 in tags and tags[5].integer(1) == 1,
-            eligible=tags[6].compact_ids() if 6 in tags else state.eligible,
-            last_known=tags[7].compact_ids() if 7 in tags else state.last_known,
-        )
-        if max(tags, default=0) > _LAST_PARTITION_TAG:
-            yield UnknownRecord(f"the tagged field {max(tags)} in a PartitionChangeRecord")
-        self._partitions[partition] = state
-        yield state
-        if tags.keys() & {2, 3, 4}:  # the replicas, or those that are being removed or added
-            yield AssignmentChanged(partition, state.replicas or [])
-        if tags.keys() & {3, 4}:
-            moving = self._moving[partition]
-            moving.update({tag: tags[tag].compact_ids() for tag in tags.keys() & {3, 4}})
-            yield ReassignmentChanged.of(partition, state.replicas or [], moving[4], moving[3])
+        for change in changes[:1] if kind == Type.REMOVE_TOPIC else changes:
+            subject, members, written = change
+            if subject.kind in ("broker", "controller"):
+                yield from _of_server(kind, change)
+            elif subject.kind == "topic":
+                is_created = members is not None
+                yield (
+                    TopicCreated(subject.name, topic_id=subject.owner[1]) if is_created else TopicDeleted(subject.name)
+                )
+            elif subject.kind == "partition" and members is not None:
+                yield from _of_partition(kind, subject.name, members, written)
+            elif subject.kind == "setting":
+                yield from _of_setting(change, record.offset)
+            elif subject.kind == "feature":
+                yield FeatureChanged(subject.name, written.get("level", 0))
 
 
 def _newest(logs: Sequence[Sequence[Batch]]) -> Sequence[Batch]:
