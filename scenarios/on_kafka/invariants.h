@@ -66,6 +66,12 @@ inline constexpr auto kKafkaInvariants = std::to_array<InvariantWords>({
      "Once a broker has noticed that a log directory failed, each of its partitions with another live in-sync replica "
      "gets a new leader."},
     {"replica-moves-complete", model::InvariantKind::liveness, "A replica's move to another log directory completes."},
+    {"snapshots-match-log", model::InvariantKind::safety,
+     "Each metadata snapshot of each node equals the replay of the committed metadata log up to its offset."},
+    {"registrations-current", model::InvariantKind::liveness,
+     "The committed registration of each running broker and controller is that of its current process."},
+    {"offline-directory-has-cause", model::InvariantKind::safety,
+     "A broker takes a log directory offline only if that directory has failed or is full."},
 });
 
 inline std::optional<model::InvariantId> find_kafka_invariant(std::string_view name) {

@@ -60,6 +60,26 @@ def after_cleaning(text, *removed, seconds=0, **options):
     return judge_of(written, seconds, changed("b2", removed), **options)
 
 
+def test_log_end():
+    """A replica may lack the last committed records after compaction, but its log must still end behind them"""
+    records = log_of("a b b-")
+    written = [*(changed(node, appended=records) for node in BROKERS), looks.Checkpoint("b1", "c-0", 3)]
+    cleaned = [written, RETENTION, [replace(changed(node, [1, 2]), end=3) for node in BROKERS]]
+    outside = facts.PartitionState("c-0", 1, 0, 1, [1, 3], [1, 2, 3])
+    wiped = [looks.DiskDamaged("b2", "the wipe", True), changed("b2", [0])]
+    for edits, broken in (
+        ([], []),
+        ([changed("b2")], ["isr-complete"]),
+        ([changed("b1")], ["no-committed-rewrite", "isr-complete"]),
+        ([outside, changed("b2")], []),
+        ([outside, changed("b2"), replace(outside, isr=[1, 2, 3])], ["isr-complete"]),
+        ([replace(outside, eligible=[2]), changed("b2")], ["eligible-replicas-complete"]),
+        ([wiped, changed("b2", appended=records[:1])], []),
+        ([wiped, changed("b3")], ["isr-complete"]),
+    ):
+        same(codes_of(judge_of(*cleaned, *edits)), dict.fromkeys(broken, "ends-early"))
+
+
 def test_legal_removals():
     """The cleaner may remove replaced values, aborted records, and old tombstones and markers"""
     for text, removed, seconds in [

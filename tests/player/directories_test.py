@@ -16,7 +16,7 @@ from fencepost_player.cluster.directories import Directories
 from fencepost_player.cluster.replica_folders import ReplicaFolder, future_replicas_in, replicas_of
 from fencepost_player.inspection.directory_watch import logged_failures
 from fencepost_player.invariants import looks
-from fencepost_player.invariants.directories import LEADS_NOTHING, MOVES_COMPLETE, deadline_of_failover
+from fencepost_player.invariants.directories import HAS_CAUSE, LEADS_NOTHING, MOVES_COMPLETE, deadline_of_failover
 from fencepost_player.invariants.directory_facts import (
     DirectoriesImpaired,
     DirectoryListed,
@@ -44,6 +44,24 @@ def impaired(*directories, name=KRAFT):
 def findings(*edits, name=KRAFT):
     """b1 has t-0 in its second directory. The play has not ended."""
     return judge_after(name, CALM, listed(2), *edits, script=script_of(name)).findings
+
+
+def test_cause_of_offline_directory():
+    """A directory goes offline only if that very directory, or its whole disk, has failed for this process"""
+
+    def result(*edits):
+        return findings(*edits).states[HAS_CAUSE]
+
+    failed_disk, restart = conditions(failed_disks=["b1"]), looks.ProcessStarted("b1")
+    for edits in ([impaired(2), OFFLINE], [failed_disk, OFFLINE], [impaired(2), [*impaired(), OFFLINE]]):
+        same(result(*edits), "held")
+    for edits in (
+        [OFFLINE],
+        [impaired(1), OFFLINE],
+        [DirectoriesImpaired("b2", [2]), OFFLINE],
+        [impaired(2), OFFLINE, impaired(), restart, OFFLINE],
+    ):
+        same(result(*edits), "broken")
 
 
 def test_failover():

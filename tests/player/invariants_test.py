@@ -133,6 +133,8 @@ ELSEWHERE = [
     "stale-commit-refused",
     "no-programming-error",
     "writes-succeed",
+    "snapshots-match-log",
+    "registrations-current",
 ]
 
 

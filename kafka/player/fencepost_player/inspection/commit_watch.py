@@ -1,18 +1,61 @@
-"""Reports the commits of the scenario's groups, as the brokers store them."""
+"""Reports the groups' commits as the brokers store them, and what the logs say about the commits of the program."""
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import replace
 
 from fencepost_player.cluster.replica_folders import ReplicaFolder
+from fencepost_player.cluster.settings import data_folders
 from fencepost_player.facts import Fact
-from fencepost_player.invariants.group_facts import CommitStored
+from fencepost_player.invariants.group_facts import (
+    NO_COMMIT,
+    CommitFetched,
+    CommitsExpired,
+    CommitStored,
+    PartitionsTaken,
+)
 from fencepost_player.kafka_files.compression import Codecs
-from fencepost_player.kafka_files.offsets_topic import Commit, Members, change_in, is_commit_marker, partition_of_group
+from fencepost_player.kafka_files.offsets_topic import (
+    Commit,
+    Members,
+    change_in,
+    count_of_offsets_logs,
+    is_commit_marker,
+    partition_of_group,
+)
 from fencepost_player.kafka_files.record_batches import Batch, LogTail, Record
-from fencepost_player.script import Script
+from fencepost_player.kafka_files.text_log import time_of_line
+from fencepost_player.script import OFFSETS_TOPIC, Script
+
+# The Java consumer logs these lines at the level INFO. Newer releases name no group in the last one.
+_GROUP = re.compile(r"clientId=[^,\]]+, groupId=(.*?)\] ")
+_TAKEN = re.compile(r"\] (?:Subscribed to |(?:Assigned to partition\(s\)|Adding newly assigned partitions): (.*))")
+_NO_COMMIT = re.compile(r"Found no committed offset for partition ([\w.-]+)")
+_COMMIT = re.compile(r"Setting offset for partition (\S+) to the committed offset \D*(\d+)")
+_EXPIRY = re.compile(  # before Kafka 4.0, and since
+    r"(?:Removed [1-9]\d* expired offsets|tombstone records while cleaning up group metadata) in (\d+) milliseconds"
+)
+
+
+def logged_fetches(node: str, lines: list[str]) -> Iterator[Fact]:
+    """Takes the log of a program, whatever its layout."""
+    for line in (each for each in lines if "partition" in each or "Subscribed" in each):
+        group = found[1] if (found := _GROUP.search(line)) else ""
+        if found := _COMMIT.search(line):
+            yield CommitFetched(node, group, found[1], int(found[2]))
+        elif group and (found := _NO_COMMIT.search(line)):
+            yield CommitFetched(node, group, found[1], NO_COMMIT)
+        elif group and (found := _TAKEN.search(line)):
+            yield PartitionsTaken(node, group, re.findall(r"[\w.-]+-\d+\b", found[1]) if found[1] else None)
+
+
+def logged_expiries(broker: str, lines: list[str]) -> Iterator[Fact]:
+    for line in (each for each in lines if "milliseconds" in each):
+        if (found := _EXPIRY.search(line)) and (end := time_of_line(line)) is not None:
+            yield CommitsExpired(broker, end - int(found[1]) / 1000, end)
 
 
 class OffsetsReplica:
@@ -88,19 +131,26 @@ class OffsetsReplica:
 class CommitWatch:
     def __init__(self, script: Script, codecs: Codecs | None = None) -> None:
         self._groups = {each.config["group.id"] for each in script.consumers if each.config.get("group.id")}
-        logs = sorted({partition_of_group(script, group) for group in self._groups})
-        self._replicas = [
-            OffsetsReplica(script, each.name, log, codecs) for each in script.servers if each.is_broker for log in logs
-        ]
+        self._has_program = script.needs_application  # whose groups can have any name
+        every = (f"{OFFSETS_TOPIC}-{number}" for number in range(count_of_offsets_logs(script)))
+        logs = sorted(every if self._has_program else {partition_of_group(script, group) for group in self._groups})
+        places = [(each.name, log) for each in script.servers if each.is_broker for log in logs]
+        self._replicas = [OffsetsReplica(script, node, log, codecs) for node, log in places]
+        self._in_folder = {  # the index of the replica that may lie there
+            str(folder / log): index
+            for index, (node, log) in enumerate(places)
+            for folder in data_folders(script, node)
+        }
         self._seen: set[tuple[object, ...]] = set()
 
     def changes(self, changed_paths: set[str] | None) -> Iterator[Fact]:
         """None: any file may have changed."""
-        for replica in self._replicas:
+        folders = self._in_folder.keys() if changed_paths is None else self._in_folder.keys() & changed_paths
+        for replica in (self._replicas[index] for index in sorted({self._in_folder[each] for each in folders})):
             yield from filter(self._is_new, replica.new_commits(changed_paths))
 
     def _is_new(self, commit: CommitStored) -> bool:
         key = commit.log, commit.place, commit.t, commit.group, commit.partition
-        is_new = key not in self._seen and commit.group in self._groups
+        is_new = key not in self._seen and (self._has_program or commit.group in self._groups)
         self._seen.add(key)
         return is_new

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import os
-import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import lru_cache, partial
 from pathlib import Path
@@ -13,6 +12,7 @@ from fencepost_player.authors import authors_of
 from fencepost_player.cluster.replica_folders import ReplicaFolder
 from fencepost_player.cluster.settings import data_folder, data_folders
 from fencepost_player.facts import Fact, PartitionState, name_in_kafka
+from fencepost_player.inspection.snapshot_watch import SNAPSHOT
 from fencepost_player.inspection.transaction_watch import states_stored
 from fencepost_player.invariants.looks import Checkpoint, ElectionRecord, LogChanged, QuorumState, VotersRecord
 from fencepost_player.kafka_files.compression import Codecs
@@ -23,7 +23,6 @@ from fencepost_player.kafka_files.segments import Segments
 from fencepost_player.kafka_files.stored_records import Record, metadata_records, records_of
 from fencepost_player.script import OFFSETS_TOPIC, Producer, Script, split_partition
 
-_SNAPSHOT = re.compile(r"(\d{20})-(\d{10})\.checkpoint")
 _Decoder = Callable[[Batch], list[Record]]
 _Namer = Callable[[Path, str], str]  # TopicGenerations.log_in
 
@@ -47,7 +46,7 @@ class _Log:
         self._node, self._name, self._decode, self._name_of = node, partition, decode, name_of
         self._replica = ReplicaFolder(script, node, partition)
         self._segments = Segments(codecs)
-        self._start = 0
+        self._start = self._end = 0
         self._snapshot: tuple[int, int] | None = None
 
     def changes(self, changed_paths: set[str] | None) -> Iterator[Fact]:
@@ -63,17 +62,18 @@ class _Log:
         yield from self._changes_to(files, changed_paths)
 
     def _changes_to(self, files: list[str], changed_paths: set[str] | None) -> Iterator[Fact]:
-        snapshots = [(int(found[1]), int(found[2])) for found in map(_SNAPSHOT.fullmatch, files) if found]
+        snapshots = [(int(found[1]), int(found[2])) for found in map(SNAPSHOT.fullmatch, files) if found]
         snapshot, segments = max((each for each in snapshots if each[0] > 0), default=None), self._segments
         removed, appended = segments.changes(str(self._replica.path), files, changed_paths)
-        if removed or appended or (segments.start, snapshot) != (self._start, self._snapshot):
-            self._start, self._snapshot = segments.start, snapshot
+        end = max(segments.end, segments.active)
+        if removed or appended or (segments.start, end, snapshot) != (self._start, self._end, self._snapshot):
+            self._start, self._end, self._snapshot = segments.start, end, snapshot
             old, new = ([each for batch in batches for each in self._decode(batch)] for batches in (removed, appended))
             # The cleaner has written these into a thinner batch. The checks must see a disorder, though.
             kept = set(old).intersection(new) if all(a.offset < b.offset for a, b in zip(new, new[1:])) else set()
             offsets = sorted(each.offset for each in old if each not in kept)
             records = [each for each in new if each not in kept]
-            extent = segments.active, segments.end, segments.size
+            extent = segments.active, end, segments.size
             yield LogChanged(self._node, self._name, self._start, offsets, records, snapshot, *extent)
         yield from states_stored(self._node, self._name, appended)
         yield from self._control_records(appended if self._name == METADATA_LOG else [])

@@ -31,12 +31,11 @@ def _place(t: float, zero: float) -> Row:
 
 
 def sentence_of(breach: Breach, zero: float) -> str:
-    """Quotes the node's first error too."""
+    """Quotes the likeliest cause in the node's log too."""
     error = breach.error
     if error is None or (not error.exception and error.message in breach.what):
         return breach.what
-    kind = "exception" if error.exception else "error"
-    return f"{breach.what}; the first {kind}, at {error.t - zero:.1f} s: {error.exception or error.message}"
+    return f"{breach.what}; {breach.node} has logged at {error.t - zero:.1f} s: {error.exception or error.message}"
 
 
 def _breach_row(breach: Breach, zero: float, hosts: Mapping[str, str]) -> Row:
@@ -45,6 +44,8 @@ def _breach_row(breach: Breach, zero: float, hosts: Mapping[str, str]) -> Row:
     row = {**_place(breach.t, zero), "what": what, "file": f"{host}.log" if host else "looks.jsonl"}
     if breach.error is not None and what != breach.what and not breach.log:
         row["clock"] = _clock(breach.error.t)
+    elif breach.since is not None:
+        row["clock"] = _clock(breach.since)
     return row
 
 

@@ -26,6 +26,7 @@ from fencepost_player.inspection.findings_file import findings_of
 from fencepost_player.inspection.log_watch import LogWatch, client_failure
 from fencepost_player.inspection.recovery_watch import RecoveryWatch
 from fencepost_player.inspection.retry_loops import doubts_about, spins_of
+from fencepost_player.inspection.snapshot_watch import SnapshotWatch
 from fencepost_player.inspection.story_end import FaultState, StoryEnd
 from fencepost_player.inspection.topic_generations import TopicGenerations
 from fencepost_player.inspection.upgrade_wait import await_upgrade
@@ -60,7 +61,8 @@ class Inspection:
         self._commits = CommitWatch(cluster.script, cluster.machine.codecs)
         self._application = ApplicationWatch(cluster, judge.stored)
         self._directories = DirectoryWatch(cluster)
-        self._survey = survey.Survey(cluster, judge.stored, judge.obstacles)
+        self._survey = survey.Survey(cluster, judge.stored, judge.obstacles, judge.commits.unverified_groups)
+        self._snapshots = SnapshotWatch(cluster.script)
         self.recovery = RecoveryWatch(judge, self._survey, self._save_and_judge)
         self._workloads = workloads_of(cluster.script)
         self._outputs = {name: GrowingFile(output_of(logs, name)) for name in self._workloads}
@@ -243,6 +245,7 @@ class Inspection:
         of_disks = [
             *self._disks.changes(self._cluster.observer.changed_paths),
             *([looks.MetadataCommitted(entries)] if entries else []),
+            *self._snapshots.changes(self._cluster.observer.changed_paths, self._cluster.observer.committed_batches),
             *(fact for node, lines in self._cluster.observer.new_lines for fact in logged_starts(node, lines)),
         ]
         self._unread_lines += [*self._cluster.observer.new_lines, *self._cluster.observer.other_lines]

@@ -12,6 +12,7 @@ from pathlib import Path
 
 from fencepost_player.application.hosts import is_program_log, judged_logs
 from fencepost_player.facts import Fact
+from fencepost_player.inspection.commit_watch import logged_expiries, logged_fetches
 from fencepost_player.invariants.group_facts import DONE, REFUSED, UNKNOWN, CommitEnded, CommitNotFound
 from fencepost_player.invariants.log_facts import BatchDropped, BatchRetried, Cause, CauseLogged, ProgrammingErrorLogged
 from fencepost_player.invariants.looks import ClientFailed, Clue, ErrorLogged, HeartbeatRefused, PositionReset
@@ -176,6 +177,7 @@ class LogWatch:
         for name, lines in lines_of_logs:
             if name in self._servers:
                 yield from logged_facts(name, [line.replace(self._folder, "") for line in lines])
+                yield from logged_expiries(name, lines) if self._programs else ()
             elif name in self._clients:
                 yield from logged_programming_errors(name, lines)
                 yield from logged_commits(lines)
@@ -186,3 +188,4 @@ class LogWatch:
             elif name in self._programs:
                 yield from logged_programming_errors(name, lines)
                 yield from transaction_clues(name, "\n".join(lines))
+                yield from logged_fetches(name, lines)

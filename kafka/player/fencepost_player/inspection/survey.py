@@ -26,6 +26,7 @@ INVARIANTS = {
     "metadata-arrives",
     "controller-knows-cluster",
     "only-assigned-replicas",
+    "commit-not-forgotten",
     "commits-progress",
     "requests-take-effect",
 }
@@ -33,8 +34,11 @@ _TIMEOUT = 10  # seconds; an unanswered question is asked again
 
 
 class Survey:
-    def __init__(self, cluster: Cluster, stored: Stored, obstacles: Obstacles) -> None:
+    def __init__(
+        self, cluster: Cluster, stored: Stored, obstacles: Obstacles, groups_of_program: Callable[[], list[str]]
+    ) -> None:
         self._cluster, self._stored, self._obstacles = cluster, stored, obstacles
+        self._groups_of_program = groups_of_program
         self._answers: list[Fact] = []
         self._open = 0
 
@@ -54,7 +58,7 @@ class Survey:
             questions.append(partial(self._ask_broker, broker))
             self._answers.append(ReplicaFolders(broker, replicas_of(stored.script, broker)))
         groups = {each.config["group.id"] for each in stored.script.consumers if commits_automatically(each)}
-        for group in sorted(groups):
+        for group in [*sorted(groups), *self._groups_of_program()]:
             partition = partition_of_group(stored.script, group)
             if partition in stored.partitions and stored.leader_of(partition) in stored.awake:
                 questions.append(partial(self._ask_coordinator, stored.leader_of(partition), group))

@@ -57,6 +57,10 @@ class _History:
         return self.records[bisect.bisect_left(self.places, record.place) if record else 0 :]
 
 
+def _words_for(commit: CommitStored) -> str:
+    return f"the commit of the group {commit.group} at offset {commit.offset} of {commit.partition}"
+
+
 class CommitCheck:
     def __init__(self, stored: Stored, history: History, directories: DirectoryState, findings: Findings) -> None:
         self._directories = directories
@@ -103,7 +107,8 @@ class CommitCheck:
     def _note_lasting_faults(self) -> None:
         """Only those count that can hinder a coordinator."""
         stored, failed = self._stored, self._stored.conditions.failed_disks
-        logs = {partition_of_group(self._script, each.config["group.id"]) for each in self._consumers.values()}
+        groups = {*(each.config["group.id"] for each in self._consumers.values()), *(key[0] for key in self._histories)}
+        logs = {partition_of_group(self._script, each) for each in groups}
         replicas = [(name, log) for log in logs for name in stored.assignments.get(log, [])]
         nodes = stored.with_deciders(*(name for name, _ in replicas))
         if any(map(nodes.issuperset, stored.conditions.links)):
@@ -178,23 +183,25 @@ class CommitCheck:
         if acked is None or record.place <= acked.place:
             return
         later = history.since(acked)
-        commit = f"the commit of the group {record.group} at offset {acked.offset} of {record.partition}"
         # The acknowledged record is one of these. A leader writes only at the end of its log.
         copies = (each for each in later if each.offset == acked.offset and each.place < record.place)
         if all(each.log_offset >= record.log_offset for each in copies):
-            what = f"{record.node} leads {record.log} without {commit}"
+            what = f"{record.node} leads {record.log} without {_words_for(acked)}"
             self._lose(_KEPT, "overwritten", record.node, what, acked)
         elif record.offset == NO_COMMIT:
-            start, event = self._retention_start(acked, record)
-            minutes = min(self._settings("offsets.retention.minutes", _RETENTION_MINUTES))
-            if start is None or self._findings.now - start + _STAMPING < 60 * minutes:
-                age = "" if start is None else f"{self._findings.now - start:.0f} s after "
-                what = f"{record.node} deletes {commit} {age}{event}; offsets.retention.minutes is {minutes}"
-                self._lose(_KEPT, "expired-early", record.node, what, acked)
+            self._check_expiry(acked, record)
         elif self._is_from_former_member(history, record):
             what = f"{record.node} stores offset {record.offset} of {record.partition} for the group {record.group}"
             what += ", although only a former member has read that far"
             self._findings.breach(_FENCED, record.node, what, code="stored", partition=record.partition)
+
+    def _check_expiry(self, acked: CommitStored, tombstone: CommitStored) -> None:
+        start, event = self._retention_start(acked, tombstone)
+        minutes = min(self._settings("offsets.retention.minutes", _RETENTION_MINUTES))
+        if start is None or self._findings.now - start + _STAMPING < 60 * minutes:
+            age = "" if start is None else f"{self._findings.now - start:.0f} s after "
+            what = f"{tombstone.node} deletes {_words_for(acked)} {age}{event}; offsets.retention.minutes is {minutes}"
+            self._lose(_KEPT, "expired-early", tombstone.node, what, acked)
 
     def _settings(self, key: str, default: int) -> list[int]:
         return [int(each.config.get(key, default)) for each in self._script.servers if each.is_broker]

@@ -1,4 +1,4 @@
-"""Checks that partitions leave a failed log directory while the fault lasts, and that moves of replicas end."""
+"""Checks that only a failed log directory goes offline, that its partitions leave it, and that moves end."""
 
 from __future__ import annotations
 
@@ -7,15 +7,16 @@ from typing import NamedTuple
 
 from fencepost_player.facts import Fact, PartitionState, Row
 from fencepost_player.invariants import deadlines
-from fencepost_player.invariants.directory_facts import DirectoriesImpaired, DirectoryListed
+from fencepost_player.invariants.directory_facts import DirectoriesImpaired, DirectoryListed, DirectoryOffline
 from fencepost_player.invariants.directory_state import FAULTS, DirectoryState
 from fencepost_player.invariants.duties import Duty
 from fencepost_player.invariants.findings import Findings
-from fencepost_player.invariants.looks import Exited, OperatorAnswered, OperatorAsked
+from fencepost_player.invariants.looks import Exited, OperatorAnswered, OperatorAsked, ProcessStarted
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.script import Script
 
 LEADS_NOTHING, MOVES_COMPLETE = "failed-directory-leads-nothing", "replica-moves-complete"
+HAS_CAUSE = "offline-directory-has-cause"
 NOT_MOVED, COPY_REMAINS = "not-moved", "copy-remains"  # the codes of a move
 _SLACK = 2.0  # seconds, for slow threads and the time between two looks
 _HOPS = 20  # packets, one after the other, from the failure to the commit of the new leader
@@ -23,7 +24,7 @@ _HOPS = 20  # packets, one after the other, from the failure to the commit of th
 
 def names_in(script: Script) -> list[str]:
     if script.log_directories > 1:
-        return [LEADS_NOTHING, MOVES_COMPLETE]
+        return [LEADS_NOTHING, MOVES_COMPLETE, HAS_CAUSE]
     return [LEADS_NOTHING] if script.search or any(step.do in FAULTS for step in script.steps) else []
 
 
@@ -41,6 +42,36 @@ def deadline_of_failover(script: Script) -> float:
 class _Replica(NamedTuple):
     node: str
     partition: str
+
+
+class OfflineCheck:
+    """A broker exits with its only directory, which nothing-impossible judges."""
+
+    def __init__(self, stored: Stored, directories: DirectoryState, findings: Findings) -> None:
+        self._stored, self._directories, self._findings = stored, directories, findings
+        self._failed: set[tuple[str, int]] = set()  # at the last look, by broker and directory
+        self._judged: set[tuple[str, int]] = set()  # of the present processes
+
+    def check(self, facts: list[Fact]) -> None:
+        """A look can show a line together with the repair that has followed it."""
+        if self._stored.script.log_directories == 1:
+            return
+        before, self._failed = self._failed, self._failed_now()
+        for fact in facts:
+            if isinstance(fact, ProcessStarted):
+                self._judged = {each for each in self._judged if each[0] != fact.node}
+            elif isinstance(fact, DirectoryOffline) and (place := (fact.node, fact.directory)) not in self._judged:
+                self._judged.add(place)
+                self._findings.observe(HAS_CAUSE)
+                if place not in before | self._failed:
+                    what = f"{fact.node} takes its directory {fact.directory} offline, which is neither failed nor full"
+                    self._findings.breach(HAS_CAUSE, fact.node, what)
+
+    def _failed_now(self) -> set[tuple[str, int]]:
+        """A failed disk has all directories."""
+        every = range(1, self._stored.script.log_directories + 1)
+        impaired = {**dict.fromkeys(self._stored.conditions.failed_disks, every), **self._directories.impaired}
+        return {(node, directory) for node, directories in impaired.items() for directory in directories}
 
 
 class FailoverCheck:
@@ -71,7 +102,7 @@ class FailoverCheck:
                     f"{partition} has no new leader {now - since:.1f} s after {node} lost its directory {directory}, "
                     f"although {successor} is in sync"
                 )
-                self._findings.breach(LEADS_NOTHING, node, what, partition=partition)
+                self._findings.breach(LEADS_NOTHING, node, what, partition=partition, since=since)
 
     def _successors(self) -> Iterator[tuple[_Replica, str]]:
         """A partition that has only lost its leader is still waiting."""

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from dataclasses import dataclass
 
+from fencepost_player.invariants.hints import Hints
 from fencepost_player.invariants.looks import ErrorLogged
 from fencepost_player.kafka_files.stored_records import Content
 
@@ -14,11 +15,12 @@ class Breach:
     t: float
     node: str  # its log is the place to begin reading
     what: str
-    error: ErrorLogged | None  # the first one of the node's latest process
+    error: ErrorLogged | None  # the likeliest cause in the node's log
     log: str = ""  # the partition whose records or leaders can no longer be trusted
     content: Content = ""  # the record that the breach concerns, such as one that the node lacks or has twice
     code: str = ""  # which of the invariant's conditions has failed; logic reads this, and never `what`
     partition: str = ""  # that the breach concerns, if any
+    since: float | None = None  # when the state became wrong, if that was before `t`
 
 
 class Findings:
@@ -28,7 +30,7 @@ class Findings:
         self.breaches: dict[str, Breach] = {}  # the first of each invariant
         self.of_look: list[tuple[str, Breach]] = []  # every breach of the current look, with its invariant
         self.broken_logs: set[str] = set()
-        self.first_errors: dict[str, ErrorLogged] = {}
+        self.hints = Hints()
         self.reports: dict[str, tuple[float, str]] = {}  # what is only reported: the first for each subject
 
     def observe(self, name: str) -> None:
@@ -46,11 +48,13 @@ class Findings:
         *,
         code: str = "",
         partition: str = "",
+        since: float | None = None,
     ) -> None:
         self.states[name] = "broken"
-        error = self.first_errors.get(node)
-        self.of_look.append((name, Breach(self.now, node, what, error, log, content, code or name, partition or log)))
-        self.breaches.setdefault(*self.of_look[-1])
+        error = self.hints.error_for(name, node)
+        breach = Breach(self.now, node, what, error, log, content, code or name, partition or log, since)
+        self.of_look.append((name, breach))
+        self.breaches.setdefault(name, breach)
         if log:
             self.broken_logs.add(log)
 

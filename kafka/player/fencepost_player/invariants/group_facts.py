@@ -1,4 +1,4 @@
-"""The facts about the commits of the scenario's consumers."""
+"""The facts about the commits of the groups."""
 
 from __future__ import annotations
 
@@ -27,6 +27,34 @@ class CommitNotFound(NodeFact):
 
     kind = "commit_not_found"
     partition: str
+
+
+@dataclass(frozen=True)
+class PartitionsTaken(NodeFact):
+    """A consumer of the program has logged a new subscription or assignment. It asks for its commits only later."""
+
+    kind = "partitions_taken"
+    group: str
+    partitions: list[str] | None  # None: the consumer has subscribed
+
+
+@dataclass(frozen=True)
+class CommitFetched(NodeFact):
+    """A consumer of the program has logged its coordinator's answer."""
+
+    kind = "commit_fetched"
+    group: str  # empty: the line does not name it
+    partition: str
+    offset: int  # or NO_COMMIT
+
+
+@dataclass(frozen=True)
+class CommitsExpired(NodeFact):
+    """The broker has logged a cleanup that has deleted commits or groups because of their age."""
+
+    kind = "commits_expired"
+    start: float  # in wall-clock seconds
+    end: float
 
 
 @dataclass(frozen=True)

@@ -22,12 +22,15 @@ from fencepost_player.invariants import (
     outcomes,
     processes,
     producers,
+    program_commits,
     quorum,
     reads,
     records,
     recovery,
+    registrations,
     requests,
     sequences,
+    snapshots,
     timeouts,
     topics,
     transaction_duties,
@@ -58,7 +61,7 @@ def names_for(is_kraft: bool) -> list[str]:
     if not is_kraft:
         return [*controller.NAMES, *recovery.ZOOKEEPER_NAMES, *common]
     of_kraft = [*leaders.KRAFT_NAMES, *log_shape.KRAFT_NAMES, *records.KRAFT_NAMES, *recovery.KRAFT_NAMES]
-    return [*quorum.NAMES, *of_kraft, *common]
+    return [*quorum.NAMES, *of_kraft, *snapshots.KRAFT_NAMES, *registrations.KRAFT_NAMES, *common]
 
 
 def names_in(script: Script) -> list[str]:
@@ -82,7 +85,8 @@ class Judge:
         self._views = views.ViewCheck(stored, obstacles, findings)
         self._clients = ClientObstacles(stored, obstacles, self.recovery, self._views)
         self._processes = processes.ProcessCheck(stored, self._directories, findings)
-        self._commits = commits.CommitCheck(stored, history, self._directories, findings)
+        self._registrations = registrations.RegistrationCheck(stored)
+        self.commits = program_commits.GroupCommitCheck(stored, history, self.recovery, self._directories, findings)
         self.markers = markers.MarkerCheck(stored, self.recovery, findings)
         self._quorum = quorum.QuorumCheck(stored, findings)
         self._controller = controller.ControllerCheck(script, findings)
@@ -106,6 +110,7 @@ class Judge:
         self._copies = copies.CopyCheck(stored, history, calls, findings)
         self.harms = harms.HarmCheck(stored, history, self._reads, self._weak, findings)
         self.failovers = directories.FailoverCheck(stored, self._directories, findings)
+        self._offline = directories.OfflineCheck(stored, self._directories, findings)
         self._moves = directories.MoveCheck(stored, self._directories, findings)
         self._timeouts = timeouts.TimeoutCheck(stored, findings)
         protocols = {each.name: each.config.get("group.protocol", "").lower() for each in script.consumers}
@@ -133,6 +138,7 @@ class Judge:
         if self._quorum.has_lost_metadata:
             self.blindness = "the quorum has lost committed metadata"
             return
+        snapshots.check(look.facts, self.findings)
         # The leaders come before the records, because an unclean election excuses the loss in the same look.
         for check in (
             self._leaders,
@@ -148,6 +154,7 @@ class Judge:
             self._requests,
             self._timeouts,
             self.failovers,
+            self._offline,
             self._moves,
         ):
             check.check(look.facts)
@@ -156,7 +163,7 @@ class Judge:
         self.producers.check_order(committed)
         self._sequences.check(committed)
         self._copies.check_fates(self._transactions.check_markers(committed))
-        for duties in (self.recovery, self._views, self.transactors, self.consumers, self._commits):
+        for duties in (self.recovery, self._registrations, self._views, self.transactors, self.consumers, self.commits):
             duties.check(look.facts)
         for end in (fact for fact in look.facts if isinstance(fact, RecoveryEnded)):
             self.harms.check(is_end)
@@ -186,8 +193,11 @@ class Judge:
         yield self.recovery.of_controller()
         yield self.recovery.of_brokers()
         yield self.recovery.of_partitions()
-        moves = (duty._replace(obstacle=self.obstacles.of_server(duty.node)) for duty in self._moves.duties())
-        yield chain(self._views.duties(), moves)
+        of_servers = chain(self._registrations.duties(), self._moves.duties(), self.commits.duties())
+        yield [
+            *self._views.duties(),
+            *(each._replace(obstacle=self.obstacles.of_server(each.node)) for each in of_servers),
+        ]
         yield (waived := list(self._clients.waived_duties()))
 
         def of_free_clients(*duties: Iterable[Duty]) -> Iterator[Duty]:
@@ -207,12 +217,13 @@ class Judge:
             if duty.invariant not in undone:
                 self.findings.observe(duty.invariant)
             elif not duty.is_done and duty.invariant in overdue:
+                since = self.findings.hints.onset_of(duty.node, duty.partition)
                 self.findings.breach(
-                    duty.invariant, duty.node, duty.complaint, code=duty.code, partition=duty.partition
+                    duty.invariant, duty.node, duty.complaint, code=duty.code, partition=duty.partition, since=since
                 )
         if is_end:
             waived = [duty for duty in self._all_duties() if duty.obstacle]
             self.unchecked = sentences_about(waived)
             states.update({duty.invariant: "unchecked" for duty in waived if states[duty.invariant] == "unobserved"})
         self._leaders.finish()
-        self.findings.first_errors.clear()  # they do not explain a later breach
+        self.findings.hints.forget_errors()

@@ -52,7 +52,7 @@ class LogChanged(NodeFact):
     appended: list[Record]
     snapshot: tuple[int, int] | None = None  # the end offset and the epoch of the metadata log's newest snapshot
     active: int = 0  # the base offset of the last segment, which is never compacted
-    end: int = 0  # after the last batch, which may be empty
+    end: int = 0  # the log end offset; the last batch and the last segment may be empty
     size: int = 0  # of all segments, in bytes
 
 

@@ -74,6 +74,7 @@ class ProcessCheck:
     def check(self, facts: list[Fact]) -> None:
         for fact in facts:
             self._note(fact)
+            self._findings.hints.note(self._findings.now, fact)
         stored, lacks_controller = self._stored, not self._stored.can_have_controller()
         for name, life in self._lives.items():
             if name in stored.awake and not life.has_started:
@@ -94,10 +95,8 @@ class ProcessCheck:
             self._findings.observe(name)
 
     def _note(self, fact: Fact) -> None:
-        if isinstance(fact, ProcessStarted):
-            self._findings.first_errors.pop(fact.node, None)
-            if fact.node in self._lives:
-                self._lives[fact.node] = _Life(self._findings.now, is_in_old_session=fact.node in self._stored.active)
+        if isinstance(fact, ProcessStarted) and fact.node in self._lives:
+            self._lives[fact.node] = _Life(self._findings.now, is_in_old_session=fact.node in self._stored.active)
         elif isinstance(fact, Started):
             self._lives[fact.node].has_started = True
         elif isinstance(fact, FaultStruck):
@@ -106,10 +105,6 @@ class ProcessCheck:
                 life.was_obstructed |= fact.what == "pause"
         elif isinstance(fact, CauseLogged):
             self._lives[fact.node].causes.add(fact.cause)
-        elif isinstance(fact, ErrorLogged):
-            first = self._findings.first_errors.get(fact.node)
-            if first is None or (fact.exception and not first.exception):
-                self._findings.first_errors[fact.node] = fact
 
     def _check_fatal(self, error: ErrorLogged) -> None:
         if not self._lives[error.node].is_start_cancelled:
@@ -120,8 +115,8 @@ class ProcessCheck:
         is_excused = life is not None and (life.is_giving_up or life.is_start_cancelled or self._excuse(error.node))
         if not is_excused and (error.exception, error.frame) not in HARMLESS:
             place = f" in {'.'.join(error.frame.split('.')[-2:])}" if error.frame else ""
-            first = self._findings.first_errors.get(error.node)  # which the breach quotes anyway
-            is_quoted = error.message in (first.exception if first else "")
+            quoted = self._findings.hints.error_for("no-programming-error", error.node)
+            is_quoted = error.message in (quoted.exception if quoted else "")
             what = f"{error.node} logs {error.exception}{place}{'' if is_quoted else f': {error.message}'}"
             self._findings.breach("no-programming-error", error.node, what, code=f"{error.exception} {error.frame}")
 

@@ -42,6 +42,7 @@ class RecordCheck:
                 self._check_change(fact.node, fact.log, fact)
             elif isinstance(fact, PartitionState) and fact.partition in self._logs:
                 self._check_holders(fact.partition, self._logs[fact.partition].committed.values())
+                self._check_ends(fact.partition)
             elif isinstance(fact, Checkpoint) and fact.log in self._logs and stored.is_read(fact.log):
                 is_current = fact.node not in damaged  # a power loss can restore an old file
                 if is_current and stored.leads(fact.node, fact.log):
@@ -114,9 +115,31 @@ class RecordCheck:
                 what = sentence.format(node, words_for(partition, record))
                 self._findings.loss(name, partition, node, what, excuse, record.content, code="lacks-record")
 
+    def _check_ends(self, partition: str) -> None:
+        """A replica may lack the records that were compacted or deleted, but it must not use their offsets again."""
+        if not self._stored.is_read(partition):
+            return
+        state, log = self._stored.partitions[partition], self._logs[partition]
+        leaders = [state.leader] if self._stored.leader_of(partition) in self._stored.awake else []
+        for name, nodes, role in (
+            ("no-committed-rewrite", leaders, "leads"),
+            ("isr-complete", state.isr, "is in the ISR of"),
+            ("eligible-replicas-complete", state.eligible, "is eligible for"),
+        ):
+            for node in self._stored.names(nodes):
+                end = self._stored.logs[node, partition].end
+                beyond = [log.committed[at] for at in range(end, log.end) if at in log.committed]
+                if beyond and all(each.content in log.deleted for each in beyond):  # or else a record is missing
+                    excuses = (why_lacking(self._stored, node, partition, each) for each in beyond)
+                    what = f"{node} {role} {partition} with the log end offset {end}, below the committed {log.end}"
+                    excuse, content = next(filter(None, excuses), None), beyond[0].content
+                    self._findings.loss(name, partition, node, what, excuse, content, code="ends-early")
+
     def _check_change(self, node: str, partition: str, change: LogChanged) -> None:
         log, removed = self._logs[partition], self._stored.logs[node, partition].removed
         self._check_holders(partition, [each for at, each in removed.items() if log.committed.get(at) == each])
+        if self._stored.logs[node, partition].rolled_back:
+            self._check_ends(partition)
         if change.appended and change.appended[0].offset < log.end and self._stored.leads(node, partition):
             for record in (each for each in change.appended if self._differs(node, partition, each.offset)):
                 self._check_rewrite(node, partition, record.offset)
@@ -139,6 +162,7 @@ class RecordCheck:
             log.end = end
             self._new += (Placed(node, partition, record) for record in new)
             self._check_holders(partition, new)
+            self._check_ends(partition)
 
     def _check_rewrite(self, node: str, partition: str, offset: int) -> None:
         """The replica is taken for the truth, although it differs from the committed log at that offset."""

@@ -70,7 +70,7 @@ class Recovery:
 
     def _suspect(self, nodes: list[str]) -> str:
         """The log of a node with an exception is the better place to begin reading."""
-        return min(nodes, key=lambda name: name not in self._findings.first_errors)
+        return min(nodes, key=lambda name: not self._findings.hints.has_exception(name))
 
     def _of_quorum(self) -> Iterator[Duty]:
         stored, running, deadline = self._stored, self.obstacles.electors, deadlines.for_controller(self._script)
