@@ -20,6 +20,9 @@ FIXED = Path(__file__).resolve().parents[2] / "scenarios/kafka/fixed"
 CASES = Path(__file__).resolve().with_name("scenarios") / "verdicts"
 PROMISES, PROGRAMS = CASES.with_name("promises"), Path(__file__).resolve().with_name("applications")
 APPEND_INFO = "org.apache.kafka.storage.internals.log.ProducerAppendInfo"
+FETCH_ANSWER = "org.apache.kafka.common.message.OffsetFetchResponseData$OffsetFetchResponsePartitions"
+EXPIRATION = "org.apache.kafka.coordinator.group.OffsetExpirationConditionImpl"
+GROUP_SETTINGS = "org.apache.kafka.coordinator.group.GroupCoordinatorConfig"
 CAUGHT_BY = {
     "13563": "commits-progress",
     "13636": "commit-not-forgotten",
@@ -29,11 +32,16 @@ CAUGHT_BY = {
     "14417": "clients-survive",
     "14946": "no-fatal-fault",
     "15312": "controller-knows-cluster",
+    "16082": "offline-directory-has-cause",
     "16234": "acked-record-not-lost",
+    "16297": "partition-led",
     "16541": "nothing-impossible",
     "16583": "fencing-follows-life",
     "16814": "nothing-impossible",
+    "17076": "isr-complete",
     "19233": "group-settles",
+    "19383": "snapshots-match-log",
+    "20247": "registrations-current",
 }
 
 
@@ -95,6 +103,31 @@ def test_bugs_with_programs():
     ):
         has(broken_in(with_program(name, program)), invariant)
         same(with_program(name, program, "--kafka-version", "3.9.1")["exit"], 0)
+
+
+def test_group_of_program():
+    """KAFKA-19163 breaks a promise to a program's group, even if no consumer returns, and passes on Kafka 4.4"""
+    same(broken_in(with_program("pending-commit", "SlowCommit.java 0")), {"commit-not-forgotten"})
+    has(broken_in(with_program("pending-commit", "SlowCommit.java 1")), "resumes-at-commit")
+    same(with_program("pending-commit", "SlowCommit.java 1", "--kafka-version", "4.4.0")["exit"], 0)
+
+
+def test_program_moves_commits():
+    """A program may seek, reset and delete the commits of its group, but a coordinator must return and keep them"""
+    for release in ("3.9.1", "4.4.0"):
+        same(with_program("pending-commit", "Rewind.java", "--kafka-version", release)["exit"], 0)
+    for release, edit, invariant in (
+        ("3.9.1", f"{FETCH_ANSWER} committedOffset return 1", "resumes-at-commit"),
+        ("3.9.1", f"{GROUP_SETTINGS} offsetsRetentionMs return 1", "commit-not-forgotten"),
+        ("4.4.0", f"{EXPIRATION} isOffsetExpired return 1", "commit-not-forgotten"),
+    ):
+        options = [
+            "--kafka-version",
+            release,
+            "--classpath",
+            write_classes(release, edit, PLACE.path(release + invariant)),
+        ]
+        has(broken_in(with_program("pending-commit", "Rewind.java", *options)), invariant)
 
 
 def test_loss_before_deletion():
