@@ -30,7 +30,7 @@ constexpr auto kSuiteRows = std::to_array<SuiteRow>({
     {"bug-closed-metadata-log", "3.3.0", kOfDeath},
     {"bug-eligible-replica", "4.1.0", kOfLack},
     {"bug-expired-batch", "3.3.0", kOfDuplicate},
-    {"bug-leader-outside-voters", "3.9.0", {"fencing-follows-life", "isr-recovers"}},
+    {"bug-leader-outside-voters", "3.9.0", {"fencing-follows-life", "isr-recovers", "registrations-current"}},
     {"bug-missed-voter-change", "3.9.0", {"timeouts-kept", "one-leader-per-epoch"}},
     {"bug-producer-snapshot", "3.3.0", kOfDuplicate},
     {"bug-raised-min-isr", "4.1.0", kOfLack},

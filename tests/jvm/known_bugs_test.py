@@ -225,6 +225,18 @@ NEARBY = {
         [{"at": "1s", "delay": [["p1"], ["b1"]], "one_way": True, "by": "3s", "for": "1s"}],
         scenario=f"{KNOWN}/kafka-17754.json",
     ),
+    "deleted-topic-settings": Nearby(
+        "org.apache.kafka.image.ConfigurationsImage write return void",
+        "snapshots-match-log",
+        [0, 2],
+        scenario=f"{KNOWN}/deleted-topic-settings.json",
+    ),
+    "kafka-20247": Nearby(
+        "kafka.server.ControllerRegistrationManager sendControllerRegistration return void",
+        "registrations-current",
+        [0],
+        scenario=f"{KNOWN}/kafka-20247.json",
+    ),
     "kafka-19446": Nearby(MARKS_ALL_COMMITTED, "markers-match-decision", [], scenario=f"{KNOWN}/kafka-19446.json"),
 }
 

@@ -9,7 +9,7 @@ from transaction_steps import FIRST, appended, coordinator, logged, stored_state
 
 from fencepost_player import facts
 from fencepost_player.inspection.log_watch import logged_facts
-from fencepost_player.invariants import looks, markers, recovery, timeouts, views
+from fencepost_player.invariants import looks, markers, recovery, snapshots, timeouts, views
 from fencepost_player.invariants.directory_facts import DirectoriesImpaired, DirectoryListed
 from fencepost_player.invariants.group_facts import CommitStored
 from fencepost_player.invariants.log_facts import ProgrammingErrorLogged
@@ -381,6 +381,28 @@ CASES = {
             appended(1, "commit"),
         ],
         **WRONG_MARKER,
+    ),
+    "deleted-topic-settings": Case(
+        KRAFT,
+        [
+            facts.ConfigChanged("u", "retention.ms", "5"),
+            facts.TopicDeleted("u"),
+            looks.FaultStruck("crash", ["b2"]),
+            snapshots.SnapshotCompared("b2", END),
+        ],
+        snapshots.NAME,
+        "b2",
+        code="extra setting",
+        content="the setting retention.ms of the topic u",
+        later=(snapshots.SnapshotCompared("b2", END + 1),),
+    ),
+    "kafka-20247": Case(
+        ZOOKEEPER,  # for its release
+        [error("c3", "RegistrationResponseHandler: channel manager timed out before sending the request.")],
+        "registrations-current",
+        "c3",
+        code="controller",
+        cure=(looks.ProcessStarted("c3"),),
     ),
     "kafka-12315": Case(
         ZOOKEEPER,

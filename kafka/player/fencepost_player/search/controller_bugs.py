@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 
 from fencepost_player import facts
-from fencepost_player.invariants import looks, recovery
+from fencepost_player.invariants import looks, recovery, registrations, snapshots
 from fencepost_player.invariants.directories import LEADS_NOTHING
 from fencepost_player.invariants.directory_facts import DirectoryListed, DirectoryOffline
 from fencepost_player.invariants.findings import Breach
@@ -188,3 +188,48 @@ class RestartKeepsLeadership(Signature):
         kept = {broker for broker, until in self._kept.items() if breach.t <= until}
         members = {*self._stored.names(self._stored.partitions[breach.partition].isr)}
         return bool(members & kept) and members - self._stored.active <= kept
+
+
+class DeletedTopicSettings(Signature):
+    """A server that has had to catch up can replay a topic's settings and its deletion together, and keeps the former.
+
+    Every server can get that image with a controller's snapshot."""
+
+    invariants = (snapshots.NAME,)
+    codes = ("extra setting",)
+
+    def __init__(self, stored: Stored) -> None:
+        super().__init__(stored)
+        self._keys: dict[str, set[str]] = {}  # by topic
+        self._deleted: set[str] = set()  # the words for each setting that a deletion has ended
+        self._delayed: set[str] = set()
+
+    def note(self, fact: facts.Fact) -> None:
+        if isinstance(fact, facts.ConfigChanged):
+            self._keys.setdefault(fact.topic, set()).add(fact.key)
+        elif isinstance(fact, facts.TopicDeleted):
+            topic = facts.name_in_kafka(fact.topic)
+            self._deleted |= {f"the setting {key} of the topic {topic}" for key in self._keys.get(fact.topic, ())}
+        elif isinstance(fact, looks.FaultStruck):
+            self._delayed.update(fact.who, fact.sources, fact.to)
+        elif isinstance(fact, snapshots.SnapshotCompared):
+            controllers = (each.name for each in self._stored.script.servers if each.is_controller)
+            self._taint([] if self._delayed.isdisjoint([fact.node, *controllers]) else [fact.node])
+
+    def confirms(self, _invariant: str, breach: Breach) -> bool:
+        return breach.content in self._deleted
+
+
+class AbandonedRegistration(Signature):
+    """Before Kafka 4.4, a controller whose registration has timed out waits for that request for ever."""
+
+    invariants = (registrations.NAME,)
+    codes = ("controller",)
+
+    def note(self, fact: facts.Fact) -> None:
+        if isinstance(fact, looks.ProcessStarted):
+            self._cure(fact.node)
+        elif (
+            isinstance(fact, looks.ErrorLogged) and "RegistrationResponseHandler: channel manager timed" in fact.message
+        ):
+            self._taint([fact.node] if line_of(self._stored.script.version) < (4, 4) else [])

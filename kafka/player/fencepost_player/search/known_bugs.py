@@ -44,6 +44,7 @@ SIGNATURES: Mapping[str, type[Signature]] = {
     "closed-metadata-log": quorum_bugs.ClosedMetadataLog,
     "unreported-directory": controller_bugs.UnreportedDirectory,
     "replica-after-snapshot": controller_bugs.ReplicaAfterSnapshot,
+    "deleted-topic-settings": controller_bugs.DeletedTopicSettings,
     "skipped-marker": transaction_bugs.SkippedMarker,
     "deposed-coordinator": transaction_bugs.DeposedCoordinator,
     "first-rebalance": group_bugs.FirstRebalance,
@@ -66,6 +67,7 @@ SIGNATURES: Mapping[str, type[Signature]] = {
     "kafka-12315": zookeeper_bugs.KeptRequestBatch,
     "kafka-17754": transaction_bugs.LateEndTxn,
     "kafka-19446": transaction_bugs.LateMarker,
+    "kafka-20247": controller_bugs.AbandonedRegistration,
 }
 
 

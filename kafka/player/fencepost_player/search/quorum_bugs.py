@@ -8,7 +8,7 @@ from collections import defaultdict
 from typing import ClassVar
 
 from fencepost_player import facts
-from fencepost_player.invariants import deadlines, leaders, looks, recovery, timeouts
+from fencepost_player.invariants import deadlines, leaders, looks, recovery, registrations, timeouts
 from fencepost_player.invariants.findings import Breach
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.kafka_files.metadata_log import METADATA_LOG
@@ -151,10 +151,10 @@ class MissedVoterChange(Signature):
 class LeaderOutsideVoters(Signature):
     """The removal of the leader was committed after the request had timed out, and that node still leads.
 
-    A broker then finds no controller for a new connection, which its heartbeats and its changes of an ISR need."""
+    A server then finds no controller for a new connection, which registrations, heartbeats and ISR changes need."""
 
-    invariants = ("fencing-follows-life", "isr-recovers")
-    codes = (recovery.NOT_ADMITTED, recovery.NOT_STARTED, "isr-recovers")
+    invariants = ("fencing-follows-life", "isr-recovers", registrations.NAME)
+    codes = (recovery.NOT_ADMITTED, recovery.NOT_STARTED, "isr-recovers", "controller")
 
     def __init__(self, stored: Stored) -> None:
         super().__init__(stored)
@@ -192,6 +192,7 @@ class LeaderOutsideVoters(Signature):
         stored = self._stored
         brokers = [name for name in self._brokers() if self._disturbed & {name, stored.controller}]
         self._taint(brokers, only=["fencing-follows-life"])
+        self._taint(sorted(self._disturbed), only=[registrations.NAME])
         # A leader may open its connection for changes of an ISR only now, so it needs no fault.
         for partition, state in stored.partitions.items():
             outside = {*stored.assignments.get(partition, [])} - {*stored.names(state.isr)}
