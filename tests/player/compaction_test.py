@@ -60,6 +60,16 @@ def after_cleaning(text, *removed, seconds=0, **options):
     return judge_of(written, seconds, changed("b2", removed), **options)
 
 
+def test_truncation_under_way():
+    """The gap that a truncation leaves for a moment is no compaction, but a later gap is"""
+    records, truncation = log_of("a b c d"), facts.Truncates("b2", "c-0", 1)
+    written, halfway = changed("b2", appended=records), changed("b2", [2])
+    same(codes_of(judge_of(written, halfway, isr=[1])), {KEEPS: "last-value"})
+    ended = [written, truncation, halfway, changed("b2", [1, 3])]
+    same(codes_of(judge_of(*ended, isr=[1])), {})
+    same(codes_of(judge_of(*ended, changed("b2", appended=records[1:]), halfway, isr=[1])), {KEEPS: "last-value"})
+
+
 def test_log_end():
     """A replica may lack the last committed records after compaction, but its log must still end behind them"""
     records = log_of("a b b-")

@@ -10,10 +10,10 @@ from collections import defaultdict
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from fencepost_player.facts import Fact
+from fencepost_player.facts import Fact, Truncates
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.history import History, has_client_records, words_for
-from fencepost_player.invariants.looks import DiskDamaged, LogChanged
+from fencepost_player.invariants.looks import DiskDamaged, LogChanged, ProcessStarted
 from fencepost_player.invariants.lost_records import why_hole, why_lost
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.invariants.versions import ABORT, OPEN, ReplicaView, Versions
@@ -53,12 +53,14 @@ class CompactionCheck:
         self._versions: dict[str, Versions] = {}  # by partition, from its first gap on
         self._written_ms: dict[Record, float] = {}  # of tombstones and markers; a client can choose any timestamp
         self._replacements: list[_Replacement] = []
+        self._truncations: dict[tuple[str, str], int] = {}  # the target of each one under way, by node and partition
         # By node and partition: records whose marker the replica has missed, so its cleaner may misjudge them.
         self._unended: defaultdict[tuple[str, str], dict[Record, str]] = defaultdict(dict)  # the cause
 
     def check(self, facts: list[Fact]) -> None:
         damage = {each.node: f"{each.cause} of {each.node}" for each in facts if isinstance(each, DiskDamaged)}
         changes = [each for each in facts if isinstance(each, LogChanged) and has_client_records(each.log)]
+        self._note_truncations(facts)
         for change in changes:
             if change.log in self._versions:
                 self._versions[change.log].add(change.appended)
@@ -70,8 +72,20 @@ class CompactionCheck:
             self._check_removals(view, change, damage.get(change.node))
         for change, view in views:  # a follower may have copied a gap of the same look
             self._check_skips(view, change.appended)
+        for change in changes if self._truncations else ():
+            key = change.node, change.log
+            if change.appended or self._stored.logs[key].end <= self._truncations.get(key, -1):
+                self._truncations.pop(key, None)
         if self._replacements:
             self._check_replacements()
+
+    def _note_truncations(self, facts: list[Fact]) -> None:
+        """A truncation deletes its segments in ascending order, so a look can see a gap before the last one."""
+        for fact in facts:
+            if isinstance(fact, Truncates):
+                self._truncations[fact.node, fact.partition] = fact.to
+            elif isinstance(fact, ProcessStarted):
+                self._truncations = {key: to for key, to in self._truncations.items() if key[0] != fact.node}
 
     def _view_after(self, change: LogChanged) -> ReplicaView | None:
         """None: compaction cannot have caused the change."""
@@ -99,10 +113,11 @@ class CompactionCheck:
         truncation, retention or a fault may have removed it, which other checks judge."""
         replica, new = view.replica, {each.offset for each in change.appended}
         last_kept = next((at for at in reversed(replica.entries) if at not in new), -1)
+        cleanable_end = min(change.active, self._truncations.get((view.node, view.partition), change.active))
         for at, record in replica.removed.items():
             if damage and record.marker:
                 self._note_unended(view, record, damage)
-            if at in replica.entries or at >= change.active:
+            if at in replica.entries or at >= cleanable_end:
                 continue
             objection = None if at < view.log.start else self._objection(view, record)
             if not damage and max(replica.start, view.log.start) <= at < last_kept:
