@@ -25,6 +25,7 @@ class Line(NamedTuple):
     words: str  # "..." stands for any text
     source: str  # the class that has the words in recent releases, without its package
     since: tuple[int, int] = (2, 6)
+    until: tuple[int, int] = (99, 0)  # the first release without it
 
 
 _OF_BROKERS = [
@@ -59,6 +60,14 @@ _OF_WEAK_PRODUCERS = [
     Line("Got error produce response ... retrying", "Sender"),
     Line("Closing connection due to error during produce request", "KafkaApis"),
 ]
+_OF_PROGRAMS = [
+    Line("Subscribed to topic", "ClassicKafkaConsumer"),
+    Line("Assigned to partition(s)", "ClassicKafkaConsumer", (3, 3)),
+    Line("Adding newly assigned partitions", "ConsumerRebalanceListenerInvoker"),
+    Line("Setting offset for partition {} to the committed offset", "ConsumerUtils"),
+    Line("Removed ... expired offsets in", "GroupMetadataManager", until=(4, 0)),
+    Line("tombstone records while cleaning up group metadata", "GroupCoordinatorShard", (4, 0)),
+]
 _OF_CONSUMERS = [
     Line("Resetting offset for partition", "SubscriptionState"),
     Line("Truncation detected for partition", "SubscriptionState"),
@@ -78,7 +87,7 @@ _OF_CONSUMERS = [
     Line("member epoch is stale", "Errors", (3, 7)),
     Line("session timeout is not within the range", "Errors"),
 ]
-LINES = [*_OF_BROKERS, *_OF_KRAFT, *_OF_ZOOKEEPER, *_OF_DIRECTORIES, *_OF_WEAK_PRODUCERS, *_OF_CONSUMERS]
+LINES = [*_OF_BROKERS, *_OF_KRAFT, *_OF_ZOOKEEPER, *_OF_DIRECTORIES, *_OF_WEAK_PRODUCERS, *_OF_PROGRAMS, *_OF_CONSUMERS]
 
 
 def needed_lines(script: Script, release: str) -> list[Line]:
@@ -87,8 +96,9 @@ def needed_lines(script: Script, release: str) -> list[Line]:
     lines = [*_OF_BROKERS, *(_OF_KRAFT if script.is_kraft else _OF_ZOOKEEPER)]
     lines += _OF_DIRECTORIES if script.log_directories > 1 else []
     lines += [] if all(each.is_idempotent for each in script.producers) else _OF_WEAK_PRODUCERS
-    lines += _OF_CONSUMERS if has_consumers else []
-    return [each for each in lines if each.since <= line_of(release)]
+    lines += _OF_PROGRAMS if script.needs_application else []
+    lines += _OF_CONSUMERS if has_consumers or script.needs_application else []
+    return [each for each in lines if each.since <= line_of(release) < each.until]
 
 
 def _outer_class(file: str) -> str:
