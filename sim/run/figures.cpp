@@ -60,7 +60,8 @@ Figures::Figures(const Plan& plan, const model::History& history, const std::vec
       impairments_(plan.config.node_count()),
       evidence_(options.totals_only ? std::nullopt : std::optional<Evidence>(plan.config)),
       outages_(plan, history, impairments_, evidence_ ? &*evidence_ : nullptr),
-      ledger_(plan, history, evidence_ ? &*evidence_ : nullptr) {
+      records_(history),
+      ledger_(plan, records_, evidence_ ? &*evidence_ : nullptr) {
   series_.step = sample_step(plan.until, options.keep_metrics);
   if (options.keep_metrics) scraper_.emplace(plan);
 }
@@ -137,9 +138,9 @@ void Figures::on_reports(Time at, NodeId client, const model::ClientReports& rep
 }
 
 void Figures::on_last_leader(model::PartitionId partition, NodeId leader) {
-  if (leader != model::kNoNode) return ledger_.on_last_log(partition, log_of(leader, partition), true);
+  if (leader != model::kNoNode) return ledger_.on_last_log(partition, batches_of(log_of(leader, partition)), true);
   for (const NodeId host : outages_.past(partition).hosts)
-    ledger_.on_last_log(partition, log_of(host, partition), false);
+    ledger_.on_last_log(partition, batches_of(log_of(host, partition)), false);
 }
 
 void Figures::on_retransmission(const Retransmission& repetition) {

@@ -5,6 +5,7 @@
 #include "sim/run/impact/episodes.h"
 #include "sim/run/impact/node_metrics.h"
 #include "sim/run/ledger/ledger.h"
+#include "sim/run/ledger/observed_history.h"
 #include "sim/run/outage_tallier.h"
 #include "sim/run/run.h"
 
@@ -60,6 +61,7 @@ class Figures {
   std::int64_t bytes_moved_ = 0, bytes_sampled_ = 0;
   Sample highest_;  // its follower_lag, since the previous sample
   OutageTallier outages_;
+  ObservedHistory records_;
   Ledger ledger_;
 };
 

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "sim/kernel/dice.h"
+#include "sim/run/ledger/observed_history.h"
 #include "tests/support/sim/cluster_fixture.h"
 
 namespace ledger_test {
@@ -30,7 +31,8 @@ struct Teller {
   sim::Plan plan = plan_with_reader();
   History history = make_history(plan.config);
   Log& log = history.partitions.front().committed;
-  sim::Ledger ledger{plan, history, nullptr};
+  sim::ObservedHistory records{history};
+  sim::Ledger ledger{plan, records, nullptr};
 
   explicit Teller(std::int32_t sent, Acks acks = Acks::all) {
     ledger.on_report(at_s(0), kP1, WritesBegin{{}, acks});
@@ -60,7 +62,7 @@ struct Teller {
   }
   sim::Impact conclude() {
     sim::Impact impact;
-    ledger.on_last_log(kT0, log, true);
+    ledger.on_last_log(kT0, sim::batches_of(log), true);
     ledger.conclude(plan.until, impact);
     return impact;
   }

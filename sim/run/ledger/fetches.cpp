@@ -44,7 +44,7 @@ void Ledger::note_fetch(Time at, const model::FetchAsked& asked) {
   if (fetching.left) fetching.away.add(fetching.left->us, at.us);
   // Some libraries cancel a fetch by closing its connection, and then ask again at once.
   if (!fetching.since || at - std::exchange(fetching.left, std::nullopt).value_or(at) >= kLate) fetching.since = at;
-  const model::Offset offset = std::clamp<model::Offset>(asked.offset, 0, past(asked.partition).committed.end());
+  const model::Offset offset = std::clamp<model::Offset>(asked.offset, 0, history_.committed(asked.partition).end);
   fetching.position = std::max(fetching.position, offset);
   update_fetch_lag(at, asked.partition);
   const auto is_new_crash = [&](const ApplicationFault& fault) {
@@ -84,7 +84,7 @@ void Ledger::note_fetched(Time at, const model::FetchAnswered& answer) {
   if (is_feed(plan_, records.producer)) application_.fed_and_fetched += fresh;
   // The application has not waited for records that it had passed.
   const model::Offset next =
-      std::min(answer.records.base_offset + answer.records.count, past(partition).committed.end());
+      std::min(answer.records.base_offset + answer.records.count, history_.committed(partition).end);
   if (fresh > 0 && next > fetching.position) {
     note_fetch_wait(at, partition, records);
     fetching.advanced = at;
@@ -102,7 +102,7 @@ void Ledger::note_fetched(Time at, const model::FetchAnswered& answer) {
 void Ledger::update_fetch_lag(Time at, model::PartitionId partition) {
   Fetching& fetching = fetchings_[partition];
   const std::int64_t lag = fetching.since && !fetching.left
-                               ? std::max<std::int64_t>(past(partition).committed.end() - fetching.position, 0)
+                               ? std::max<std::int64_t>(history_.committed(partition).end - fetching.position, 0)
                                : 0;
   lag_ += lag - std::exchange(fetching.lag, lag);
   sample_.peak_lag = std::max(sample_.peak_lag, lag_);
@@ -115,9 +115,9 @@ void Ledger::end_fetches(Time at, model::PartitionId partition) {
   Fetching& fetching = fetchings_[partition];
   if (!fetching.since || fetching.left) return;
   fetching.left = at;
-  const model::Log& committed = past(partition).committed;
-  if (fetching.position < committed.end()) {
-    const model::Batch& batch = committed.batches[model::first_batch_at(committed, fetching.position)];
+  const CommittedRecords committed = history_.committed(partition);
+  if (fetching.position < committed.end) {
+    const model::Batch& batch = committed.batches[committed.first_at(fetching.position)];
     const RecordRange next = records_of(batch, fetching.position, fetching.position + 1);
     if (fetching.fetched.count(next) == 0) note_fetch_wait(at, partition, next);
   }
@@ -128,7 +128,7 @@ void Ledger::balance_fetches() {
   for (const auto& [partition, fetching] : fetchings_) {
     ConsumerFigures& figures = reader(config_.application).figures;
     RecordSet readable = fetching.fetched;
-    for (const model::Batch& batch : past(partition).committed.batches) readable.add(records_of(batch));
+    for (const model::Batch& batch : history_.committed(partition).batches) readable.add(records_of(batch));
     figures.committed += readable.count_outside({});
     figures.read_then_lost += fetching.fetched.count_outside(partitions_[index(partition)].stored);
     application_.partitions.push_back(partition);

@@ -15,7 +15,7 @@ RecordRange written_by(model::NodeId producer, const Records& fact) {
 
 }  // namespace
 
-Ledger::Ledger(const Plan& plan, const model::History& history, Evidence* evidence)
+Ledger::Ledger(const Plan& plan, const RecordHistory& history, Evidence* evidence)
     : plan_(plan),
       config_(plan.config),
       history_(history),
@@ -52,7 +52,7 @@ void Ledger::on_report(Time at, model::NodeId client, const model::ClientReport&
 }
 
 void Ledger::on_fact(Time at, model::NodeId node, const model::Fact& fact) {
-  if (cuts_seen_ < history_.cuts.size()) note_cuts(at);
+  if (cuts_seen_ < history_.removal_count()) note_cuts(at);
   if (const auto* moved = std::get_if<model::HighWatermarkMoved>(&fact)) {
     if (moved->as_leader) note_commit(at, moved->partition);
   } else if (const auto* consumed = std::get_if<model::RecordsConsumed>(&fact)) {
@@ -129,7 +129,7 @@ Sample Ledger::take_sample() {
   return std::exchange(sample_, {.peak_waiting = waiting_, .peak_lag = lag_});
 }
 
-void Ledger::on_last_log(model::PartitionId partition, const model::Log& log, bool leads) {
+void Ledger::on_last_log(model::PartitionId partition, std::span<const model::Batch> log, bool leads) {
   Partition& records = partitions_[index(partition)];
   records.stored.add(log);
   if (!leads) records.stored.remove(records.lost);

@@ -1,10 +1,10 @@
 // The one account of a run's records: when each was due, what its producer was told, who read it, and whether it is
 // stored at the end. The clients' totals, their silences and the waits behind episodes all come from this account.
 //
-// The ledger learns what clients did from their facts and reports (model/client/reports.h). The invariant checker's
-// history says who leads and what is committed. writes.cpp has the producers' side, reads.cpp the modelled
-// consumers', and fetches.cpp, real_groups.cpp and unacknowledged.cpp that of a real application. open_records.cpp
-// accounts for what has not succeeded.
+// The ledger learns what clients did from their facts and reports (model/client/reports.h). A RecordHistory says
+// who leads and what is committed, so the ledger counts a run of the model and a play of Kafka's code alike. writes.cpp
+// has the producers' side, reads.cpp the scenario's consumers', and fetches.cpp, real_groups.cpp and unacknowledged.cpp
+// that of a real application. open_records.cpp accounts for what has not succeeded.
 #pragma once
 
 #include <deque>
@@ -16,9 +16,8 @@
 #include <vector>
 
 #include "model/client/reports.h"
-#include "model/invariants/history/history.h"
 #include "sim/run/impact/evidence.h"
-#include "sim/run/ledger/record_set.h"
+#include "sim/run/ledger/record_history.h"
 
 namespace sim {
 
@@ -42,7 +41,7 @@ struct FaultPeriod {
 class Ledger {
  public:
   // All arguments outlive it, and `evidence` may be null. The history learns each fact before the ledger does.
-  Ledger(const Plan& plan, const model::History& history, Evidence* evidence);
+  Ledger(const Plan& plan, const RecordHistory& history, Evidence* evidence);
 
   void on_report(Time at, model::NodeId client, const model::ClientReport& report);
   void on_fact(Time at, model::NodeId node, const model::Fact& fact);
@@ -57,7 +56,7 @@ class Ledger {
   const ProducerFigures& so_far(std::size_t producer) const { return writers_[producer].figures; }
 
   // The run is over. This is the log of the partition's leader, or one of its replicas' logs if it has no leader.
-  void on_last_log(model::PartitionId partition, const model::Log& log, bool leads);
+  void on_last_log(model::PartitionId partition, std::span<const model::Batch> log, bool leads);
   // Fills in the producers, the consumers and the imbalances. Silence::fault is left open.
   void conclude(Time end, Impact& impact, std::vector<FaultPeriod> faults = {});
 
@@ -109,6 +108,15 @@ class Ledger {
     Time served, left_off;                 // its last read, and its last read before its last reset
     model::NodeId owner = model::kNoNode;  // the member that got the partition last
     bool was_truncated = false;            // that reset came from the log, not from a restart
+    const WithheldRecords* withheld = nullptr;
+
+    bool may_pass(const RecordRange& records) const {
+      return withheld != nullptr && withheld->passable.count(records) > 0;
+    }
+    bool awaits(const RecordRange& records) const {
+      return withheld == nullptr || withheld->unawaited.count(records) == 0;
+    }
+    model::Duration delay() const { return withheld == nullptr ? model::Duration{} : withheld->delay; }
   };
   struct Reader {
     model::NodeId id{};
@@ -180,7 +188,6 @@ class Ledger {
   };
 
   // ledger.cpp
-  const model::PartitionHistory& past(model::PartitionId id) const { return history_.partitions[index(id)]; }
   std::size_t number_of(model::PartitionId id) const {
     return static_cast<std::size_t>(config_.partitions[index(id)].number);
   }
@@ -213,6 +220,8 @@ class Ledger {
   void note_misread(EpisodeKind kind, Time at, Reader& reader, model::PartitionId partition, std::int64_t records);
   // How long the partition's present reader lets a broker hold back a record that was due at that time.
   model::Duration gathering_of(const Reader& group, model::PartitionId partition, model::NodeId producer, Time due);
+  // A record without a producer is due from the time when it was written and the reader had begun.
+  Time due_without_entry(const Reader& reader, model::PartitionId partition, model::Offset offset) const;
   void note_read_wait(Reader& reader, model::NodeId producer, Harmed wait);
   // The consumer stops waiting for the producer's records below that index. Returns when the last of these waits began.
   Time pass_over(Time at, Reader& reader, model::PartitionId partition, model::NodeId producer, std::int32_t end);
@@ -271,7 +280,7 @@ class Ledger {
 
   const Plan& plan_;
   const model::ClusterConfig& config_;
-  const model::History& history_;
+  const RecordHistory& history_;
   Evidence* evidence_;
   std::vector<Writer> writers_;
   std::vector<Reader> readers_;

@@ -74,7 +74,7 @@ bool Ledger::add_open_writes(Time end, model::NodeId producer, const Stream& str
   Writer& sender = writer(producer);
   Waits& waits = sender.figures.waits;
   const model::PartitionId partition = stream.totals.partition;
-  const std::int32_t committed = past(partition).committed_values[config_.producer_index(producer)];
+  const std::int32_t committed = history_.committed_index(partition, config_.producer_index(producer));
   Time proven{INT64_MIN};
   const std::int64_t late_before = std::ssize(open.late);
   bool is_failing = false, is_waiting = false;
@@ -110,7 +110,7 @@ bool Ledger::add_open_writes(Time end, model::NodeId producer, const Stream& str
 StreamEnd Ledger::end_of_stream(Time end, model::NodeId producer, model::PartitionId partition) {
   const Writer& sender = writer(producer);
   const Stream& stream = sender.streams[number_of(partition)];
-  const std::int32_t committed = past(partition).committed_values[config_.producer_index(producer)];
+  const std::int32_t committed = history_.committed_index(partition, config_.producer_index(producer));
   StreamEnd state{partition, static_cast<std::int32_t>(sender.terms.acks), !stream.entries.empty(),
                   stream.totals.acknowledged > 0};
   const Entry* last = nullptr;  // with a known outcome
@@ -162,7 +162,7 @@ void Ledger::add_open_reads(Time end, Reader& group, model::PartitionId partitio
     const RecordRange records{producer, entry.first, entry.first + entry.count};
     const bool is_new = entry.due >= group.started, was_abandoned = entry.fate == Fate::abandoned && entry.sealed < end;
     const auto unread = static_cast<std::int32_t>(entry.count - reading.read.count(records));
-    if (unread > 0 && unwanted.count(records) > 0) continue;
+    if (unread > 0 && (unwanted.count(records) > 0 || reading.may_pass(records))) continue;
     if (!waits.meets_fault && is_new && !was_abandoned) waits.meets_fault = is_during_fault(producer, entry.due);
     if (unread == 0) {
       proven = entry.due;
@@ -177,7 +177,8 @@ void Ledger::add_open_reads(Time end, Reader& group, model::PartitionId partitio
                passed->second < end) {
       open.failed.push_back({passed->second - entry.due, unread});
     } else {
-      const model::Duration asked = writer(producer).terms.linger + gathering_of(group, partition, producer, entry.due);
+      const model::Duration asked =
+          writer(producer).terms.linger + reading.delay() + gathering_of(group, partition, producer, entry.due);
       open.add_waiting({end - entry.due, unread}, end - std::max(entry.due, group.since) >= kLate + asked);
       is_waiting = true;
     }
@@ -191,7 +192,7 @@ void Ledger::add_open_fetches(model::PartitionId partition, const Fetching& fetc
   Waits& waits = reader(config_.application).figures.waits;
   const Time left = fetching.left.value_or(plan_.until);
   RecordSet passed = fetching.fetched;
-  for (const model::Batch& batch : past(partition).committed.batches)
+  for (const model::Batch& batch : history_.committed(partition).batches)
     passed.add(records_of(batch, 0, fetching.position));
   for (std::size_t i = 0; i < writers_.size(); ++i) {
     const model::NodeId producer = config_.producer_id(i);
@@ -220,7 +221,7 @@ void Ledger::measure_reads(Time end, Reader& group) {
     const model::PartitionId partition = config_.partition_of(group.terms.topic, number);
     const model::Offset first = group.readings[number_of(partition)].first;
     RecordSet unwanted;
-    for (const model::Batch& batch : past(partition).committed.batches) {
+    for (const model::Batch& batch : history_.committed(partition).batches) {
       if (batch.base_offset >= first) break;
       unwanted.add(records_of(batch, 0, first));
     }

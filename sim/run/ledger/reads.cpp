@@ -5,6 +5,13 @@
 #include "sim/run/ledger/ledger.h"
 
 namespace sim {
+namespace {
+
+bool has_epoch_at(const CommittedRecords& committed, model::Offset offset, model::LeaderEpoch epoch) {
+  return offset < committed.end && committed.batches[committed.first_at(offset)].epoch == epoch;
+}
+
+}  // namespace
 
 Ledger::Reading* Ledger::reading_of(Reader& reader, model::PartitionId partition) {
   const bool reads = !reader.readings.empty() && config_.partitions[index(partition)].topic == reader.terms.topic;
@@ -24,9 +31,10 @@ void Ledger::begin_reads(Time at, Reader& member, const model::ReadsBegin& terms
   for (std::int32_t number = 0; number < std::ssize(reader.readings); ++number) {
     const model::PartitionId partition = config_.partition_of(terms.topic, number);
     Reading& reading = reader.readings[number_of(partition)];
+    if (is_first) reading.withheld = history_.withheld(reader.id, partition);
     if (is_first) reading.position = terms.first.value_or(model::kUnknownOffset);
     for (std::size_t i = 0; is_first && i < writers_.size(); ++i) {
-      if (const std::int32_t committed = past(partition).committed_values[i]; committed > 0)
+      if (const std::int32_t committed = history_.committed_index(partition, i); committed > 0)
         reading.next_index[config_.producer_id(i)] = committed;
     }
     if (terms.seeks) note_reset(at, reader, {partition, model::kUnknownOffset, terms.first.value_or(0)});
@@ -38,7 +46,7 @@ void Ledger::update_lag(Time at, Reader& reader, model::PartitionId partition) {
   Reading& reading = reader.readings[number_of(partition)];
   const bool has_position = reading.position != model::kUnknownOffset;
   const std::int64_t lag =
-      has_position ? std::max<std::int64_t>(past(partition).committed.end() - reading.position, 0) : 0;
+      has_position ? std::max<std::int64_t>(history_.committed(partition).end - reading.position, 0) : 0;
   const std::int64_t growth = lag - std::exchange(reading.lag, lag);
   if (reading.count > 0) reader.figures.most_behind = std::max(reader.figures.most_behind, lag);
   reader.lag += growth;
@@ -61,8 +69,8 @@ void Ledger::note_commit(Time at, model::PartitionId partition) {
 
 // The records that take the offsets of removed records are new to every consumer.
 void Ledger::note_cuts(Time at) {
-  for (; cuts_seen_ < history_.cuts.size(); ++cuts_seen_) {
-    const auto& [partition, end, batches] = history_.cuts[cuts_seen_];
+  for (; cuts_seen_ < history_.removal_count(); ++cuts_seen_) {
+    const auto [partition, end, batches] = history_.removal(cuts_seen_);
     for (const model::Batch& batch : batches) partitions_[index(partition)].removed.add(records_of(batch, end));
     if (const auto real = fetchings_.find(partition); real != fetchings_.end()) {
       real->second.position = std::min(real->second.position, end);
@@ -99,14 +107,16 @@ void Ledger::note_misread(EpisodeKind kind, Time at, Reader& reader, model::Part
 // The consumer continues at `to`, and so skips the committed records before that offset which it has not read.
 void Ledger::pass(Time at, Reader& reader, model::PartitionId partition, model::Offset to) {
   Reading& reading = reader.readings[number_of(partition)];
-  const model::Log& committed = past(partition).committed;
   if (reading.first == model::kUnknownOffset) reading.first = reading.passed = to;
   if (to < reading.first) reading.skipped_offsets.add(to, std::exchange(reading.first, to));
   if (to <= reading.passed) return;
+  const CommittedRecords committed = history_.committed(partition);
   std::int64_t skipped = to - reading.passed;
-  for (std::size_t i = model::first_batch_at(committed, reading.passed);
-       i < committed.batches.size() && committed.batches[i].base_offset < to; ++i)
-    skipped -= reading.read.count(records_of(committed.batches[i], reading.passed, to));
+  for (std::size_t i = committed.first_at(reading.passed);
+       i < committed.batches.size() && committed.batches[i].base_offset < to; ++i) {
+    const RecordRange records = records_of(committed.batches[i], reading.passed, to);
+    skipped -= reading.may_pass(records) ? records.end - records.first : reading.read.count(records);
+  }
   note_misread(EpisodeKind::records_skipped, at, reader, partition, skipped);
   reading.skipped_offsets.add(std::exchange(reading.passed, to), to);
 }
@@ -143,21 +153,30 @@ void Ledger::note_latencies(Time at, Reader& reader, model::PartitionId partitio
   }
 }
 
+Time Ledger::due_without_entry(const Reader& reader, model::PartitionId partition, model::Offset offset) const {
+  const Time written = history_.written_at(partition, offset);
+  return written > Time{0} ? std::max(written, reader.since) : reader.since;
+}
+
 void Ledger::note_read_wait(Reader& reader, model::NodeId producer, Harmed wait) {
   wait.kind = EpisodeKind::reads_slow;
   wait.node = reader.id;
   wait.from = std::max(wait.from, reader.since);
   const model::Duration linger = producer == model::kNoNode ? model::Duration{} : writer(producer).terms.linger;
-  note_wait(wait, reader.readings[number_of(wait.partition)].advanced,
-            {linger, gathering_of(reader, wait.partition, producer, wait.from)});
+  const Reading& reading = reader.readings[number_of(wait.partition)];
+  note_wait(wait, reading.advanced,
+            {linger + reading.delay(), gathering_of(reader, wait.partition, producer, wait.from)});
 }
 
 // A consumer also waits for a record that never comes, until the record has failed or is known to be lost.
 Time Ledger::pass_over(Time at, Reader& reader, model::PartitionId partition, model::NodeId producer,
                        std::int32_t end) {
-  std::int32_t& next = reader.readings[number_of(partition)].next_index[producer];
+  Reading& reading = reader.readings[number_of(partition)];
+  std::int32_t& next = reading.next_index[producer];
   std::optional<Harmed> wait;
   for (const Entry& entry : entries_of(partition, {producer, next, end})) {
+    const RecordRange records{producer, entry.first, entry.first + entry.count};
+    if (!reading.awaits(records) || (end == INT32_MAX && reading.may_pass(records))) continue;
     const Time until = entry.fate == Fate::waiting || entry.fate == Fate::acknowledged ? at : entry.sealed;
     if (wait && !entry.continues_outage && entry.due > wait->until + kLate) {
       note_read_wait(reader, producer, *wait);
@@ -170,7 +189,7 @@ Time Ledger::pass_over(Time at, Reader& reader, model::PartitionId partition, mo
   }
   next = std::max(next, end);
   if (!wait) return at;
-  reader.readings[number_of(partition)].passed_over[{producer, end}] = at;
+  reading.passed_over[{producer, end}] = at;
   note_read_wait(reader, producer, *wait);
   return wait->from;
 }
@@ -190,9 +209,7 @@ void Ledger::note_read(Time at, Reader& member, const model::RecordsConsumed& fa
   if (again > 0) note_misread(EpisodeKind::records_read_again, at, reader, partition, again);
   // A deposed leader, or an answer that was on its way, may deliver records that are no longer committed. During a
   // handover, the old leader also delivers records that the history counts as committed a moment later.
-  const model::Log& committed = past(partition).committed;
-  if (removed == 0 || (fact.base_offset < committed.end() &&
-                       committed.batches[model::first_batch_at(committed, fact.base_offset)].epoch == fact.epoch)) {
+  if (removed == 0 || has_epoch_at(history_.committed(partition), fact.base_offset, fact.epoch)) {
     // Without leader epochs, a consumer does not notice that other records have taken the offsets below its position.
     if (fact.base_offset > reading.passed) {
       reading.left_off = reading.served;
@@ -209,7 +226,7 @@ void Ledger::note_read(Time at, Reader& member, const model::RecordsConsumed& fa
   const std::span<const Entry> entries = entries_of(partition, {records.producer, records.first + again, records.end});
   if (known < fact.count) {
     note_latencies(at, reader, partition, records, reading.read);
-    const Time due = entries.empty() ? reader.since : entries.front().due;
+    const Time due = entries.empty() ? due_without_entry(reader, partition, fact.base_offset) : entries.front().due;
     Time from = due;
     if (!entries.empty()) {
       const Time earlier = pass_over(at, reader, partition, fact.producer, entries.front().first);
@@ -241,7 +258,7 @@ void Ledger::note_reset(Time at, Reader& reader, const model::PositionReset& fac
   if (fact.reason != model::ResetReason::committed || passed == model::kUnknownOffset)
     pass(at, reader, partition, fact.to);
   for (std::size_t i = 0; reading.passed > passed && i < writers_.size(); ++i) {
-    if (const std::int32_t committed = past(partition).committed_values[i]; committed > 0)
+    if (const std::int32_t committed = history_.committed_index(partition, i); committed > 0)
       pass_over(at, reader, partition, config_.producer_id(i), committed);
   }
   reading.position = std::min(fact.to, reading.passed);
@@ -267,35 +284,45 @@ void Ledger::end_reads(Time end, Reader& reader, model::PartitionId partition) {
     pass_over(end, reader, partition, config_.producer_id(i), INT32_MAX);
     if (!writers_[i].unsent.empty()) waits_since(config_.producer_id(i), writers_[i].unsent.front().due);
   }
-  const model::Log& committed = past(partition).committed;
-  const model::Offset wanted = std::max(reading.position, reading.passed);
+  const CommittedRecords committed = history_.committed(partition);
+  model::Offset wanted = std::max(reading.position, reading.passed);
+  if (wanted == model::kUnknownOffset) return;
+  const auto record_at = [&](model::Offset offset) {
+    return records_of(committed.batches[committed.first_at(offset)], offset, offset + 1);
+  };
+  while (wanted < committed.end && reading.may_pass(record_at(wanted))) ++wanted;
+  if (wanted >= committed.end) return;
+  const RecordRange next = record_at(wanted);
   // After a bug of an old release, the history may still hold records that no log has.
-  if (wanted == model::kUnknownOffset || wanted >= committed.end()) return;
-  const RecordRange next = records_of(committed.batches[model::first_batch_at(committed, wanted)], wanted, wanted + 1);
   if (partitions_[index(partition)].stored.count(next) == 0 || reading.read.count(next) > 0) return;
   const std::span<const Entry> entries = entries_of(partition, next);
-  waits_since(next.producer, entries.empty() ? reader.since : entries.front().due);
+  waits_since(next.producer, entries.empty() ? due_without_entry(reader, partition, wanted) : entries.front().due);
 }
 
 void Ledger::balance_reads(Reader& reader, model::PartitionId partition) {
   Reading& reading = reader.readings[number_of(partition)];
-  const model::Log& committed = past(partition).committed;
+  const CommittedRecords committed = history_.committed(partition);
   const model::Offset first =
-      reading.first != model::kUnknownOffset ? reading.first : reader.terms.first.value_or(committed.end());
+      reading.first != model::kUnknownOffset ? reading.first : reader.terms.first.value_or(committed.end);
   RecordSet in_log;
-  in_log.add(committed);
+  in_log.add(committed.batches);
   reading.removed.add(reading.read);
-  const std::int64_t there = committed.end() - first + reading.removed.count_outside(in_log);
+  std::int64_t there = committed.end - first + reading.removed.count_outside(in_log);
+  for (std::size_t i = committed.first_at(first); reading.withheld != nullptr && i < committed.batches.size(); ++i) {
+    const RecordRange records = records_of(committed.batches[i], first);
+    if (reading.may_pass(records)) there -= records.end - records.first - reading.read.count(records);
+  }
   reader.figures.read += reading.count;
   // A cut may have removed one of two copies, both of which the consumer has read.
   reader.figures.committed += std::max(there, reading.count);
   const std::int64_t gone = reading.read.count_outside(partitions_[index(partition)].stored);
   reader.figures.read_then_lost += gone;
-  if (gone > 0 && past(partition).gaps.empty() && history_.gaps.without_partition.empty())
+  const KnownLosses losses = history_.losses(partition);
+  if (gone > 0 && !losses.of_partition && !losses.of_cluster)
     note_imbalance(reader.id, partition, "records were read that are not stored, and no gap explains that");
   if (reading.read_offsets.count() + reading.skipped_offsets.count() != reading.passed - reading.first)
     note_imbalance(reader.id, partition, "offsets behind the consumer were neither read nor skipped");
-  if (past(partition).gaps.empty() && reading.count != reading.read_offsets.count())
+  if (!losses.of_partition && reading.count != reading.read_offsets.count())
     note_imbalance(reader.id, partition, "the records that were read are not the committed ones");
 }
 

@@ -57,7 +57,7 @@ void Ledger::note_group_fetch(Time at, GroupProgress& progress, model::Partition
   if (progress.next >= 0 && offset > std::max(progress.next, progress.committed())) {
     progress.left_uncommitted += std::max<std::int64_t>(progress.next - progress.committed(), 0);
     // The log may have grown since the client asked for its end.
-    progress.jumped_to_end |= past(partition).committed.end() - offset < (offset - progress.next) / 4;
+    progress.jumped_to_end |= history_.committed(partition).end - offset < (offset - progress.next) / 4;
   }
   progress.next = std::max(progress.next, offset);
   progress.peak = std::min(progress.peak, offset);
@@ -90,14 +90,14 @@ RecordSet Ledger::fetched_by(model::GroupId group, model::PartitionId partition)
 void Ledger::count_passed(model::PartitionId partition, model::GroupId group) {
   const GroupProgress& progress = progress_of(group, partition);
   const RecordSet fetched = progress.fetched_at_leave.value_or(fetched_by(group, partition));
-  const model::Log& committed = past(partition).committed;
+  const CommittedRecords committed = history_.committed(partition);
   auto positions = progress.commits;
   // The reader of a changelog rightly passes the records that its own process wrote.
   if (!positions.empty() || !written_.contains(partition)) positions.push_back(progress.asked);
   model::Offset from = std::max<model::Offset>(progress.first, 0);
   std::int64_t skipped = 0;
   for (const auto& [at, to] : positions) {
-    for (std::size_t i = model::first_batch_at(committed, from);
+    for (std::size_t i = committed.first_at(from);
          from < to && i < committed.batches.size() && committed.batches[i].base_offset < to; ++i) {
       const RecordRange records = records_of(committed.batches[i], from, to);
       const std::int64_t passed = records.end - records.first - fetched.count(records);
@@ -107,7 +107,7 @@ void Ledger::count_passed(model::PartitionId partition, model::GroupId group) {
       const Time due = entries.empty() ? at : entries.front().due;
       evidence_
           ->add({EpisodeKind::records_skipped, config_.application, partition, due, std::max(due, at), true, passed})
-          .follows_truncation = past(partition).lowest_cut <= committed.batches[i].base_offset;
+          .follows_truncation = history_.losses(partition).lowest_offset <= committed.batches[i].base_offset;
     }
     from = std::max(from, to);
   }

@@ -39,8 +39,8 @@ std::int64_t Ranges::count(std::int64_t first, std::int64_t end) const {
   return members;
 }
 
-void RecordSet::add(const model::Log& log) {
-  for (const model::Batch& batch : log.batches) add(records_of(batch));
+void RecordSet::add(std::span<const model::Batch> batches) {
+  for (const model::Batch& batch : batches) add(records_of(batch));
 }
 
 void RecordSet::add(const RecordSet& other) {

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -26,8 +27,8 @@ class Ranges {
   std::vector<Range> ranges_;  // ascending, with a gap between neighbours
 };
 
-// Consecutive records of a partition. A record is identified by its producer and its index (record_numbers.h), or by
-// its offset if it was there before the run.
+// Consecutive records of a partition. A record is identified by its producer and its index (record_numbers.h), or, if
+// it has no producer, by its offset minus `elsewhere`.
 struct RecordRange {
   model::NodeId producer = model::kNoNode;
   std::int64_t first = 0, end = 0;
@@ -35,7 +36,8 @@ struct RecordRange {
 // Returns those records of a batch, or of a RecordsConsumed, whose offsets are in [from, to). The range may be empty.
 template <typename Records>
 RecordRange records_of(const Records& batch, model::Offset from = 0, model::Offset to = INT64_MAX) {
-  const std::int64_t shift = batch.producer == model::kNoNode ? 0 : model::first_index(batch) - batch.base_offset;
+  const std::int64_t shift =
+      batch.producer == model::kNoNode ? -batch.elsewhere.records : model::first_index(batch) - batch.base_offset;
   return {batch.producer, std::max(batch.base_offset, from) + shift,
           std::min(batch.base_offset + batch.count, to) + shift};
 }
@@ -43,7 +45,7 @@ RecordRange records_of(const Records& batch, model::Offset from = 0, model::Offs
 class RecordSet {
  public:
   void add(const RecordRange& records) { by_producer_[records.producer].add(records.first, records.end); }
-  void add(const model::Log& log);
+  void add(std::span<const model::Batch> batches);
   void add(const RecordSet& other);
   void remove(const RecordSet& other);
   std::int64_t count(const RecordRange& among) const;

@@ -35,7 +35,7 @@ void Ledger::note_sent(model::NodeId producer, model::PartitionId partition) {
 // An outage does not end merely because all waiting records have failed.
 bool Ledger::continues(const Failures& failures, model::PartitionId partition, Time until,
                        model::Duration pause) const {
-  return until - failures.until <= std::max(pause, kLate) || failures.unwritable_in == past(partition).stored_epoch;
+  return until - failures.until <= std::max(pause, kLate) || failures.unwritable_in == history_.lead(partition).epoch;
 }
 
 void Ledger::note_outcome(Time at, model::PartitionId partition, const RecordRange& records, Fate fate) {
@@ -67,8 +67,8 @@ void Ledger::note_outcome(Time at, model::PartitionId partition, const RecordRan
   stream.totals.slowest = std::max(stream.totals.slowest, waited);
   sample_.peak_wait_us = std::max(sample_.peak_wait_us, waited.us);
   if (fate == Fate::failed) {
-    const bool is_writable = history_.writes.partitions[index(partition)].able_since.has_value();
-    stream.failures = {from, at, waited, is_writable ? std::nullopt : std::optional(past(partition).stored_epoch)};
+    const PartitionLead lead = history_.lead(partition);
+    stream.failures = {from, at, waited, lead.is_writable ? std::nullopt : std::optional(lead.epoch)};
     stream.totals.failed += count;
     sender.figures.failed += count;
     const std::int64_t retried = partitions_[index(partition)].maybe_retried.count(records);
@@ -80,8 +80,10 @@ void Ledger::note_outcome(Time at, model::PartitionId partition, const RecordRan
   stream.served = at;
   stream.totals.acknowledged += count;
   sender.figures.acknowledged += count;
-  sender.figures.bytes_across_racks +=
-      bytes_between(producer, past(partition).stored.leader, count * model::record_bytes(config_, partition, producer));
+  if (!plan_.places.empty()) {
+    sender.figures.bytes_across_racks += bytes_between(producer, history_.lead(partition).leader,
+                                                       count * model::record_bytes(config_, partition, producer));
+  }
   sample_.acknowledged += count;
   sample_.write_latency_us = std::max(sample_.write_latency_us, waited.us);
 }
