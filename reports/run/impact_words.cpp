@@ -256,6 +256,7 @@ std::string episode_sentence(const sim::Plan& plan, const sim::Outcome& outcome,
   const bool rebalances =
       plan.config.has_application() && episode.time_in(sim::PhaseKind::rebalance) * 2 > episode.length();
   const char* without_fault = rebalances ? ", during a rebalance" : " (cause unknown)";
+  if (!outcome.impact.is_diagnosed) without_fault = "";
   const auto meets = [&](const sim::ApplicationFault& fault) {
     return fault.at && *fault.at < episode.until && episode.from <= *fault.at + fault.lasts;
   };
@@ -343,7 +344,8 @@ std::string clients_sentence(const sim::Plan& plan, const sim::Outcome& outcome)
   if (plan.config.producers.empty() || wait.value > 0 || std::ranges::any_of(impact.episodes, has_clients)) return "";
   if (wait.doubt == sim::Doubt::idle_faults) return "No record was due during a fault.";
   if (wait.doubt == sim::Doubt::ongoing) return "A fault lasts to the end, but has not made a record late yet.";
-  if (!wait.is_exact()) return "";
+  // The ledger has no account of a copier, or of a program that Kafka's code serves.
+  if (!wait.is_exact() || !plan.external_clients.empty()) return "";
   if (plan.config.has_application())
     return fmt::format("The wire shows no wait of over {}.", short_seconds(sim::kLate));
   const bool has_group = std::ranges::any_of(plan.config.consumers, &model::ConsumerConfig::subscribes);

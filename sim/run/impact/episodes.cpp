@@ -89,6 +89,35 @@ void share_causes(std::vector<Episode>& episodes) {
   }
 }
 
+// The periods overlap, have one kind and one node, and are ordered by their beginnings. A wait counts as slow.
+Episode outline_of(const model::ClusterConfig& config, std::span<const Harmed> periods) {
+  const Harmed& first = periods.front();
+  Episode episode{first.kind, first.from, first.until};
+  if (first.kind < EpisodeKind::no_leader)
+    episode.clients = config.is_consumer(first.node) ? config.members_with(first.node) : std::vector{first.node};
+  for (const Harmed& one : periods) {
+    episode.until = std::max(episode.until, one.until);
+    episode.ended = episode.ended && one.ended;
+    episode.records += one.records;
+    episode.longest_wait = std::max(episode.longest_wait, one.longest_wait);
+    if (one.kind != EpisodeKind::no_controller) episode.partitions.push_back(one.partition);
+  }
+  for (const Harmed& one : periods) {
+    if (is_client_wait(episode.kind) && (one.until - one.from) * 5 >= episode.length() * 4)
+      episode.worst_hit.push_back(one.partition);
+  }
+  sort_unique(episode.worst_hit);
+  for (const Harmed& one : periods) {
+    if (!std::ranges::binary_search(episode.worst_hit, one.partition))
+      episode.others_waited = std::max(episode.others_waited, one.until - one.from);
+  }
+  return episode;
+}
+
+EpisodeKind stopped(EpisodeKind slow) {
+  return slow == EpisodeKind::reads_slow ? EpisodeKind::reads_stopped : EpisodeKind::writes_stopped;
+}
+
 class EpisodeFinder {
  public:
   EpisodeFinder(const Plan& plan, const Evidence& evidence, const Outcome& outcome,
@@ -101,31 +130,10 @@ class EpisodeFinder {
     }
   }
 
-  // The periods overlap, have one kind and one node, and are ordered by their beginnings.
   Episode episode_of(std::span<const Harmed> periods) const {
-    const Harmed& first = periods.front();
-    Episode episode{first.kind, first.from, first.until};
-    if (first.kind < EpisodeKind::no_leader)
-      episode.clients =
-          plan_.config.is_consumer(first.node) ? plan_.config.members_with(first.node) : std::vector{first.node};
-    for (const Harmed& one : periods) {
-      episode.until = std::max(episode.until, one.until);
-      episode.ended = episode.ended && one.ended;
-      episode.records += one.records;
-      episode.longest_wait = std::max(episode.longest_wait, one.longest_wait);
-      if (one.kind != EpisodeKind::no_controller) episode.partitions.push_back(one.partition);
-    }
-    for (const Harmed& one : periods) {
-      if (is_client_wait(episode.kind) && (one.until - one.from) * 5 >= episode.length() * 4)
-        episode.worst_hit.push_back(one.partition);
-    }
-    sort_unique(episode.worst_hit);
-    for (const Harmed& one : periods) {
-      if (!std::ranges::binary_search(episode.worst_hit, one.partition))
-        episode.others_waited = std::max(episode.others_waited, one.until - one.from);
-    }
+    Episode episode = outline_of(plan_.config, periods);
     explain(periods, episode);
-    if (first.kind == EpisodeKind::writes_slow || first.kind == EpisodeKind::reads_slow) classify(periods, episode);
+    if (is_client_wait(episode.kind)) classify(periods, episode);
     return episode;
   }
 
@@ -223,13 +231,12 @@ class EpisodeFinder {
   }
 
   void classify(std::span<const Harmed> periods, Episode& episode) const {
-    const bool is_read = episode.kind == EpisodeKind::reads_slow;
     const bool is_only_slowed = std::ranges::any_of(episode.phases, [&](const Phase& phase) {
       return PhaseKind::slow_path <= phase.kind && phase.kind <= PhaseKind::disk_limit &&
              (phase.until - phase.from) * 2 >= episode.length();
     });
     if (is_stall(periods) && !is_only_slowed) {
-      episode.kind = is_read ? EpisodeKind::reads_stopped : EpisodeKind::writes_stopped;
+      episode.kind = stopped(episode.kind);
     } else if (has_growing_lag(periods, evidence_, outcome_.impact.series.step)) {
       episode.kind = EpisodeKind::lag_growing;
     }
@@ -364,6 +371,21 @@ std::vector<Episode> joined_episodes(std::vector<Episode> episodes, const std::v
     episode.phases = without_slivers(std::move(episode.phases));
   }
   return joined;
+}
+
+std::vector<Episode> unexplained_episodes(const model::ClusterConfig& config, const Evidence& evidence,
+                                          Time first_fault) {
+  std::vector<Episode> episodes;
+  for (const std::vector<Harmed>& periods : grouped_periods(evidence.harmed)) {
+    Episode episode = outline_of(config, periods);
+    if (is_client_wait(episode.kind)) {
+      const bool is_early = episode.ended && episode.until < first_fault;
+      if (is_early && follows_client_start(config, evidence, episode.from, episode.until)) continue;
+      if (is_stall(periods)) episode.kind = stopped(episode.kind);
+    }
+    episodes.push_back(std::move(episode));
+  }
+  return joined_episodes(std::move(episodes), {});
 }
 
 void add_episodes(const Plan& plan, const Evidence& evidence, const Forgotten& forgotten, Outcome& outcome) {

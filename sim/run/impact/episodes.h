@@ -18,6 +18,10 @@ std::vector<Episode> joined_episodes(std::vector<Episode> episodes, const std::v
 // Adds the episodes, the time of recovery and the faults behind outages and silences. The outcome must have its
 // faults, impairments, totals and series.
 void add_episodes(const Plan& plan, const Evidence& evidence, const Forgotten& forgotten, Outcome& outcome);
+// Returns the clients' episodes without causes or phases, for evidence that has nothing but the ledger's periods. A new
+// client's wait counts only if it lasts until `first_fault`.
+std::vector<Episode> unexplained_episodes(const model::ClusterConfig& config, const Evidence& evidence,
+                                          Time first_fault);
 // Takes the faults behind outages and silences from the episodes again.
 void name_triggers(const Plan& plan, Outcome& outcome);
 

@@ -142,6 +142,7 @@ struct Impact {
   // Such a run also has these, and the faults behind outages and silences, unless RunOptions::totals_only is set.
   Harms harms{};
   std::vector<Episode> episodes;  // in the order of their beginnings
+  bool is_diagnosed = true;       // false: nobody has looked for the episodes' causes, as in a play of Kafka's code
   std::vector<ClientTimeout> timeouts;
   std::vector<ServerWait> server_waits;  // the failed and the long ones, in the order of their beginnings
   Series series;
