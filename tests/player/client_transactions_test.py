@@ -14,8 +14,6 @@ from fencepost_player.facts import PartitionState
 from fencepost_player.invariants import looks
 from fencepost_player.invariants import transaction_calls as calls
 from fencepost_player.invariants.judge import Judge
-from fencepost_player.workloads.client_log import Event
-from fencepost_player.workloads.deliveries import checked_reads, checked_writes
 from tap import same
 
 SCRIPT, LOOKS = saved("copier-copies")
@@ -154,21 +152,6 @@ def test_blocked_copier():
     leaderless, unread = replace(state, leader=-1, leader_epoch=1, isr=[]), without_reads("x1", 21, 22)
     same(codes(unread, among=["reads-progress"]), {"reads-progress": "end-unread"})
     same(codes(unread, then=[leaderless], among=["reads-progress"]), {})
-
-
-def test_recorded_waits():
-    """Nobody waits for an aborted record, or for one that a retired producer has never sent"""
-    producer, reader = replace(SCRIPT.producers[0], count=6), SCRIPT.consumers[0]
-    lines = ["begin 0 1", "ack 0 0 0", "ack 0 1 1", "ended committed", "begin 2 3", "ack 0 2 3", "ack 0 3 4"]
-    lines += ["ended aborted"]
-    events = [Event(0.8, kind, words) for kind, *words in map(str.split, lines)]
-    same(len(checked_writes(producer, events, 60)["late"]), 1)
-    events.append(Event(1, "retired", []))
-    same(checked_writes(producer, events, 60)["late"], [])
-    read, log = Event(0.9, "read", ["2", "0:0:0:0", "0:1:0:1"]), {0: (0, 0), 1: (0, 1), 3: (0, 2), 4: (0, 3)}
-    for consumer, unread in ((reader, 0), (replace(reader, config={}), 2)):
-        result = checked_reads(consumer, [producer], {"p1": events, "r1": [read]}, {"t-0": log}, 60, {})
-        same((result["checked"]["unread"], bool(result["late"])), (unread, bool(unread)))
 
 
 if __name__ == "__main__":

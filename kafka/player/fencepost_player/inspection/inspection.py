@@ -23,6 +23,7 @@ from fencepost_player.inspection.commit_watch import CommitWatch
 from fencepost_player.inspection.directory_watch import DirectoryWatch
 from fencepost_player.inspection.disk_watch import DiskWatch
 from fencepost_player.inspection.findings_file import findings_of
+from fencepost_player.inspection.history_file import HistoryFile
 from fencepost_player.inspection.log_watch import LogWatch, client_failure
 from fencepost_player.inspection.recovery_watch import RecoveryWatch
 from fencepost_player.inspection.retry_loops import doubts_about, spins_of
@@ -58,6 +59,7 @@ class Inspection:
         self._unread_lines: list[tuple[str, list[str]]] = []
         self._errors = LogWatch(cluster.script)
         self._saved_looks = BoundedLog(logs / "looks.jsonl", cluster.log_limit)
+        self._history_file = HistoryFile(judge, logs.parent / "history.txt")
         self._commits = CommitWatch(cluster.script, cluster.machine.codecs)
         self._application = ApplicationWatch(cluster, judge.stored)
         self._directories = DirectoryWatch(cluster)
@@ -270,7 +272,9 @@ class Inspection:
             if self._after_look is None:
                 self._saved_looks.append(look.line())
             self._judge.look(look)
-            if self._after_look is not None:
+            if self._after_look is None:
+                self._history_file.append(look)
+            else:
                 self._after_look(facts)
 
     def _requests(self) -> Iterator[Fact]:

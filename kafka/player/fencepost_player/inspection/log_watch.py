@@ -27,6 +27,7 @@ _REFUSAL = re.compile(r"sent a heartbeat request but received error (\w+)")
 _RESET = re.compile(r"clientId=([^,\]]+).*\] (?:Resetting offset|Truncation detected) for partition (\S+)")
 _RETRY = re.compile(r"clientId=([^,\]]+).*\] Got error produce response .* on topic-partition (\S+), .*retrying")
 _DROP = "Closing connection due to error during produce request"
+_RESET_TO = re.compile(r"Resetting offset for partition \S+ to (?:offset |position FetchPosition\{offset=)(\d+)")
 _CAUSES = {
     "fatal fault": Cause.FAULT_HANDLER,
     "NodeExistsException": Cause.ID_TAKEN,
@@ -52,6 +53,7 @@ _FENCING = re.compile(
     r"|has already rebalanced|not part of an active group"
 )
 _NO_COMMIT = re.compile(r"\] Found no committed offset for partition (\S+)")
+_RESET_TO = re.compile(r"Resetting offset for partition \S+ to (?:offset |position FetchPosition\{offset=)(\d+)")
 # Each clue has a marker, which is quick to find, and a pattern.
 _CLUES = {
     "isr request lost": ("in-flight ALTER_PARTITION", "Cancelled in-flight ALTER_PARTITION"),
@@ -133,7 +135,8 @@ def logged_facts(node: str, lines: list[str]) -> Iterator[Fact]:
 def logged_resets(lines: list[str]) -> Iterator[Fact]:
     for line in lines:
         if found := _RESET.search(line):
-            yield PositionReset(found[1], found[2])
+            target = _RESET_TO.search(line)
+            yield PositionReset(found[1], found[2], int(target[1]) if target else -1)
 
 
 def logged_retries(lines: list[str]) -> Iterator[Fact]:

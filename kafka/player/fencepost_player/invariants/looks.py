@@ -207,6 +207,7 @@ class Acknowledged(NodeFact):
     partition: str
     content: Numbered
     offset: int = -1  # -1: the answer has none
+    t: float = field(default=0, compare=False)  # of the client's line, in wall-clock seconds; 0: that of the look
 
 
 @dataclass(frozen=True)
@@ -214,6 +215,8 @@ class GivenUp(NodeFact):
     kind = "given_up"
     content: Numbered
     exception: str = "TimeoutException"  # the simple name of its class
+    number: int = field(default=-1, compare=False)  # of the partition; -1: the producer does not know it
+    t: float = field(default=0, compare=False)  # as in Acknowledged
 
 
 @dataclass(frozen=True)
@@ -222,6 +225,7 @@ class Read(NodeFact):
     partition: str
     offset: int
     content: Content
+    t: float = field(default=0, compare=False)  # as in Acknowledged
 
 
 @dataclass(frozen=True)
@@ -230,6 +234,7 @@ class PositionReset(NodeFact):
 
     kind = "position_reset"
     partition: str
+    offset: int = field(default=-1, compare=False)  # at which it goes on; -1: unknown
 
 
 @dataclass(frozen=True)

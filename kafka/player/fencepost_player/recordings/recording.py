@@ -31,7 +31,7 @@ DELETED_RECORDS = "deleted.json"  # the producers' records that were rightly del
 _ONLY_FOR_THE_PLAYER = {"started", "session_established"}
 
 
-def _partitions_of(script: Script) -> list[str]:
+def recorded_partitions(script: Script) -> list[str]:
     """With those that a step may add."""
     counts = {topic.name: len(topic.assignment) for topic in script.own_topics}
     for step in (each for each in script.steps if each.do == "add_partitions"):
@@ -42,7 +42,7 @@ def _partitions_of(script: Script) -> list[str]:
 def save_final_logs(script: Script, logs: Path) -> None:
     """Copies each replica's records from the server's disk to logs/BROKER/PARTITION.bin."""
     for server in script.servers:
-        for partition in _partitions_of(script):
+        for partition in recorded_partitions(script):
             if (folder := ReplicaFolder(script, server.name, partition).path).is_dir():
                 (logs / server.name).mkdir(exist_ok=True)
                 (logs / server.name / f"{partition}.bin").write_bytes(b"".join(b.data for b in read_log(folder)))
@@ -55,7 +55,7 @@ def _final_logs(
     emptied = {name for row in play.faults if row["what"] in ("wipe", "power_loss") for name in row["who"]}
     emptied |= {server.name for server in script.servers if server.ephemeral}
     found: dict[str, dict[str, list[Batch]]] = {}
-    for partition in filter(state.partitions.__contains__, _partitions_of(script)):
+    for partition in filter(state.partitions.__contains__, recorded_partitions(script)):
         for server in sorted(script.servers, key=lambda each: each.id):
             if (path := logs / server.name / f"{partition}.bin").exists():
                 found.setdefault(partition, {})[server.name] = list(batches_of(path.read_bytes(), codecs, partition))
@@ -112,7 +112,7 @@ def _within_play(facts: Sequence[Row], play: Play) -> list[Row]:
 def _of_scenario(script: Script, facts: list[Row]) -> list[Row]:
     """Leaves out the topics that Kafka, the player or an application has made, and an application's partitions."""
     topics = {None, *(topic.name for topic in script.own_topics)}
-    partitions = {None, METADATA_LOG, *_partitions_of(script)}
+    partitions = {None, METADATA_LOG, *recorded_partitions(script)}
     return [fact for fact in facts if fact.get("partition") in partitions and fact.get("topic") in topics]
 
 

@@ -14,7 +14,7 @@ from fencepost_player.kafka_files.stored_records import numbered
 from fencepost_player.kafka_files.text_log import time_of_line
 from fencepost_player.script import Consumer, Script
 from fencepost_player.workloads.client_log import Event, silent_windows
-from fencepost_player.workloads.deliveries import checked_group
+from fencepost_player.workloads.deliveries import checked_group, is_comparable
 from fencepost_player.workloads.workload import Remains
 
 # These limits are part of the format of recordings; the simulator applies the same ones to its own runs.
@@ -110,19 +110,14 @@ class Consuming:
             yield Owns(name, [f"{topic}-{number}" for number in event.words])
         elif event.kind == "read":
             for number, offset, value in (word.split(":", 2) for word in event.words[1:]):
-                yield Read(name, f"{topic}-{number}", int(offset), numbered(value, self.script.producers) or value)
+                content = numbered(value, self.script.producers) or value
+                yield Read(name, f"{topic}-{number}", int(offset), content, event.t)
 
     def result(self, remains: Remains) -> Row:
         name = self.client.name
-        return {
-            **consumer_result(remains.events[name], remains.log_lines(name), remains.zero, remains.end),
-            **checked_group(
-                self.client,
-                self.script,
-                remains.events,
-                remains.deciding,
-                remains.end,
-                remains.elections,
-                remains.deleted,
-            ),
-        }
+        result = consumer_result(remains.events[name], remains.log_lines(name), remains.zero, remains.end)
+        if not is_comparable(self.script, remains):
+            return result
+        return result | checked_group(
+            self.client, self.script, remains.events, remains.deciding, remains.end, remains.elections
+        )

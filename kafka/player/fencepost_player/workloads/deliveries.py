@@ -1,17 +1,19 @@
-"""Follows each record from its producer to the consumers. sim/replay/recording.h defines the results."""
+"""Follows each record from its producer to the consumers, for the recording that `conform` compares with the model.
+
+sim/replay/recording.h defines the results. The harms of `--on-kafka` come from inspection/history_file.py instead.
+"""
 
 from __future__ import annotations
 
 from bisect import bisect_left
 from collections import Counter, defaultdict
-from collections.abc import Collection, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, NamedTuple
 
-from fencepost_player.kafka_files.stored_records import COPY
 from fencepost_player.script import Consumer, Producer, Script
 from fencepost_player.workloads.client_log import Event, Identity
-from fencepost_player.workloads.transactions import committed_values
+from fencepost_player.workloads.workload import Remains
 
 _LATE = 1.0  # seconds; kLate of sim/run/impact/episode.h
 _FIRST_REBALANCE_MS = 10_000  # a longer wait for the first assignment counts as late
@@ -21,6 +23,11 @@ class _Wait(NamedTuple):
     since: float
     until: float
     is_served: bool
+
+
+def is_comparable(script: Script, remains: Remains) -> bool:
+    """The model has no transactions and deletes no records, so the recording of such a play needs none of this."""
+    return not (remains.deleted or script.copiers or any(each.is_transactional for each in script.producers))
 
 
 def _late_periods(partition: str | None, waits: Sequence[_Wait], patience: float) -> Iterator[dict[str, Any]]:
@@ -47,10 +54,7 @@ def _outcomes(producer: Producer, events: Sequence[Event], end: float) -> Iterat
     """Yields the value, the partition if it is known, and the outcome of each record."""
     answers = {int(_place_of(event)[1]): event for event in events if event.kind in ("ack", "error")}
     turns = producer.partitions or [-1]
-    # A transactional producer sends nothing after it has retired, and its next process begins a new transaction.
-    begun = [int(event.words[0]) for event in events if event.kind == "begin"]
-    first_open = producer.count if any(event.kind == "retired" for event in events) else max(begun, default=0)
-    for value in (each for each in range(producer.count) if each in answers or each >= first_open):
+    for value in range(producer.count):
         answer = answers.get(value, Event(end, "open", ["-1", str(value)]))
         number = max(int(_place_of(answer)[0]), turns[value // producer.burst % len(turns)])
         yield value, f"{producer.topic}-{number}" if number >= 0 else None, answer
@@ -78,37 +82,15 @@ def checked_writes(producer: Producer, events: Sequence[Event], end: float) -> d
     }
 
 
-def _delay(producer: Producer, consumer: Consumer) -> float:
-    """How long the consumer rightly waits for a record."""
-    if not (producer.is_transactional and consumer.reads_committed):
-        return _linger(producer)
-    plan = producer.transactions
-    return _linger(producer) + producer.due(plan.records - 1) - producer.due(0) + plan.open_ms / 1000
-
-
-def _hidden_from(
-    consumer: Consumer, producers: Sequence[Producer], events: Mapping[str, Sequence[Event]]
-) -> set[Identity]:
-    """A transaction that is in doubt may be aborted."""
-    return {
-        (number, value)
-        for number, producer in enumerate(producers)
-        if producer.is_transactional and consumer.reads_committed
-        for value in set(range(producer.count)) - committed_values(events[producer.name])
-    }
-
-
-def check_reads(
-    reads: Sequence[tuple[int, Identity]], log: Mapping[int, Identity], hidden: Collection[Identity] = ()
-) -> dict[str, int]:
+def check_reads(reads: Sequence[tuple[int, Identity]], log: Mapping[int, Identity]) -> dict[str, int]:
     """`reads` has the offset and the identity of each record that a consumer got from one partition, in that order."""
     distinct = set(reads)
     first, last = min(distinct)[0], reads[-1][0]
     return {
         "repeated": len(reads) - len(distinct),
-        "skipped": sum(first <= offset <= last for offset, record in log.items() - distinct if record not in hidden),
+        "skipped": sum(first <= offset <= last for offset, _ in log.items() - distinct),
         "vanished": len(distinct.difference(log.items())),
-        "unread": sum(offset > last for offset, record in log.items() if record not in hidden),
+        "unread": sum(offset > last for offset in log),
     }
 
 
@@ -131,26 +113,23 @@ def checked_reads(
     logs: Mapping[str, Mapping[int, Identity]],
     end: float,
     elections: Mapping[str, Sequence[float]],
-    deleted: Collection[Identity] = (),
 ) -> dict[str, Any]:
     """The waits follow Ledger::pass_over() in sim/run/ledger/reads.cpp, which defines them for the model.
 
     `events` are those of all clients, by name. `logs` has the final log that counts for each partition.
     """
-    hidden = _hidden_from(consumer, producers, events)
     awaited = {
         (number, value): (max(producer.due(value), consumer.start_ms / 1000), partition, answer)
         for number, producer in enumerate(producers)
         if producer.topic == consumer.topic
         for value, partition, answer in _outcomes(producer, events[producer.name], end)
-        if (number, value) not in hidden
     }
     reads: dict[str, list[tuple[int, Identity]]] = defaultdict(list)
     waits: dict[str | None, list[_Wait]] = defaultdict(list)
     firsts: dict[tuple[str | None, int], list[tuple[int, float]]] = defaultdict(list)  # values and when they came
     ages = []
     for event in events[consumer.name]:
-        for word in (each for each in event.words[1:] if event.kind == "read" and COPY not in each):
+        for word in event.words[1:] if event.kind == "read" else []:
             number, offset, producer, value = map(int, word.split(":"))
             partition = f"{consumer.topic}-{number}"
             reads[partition].append((offset, (producer, value)))
@@ -160,9 +139,8 @@ def checked_reads(
             ages.append(round(event.t - producers[producer].due(value), 3))
     checked = Counter(repeated=0, skipped=0, vanished=0, unread=0)
     for partition, rows in reads.items():
-        log = {offset: record for offset, record in logs.get(partition, {}).items() if record not in deleted}
-        if kept := [row for row in rows if row[1] not in deleted]:
-            checked.update(check_reads(kept, log, hidden))
+        log = logs.get(partition, {})
+        checked.update(check_reads(rows, log))
         unread = {record for offset, record in log.items() if offset > rows[-1][0]} & awaited.keys()
         waits[partition] += [_Wait(awaited.pop(record)[0], end, False) for record in unread]
     for values in firsts.values():
@@ -175,8 +153,6 @@ def checked_reads(
         passed = got[later][1] if later < len(got) else None
         if answer.kind != "ack":
             until = answer.t
-        elif (number, value) in deleted:
-            continue
         elif answer.t < consumer.start_ms / 1000 or (later == 0 and passed is not None):
             continue  # the consumer has begun behind this record
         elif (number, value) in stored:
@@ -188,7 +164,7 @@ def checked_reads(
         waits[destination].append(_Wait(since, until, False))
     collects = int(consumer.config.get("fetch.min.bytes", 1)) > 1
     patience = int(consumer.config.get("fetch.max.wait.ms", 500)) / 1000 if collects else 0
-    patience += max((_delay(each, consumer) for each in producers if each.topic == consumer.topic), default=0)
+    patience += max((_linger(each) for each in producers if each.topic == consumer.topic), default=0)
     return {
         "checked": dict(checked),
         "slowest": max(ages, default=None),
@@ -203,11 +179,10 @@ def checked_group(
     logs: Mapping[str, Mapping[int, Identity]],
     end: float,
     elections: Mapping[str, Sequence[float]],
-    deleted: Collection[Identity] = (),
 ) -> dict[str, Any]:
     """As checked_reads, but the first member of a group gets the results of all members that read its topic."""
     if not consumer.subscribes:
-        return checked_reads(consumer, script.producers, events, logs, end, elections, deleted)
+        return checked_reads(consumer, script.producers, events, logs, end, elections)
     key = (consumer.topic, consumer.config["group.id"])
     members = [each for each in script.consumers if each.subscribes and (each.topic, each.config["group.id"]) == key]
     if consumer != members[0]:
@@ -215,4 +190,4 @@ def checked_group(
     reads = sorted((event for each in members for event in events[each.name]), key=lambda event: event.t)
     start_ms = min([each.start_ms + _FIRST_REBALANCE_MS for each in members] + [int(e.t * 1000) for e in reads[:1]])
     group = replace(consumer, start_ms=start_ms)
-    return checked_reads(group, script.producers, {**events, consumer.name: reads}, logs, end, elections, deleted)
+    return checked_reads(group, script.producers, {**events, consumer.name: reads}, logs, end, elections)

@@ -11,7 +11,7 @@ from fencepost_player.invariants.looks import Acknowledged, GivenUp
 from fencepost_player.kafka_files.stored_records import Numbered
 from fencepost_player.script import Producer, Script
 from fencepost_player.workloads.client_log import Event, silent_windows
-from fencepost_player.workloads.deliveries import checked_writes
+from fencepost_player.workloads.deliveries import checked_writes, is_comparable
 from fencepost_player.workloads.transactions import transaction_facts, without_fenced_writes
 from fencepost_player.workloads.workload import Remains
 
@@ -106,9 +106,9 @@ class Producing:
         name = self.client.name
         if event.kind == "ack":
             partition = f"{self.client.topic}-{event.words[0]}"
-            yield Acknowledged(name, partition, Numbered(name, int(event.words[1])), _offset_of(event))
+            yield Acknowledged(name, partition, Numbered(name, int(event.words[1])), _offset_of(event), event.t)
         elif event.kind == "error":
-            yield GivenUp(name, Numbered(name, int(event.words[2])), event.words[0])
+            yield GivenUp(name, Numbered(name, int(event.words[2])), event.words[0], int(event.words[1]), event.t)
         else:
             yield from transaction_facts(name, event)
 
@@ -123,5 +123,5 @@ class Producing:
             **producer_result(
                 producer, events, values, remains.end, {value for n, value in remains.deleted if n == number}
             ),
-            **checked_writes(producer, events, remains.end),
+            **(checked_writes(producer, events, remains.end) if is_comparable(self.script, remains) else {}),
         }
