@@ -1,11 +1,13 @@
 # tools/meson.build compiles these files. packaging/ and python/ install the player and the Java runtime.
 kafka_sources = files(
+  'history/history_file.cpp',
+  'history/played_ledger.cpp',
+  'history/played_logs.cpp',
   'recording/recorded_episodes.cpp',
   'recording/shown_facts.cpp',
   'recording/shown_states.cpp',
   'report/played_run.cpp',
   'report/played_timeline.cpp',
-  'report/played_words.cpp',
   'script/played_scenario.cpp',
   'script/played_settings.cpp',
   'script/refusals.cpp',
@@ -21,6 +23,6 @@ kafka_sources = files(
   'verdict/kafka_findings.cpp',
   'verdict/kafka_settings.cpp',
   'verdict/kafka_suite.cpp',
+  'verdict/played_impact.cpp',
   'verdict/played_races.cpp',
-  'verdict/recorded_harms.cpp',
 )

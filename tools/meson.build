@@ -103,6 +103,7 @@ tools_sources = with_rules + files(
   'rehearse/report/play_junit.cpp',
   'rehearse/report/play_text.cpp',
   'rehearse/report/play_words.cpp',
+  'rehearse/report/recorded_words.cpp',
 )
 
 # Three tools and the second engine share one library, because each further unity group instantiates the same

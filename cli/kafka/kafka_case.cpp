@@ -44,7 +44,7 @@ bool needs_moment_option(const sim::Plan& plan, const sim::Moment& moment) {
 // `play` is the last planned one, and the summary does not have it yet.
 void pursue_races(KafkaCase& one, JudgedPlay& play, const scenarios::PlayEvidence& evidence) {
   sim::Summary so_far = one.summary;
-  add_play(so_far, one.plan, play.moment, play.outcome, evidence);
+  add_play(so_far, play.moment, play.outcome, evidence);
   const std::vector<sim::WantedRace> unmet = unmet_races(one.plan, so_far, one.watched);
   if (unmet.empty() || severity_of(so_far.worst.verdict) > severity_of(sim::Verdict::vacuous)) return;
   if (one.races.empty()) one.races = attempts_on_kafka(one.plan, unmet, one.watched);
@@ -188,7 +188,7 @@ JudgedPlay judge_kafka_play(KafkaCase& one, const scenarios::PlayEvidence& evide
 bool add_kafka_play(KafkaCase& one, JudgedPlay play, const scenarios::PlayEvidence& evidence,
                     const std::string& folder) {
   const sim::Verdict verdict = play.outcome.verdict;
-  add_play(one.summary, one.plan, play.moment, std::move(play.outcome), evidence);
+  add_play(one.summary, play.moment, std::move(play.outcome), evidence);
   if (evidence.findings && !evidence.findings->release.empty()) one.kafka.version = evidence.findings->release;
   if (evidence.recording) one.kafka.version = evidence.recording->kafka_version;
   if (one.summary.worst_moment == play.moment)

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <deque>
 #include <filesystem>
+#include <fstream>
 #include <utility>
 
 #include "cli/kafka/folders.h"
@@ -12,6 +13,7 @@
 #include "cli/progress.h"
 #include "cli/scenario_file.h"
 #include "reports/text/words.h"
+#include "sim/kernel/fault_moment.h"
 
 namespace cli {
 namespace {
@@ -95,6 +97,14 @@ class KafkaPlays {
         scenarios::read_kafka_findings(text_of_file(folder + "/findings.json"), one.plan, folder + "/logs");
     evidence.recording = load_played(ended.exit, arguments_, ended.play);
     evidence.failure = ended.play.reasons.empty() ? "the player left no findings" : ended.play.reasons.front();
+    if (!evidence.findings || !evidence.recording) return evidence;
+    std::ifstream text(folder + "/history.txt");
+    if (const auto history = scenarios::read_played_history(text, evidence.recording->setup.config)) {
+      const sim::Plan plan = plan_at(one.plan, moment_of_play(one, one.summary.runs.size()));
+      evidence.impact = played_impact(plan, *history, *evidence.recording, *evidence.findings);
+    } else {
+      evidence.failure = "the player left no readable history.txt";
+    }
     return evidence;
   }
 

@@ -9,7 +9,6 @@
 #include "cli/kafka/kafka_plays.h"
 #include "cli/output.h"
 #include "kafka/report/played_run.h"
-#include "kafka/verdict/recorded_harms.h"
 #include "reports/run/harm_table.h"
 #include "reports/text/escape.h"
 #include "reports/text/wrap.h"
@@ -53,10 +52,8 @@ class PlayedRuns {
     add_kafka_play(alone, play, evidence, folder);
     conclude_case(alone, arguments_, "run");
     reports::PlayedRun& run = runs_.emplace_back(reports::PlayedRun{std::move(alone.tested), folder});
-    const std::vector<model::NodeId> reached = evidence.findings
-                                                   ? scenarios::reached_by_application(one.plan, *evidence.findings)
-                                                   : std::vector<model::NodeId>();
-    if (evidence.recording) add_recording(*evidence.recording, reached, run_.verbose, run);
+    if (evidence.recording) run.clock = evidence.recording->virtual_clock.value_or(sim::VirtualClock{});
+    if (evidence.recording && evidence.impact) add_evidence(*evidence.recording, *evidence.impact, run_.verbose, run);
     if (evidence.findings) add_story(evidence.findings->story, run);
     add_kafka_play(one, play, evidence, folder);
     exit_ = worse_of(exit_, exit_of(run.tested));

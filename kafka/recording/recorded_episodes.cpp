@@ -51,12 +51,16 @@ class RecordedEpisodes {
                                records});
       }
     }
-    for (std::size_t i = 0; i < outcome_.partitions.size(); ++i) {
-      if (!is_unused(config_, model::partition_id(i))) add_partition(model::partition_id(i));
-    }
     for (Episode& one : episodes_) {
       if (!one.clients.empty() && config_.is_consumer(one.clients.front()))
         one.clients = config_.members_with(one.clients.front());
+    }
+    return with_outages();
+  }
+
+  std::vector<Episode> with_outages() {
+    for (std::size_t i = 0; i < outcome_.partitions.size(); ++i) {
+      if (!is_unused(config_, model::partition_id(i))) add_partition(model::partition_id(i));
     }
     add_vacancies();
     std::erase_if(episodes_, [](const Episode& one) { return one.clients.empty() && one.length() < kNoticed; });
@@ -218,9 +222,12 @@ class RecordedEpisodes {
 
 }  // namespace
 
-std::vector<Episode> recorded_episodes(const Recording& recording, const ObservedOutcome& outcome,
-                                       const std::vector<model::NodeId>& reached) {
-  return RecordedEpisodes(recording, outcome, reached).all();
+std::vector<Episode> recorded_episodes(const Recording& recording, const ObservedOutcome& outcome) {
+  return RecordedEpisodes(recording, outcome, {}).all();
+}
+
+std::vector<Episode> recorded_outages(const Recording& recording, const std::vector<model::NodeId>& reached) {
+  return RecordedEpisodes(recording, outcome_of(recording.setup, recording.observed), reached).with_outages();
 }
 
 }  // namespace sim

@@ -7,9 +7,11 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "sim/kernel/plan.h"
 #include "sim/replay/recording.h"
+#include "sim/run/impact/episode.h"
 
 namespace sim {
 
@@ -26,13 +28,26 @@ struct CheckedExpectation {
   std::string detail;  // what the recording has instead, or what it lacks; may be empty
 };
 
+// Some records of one producer that have met the same fate.
+struct HarmedRecords {
+  EpisodeKind kind{};
+  std::string producer;
+  model::Acks acks{};
+  std::string partition;  // empty: unknown
+  std::int64_t records = 0;
+};
+
 // --- shown_facts.cpp ---
+
+// The lost, duplicated and reordered records that the final logs show.
+std::vector<HarmedRecords> harmed_records_of(const Recording& recording);
 
 // Returns a sentence if no recording of this mode can decide the expectation, and else an empty text.
 std::string why_never_shown(const Expectation& expectation, bool is_kraft);
 
-// For the forms `fact`, `never` and `violates`.
-CheckedExpectation check_fact(const Expectation& expectation, const Recording& recording);
+// For the forms `fact`, `never` and `violates`. Only `harmed` says which records were lost, duplicated or reordered.
+CheckedExpectation check_fact(const Expectation& expectation, const Recording& recording,
+                              const std::vector<HarmedRecords>& harmed);
 
 // --- shown_states.cpp ---
 

@@ -41,19 +41,16 @@ struct Occurrence {
   bool is_single = true;  // false: the recording does not say how often
 };
 
-void add_final_logs(std::string_view fact, const Recording& recording, std::vector<Occurrence>& all) {
-  const model::ClusterConfig& config = recording.setup.config;
-  for (const ClientOutcome& client : outcome_of(recording.setup, recording.observed).clients) {
-    for (const Flow& flow : client.flows) {
-      const std::int64_t count = fact == "record_lost"         ? flow.lost
-                                 : fact == "record_duplicated" ? flow.duplicated.value_or(0)
-                                                               : flow.reordered.value_or(0);
-      if (count == 0) continue;
-      FactFields fields{{"producer", config.name_of(client.client)},
-                        {"acks", std::to_string(static_cast<int>(config.producer(client.client).acks))}};
-      if (flow.partition) fields.emplace_back("partition", config.name_of(*flow.partition));
-      all.push_back({std::move(fields), 0, recording.setup.end, false});
-    }
+void add_final_logs(std::string_view fact, const std::vector<HarmedRecords>& harmed, Millis end,
+                    std::vector<Occurrence>& all) {
+  const EpisodeKind kind = fact == "record_lost"         ? EpisodeKind::records_lost
+                           : fact == "record_duplicated" ? EpisodeKind::records_duplicated
+                                                         : EpisodeKind::records_reordered;
+  for (const HarmedRecords& some : harmed) {
+    if (some.kind != kind) continue;
+    FactFields fields{{"producer", some.producer}, {"acks", std::to_string(static_cast<int>(some.acks))}};
+    if (!some.partition.empty()) fields.emplace_back("partition", some.partition);
+    all.push_back({std::move(fields), 0, end, false});
   }
 }
 
@@ -74,13 +71,14 @@ void add_acknowledgements(const ClientPartition& written, const FactFields& fiel
   }
 }
 
-std::vector<Occurrence> occurrences_of(std::string_view fact, const Recording& recording) {
+std::vector<Occurrence> occurrences_of(std::string_view fact, const Recording& recording,
+                                       const std::vector<HarmedRecords>& harmed) {
   const model::ClusterConfig& config = recording.setup.config;
   std::vector<Occurrence> all;
   for (const ShownFact& shown : recording.facts) {
     if (shown.name == fact) all.push_back({shown.fields, shown.t, shown.t, true});
   }
-  if (is_about_final_logs(fact)) add_final_logs(fact, recording, all);
+  if (is_about_final_logs(fact)) add_final_logs(fact, harmed, recording.setup.end, all);
   for (std::size_t i = 0; i < recording.setup.producers.size(); ++i) {
     const model::ProducerConfig& producer = config.producers[i];
     const ClientResult& result = recording.observed.clients[i];
@@ -155,6 +153,24 @@ std::string first_time(const OccurrenceCount& count) {
 
 }  // namespace
 
+std::vector<HarmedRecords> harmed_records_of(const Recording& recording) {
+  const model::ClusterConfig& config = recording.setup.config;
+  std::vector<HarmedRecords> all;
+  for (const ClientOutcome& client : outcome_of(recording.setup, recording.observed).clients) {
+    for (const Flow& flow : client.flows) {
+      for (const auto& [kind, records] : {std::pair(EpisodeKind::records_lost, flow.lost),
+                                          std::pair(EpisodeKind::records_duplicated, flow.duplicated.value_or(0)),
+                                          std::pair(EpisodeKind::records_reordered, flow.reordered.value_or(0))}) {
+        if (records == 0) continue;
+        const model::ProducerConfig& producer = config.producer(client.client);
+        all.push_back(
+            {kind, producer.name, producer.acks, flow.partition ? config.name_of(*flow.partition) : "", records});
+      }
+    }
+  }
+  return all;
+}
+
 std::string why_never_shown(const Expectation& expectation, bool is_kraft) {
   using Form = Expectation::Form;
   if (expectation.form == Form::state)
@@ -168,12 +184,13 @@ std::string why_never_shown(const Expectation& expectation, bool is_kraft) {
   return is_shown(model::fact_rows()[expectation.pattern.fact].name, is_kraft) ? "" : lacking("this fact").detail;
 }
 
-CheckedExpectation check_fact(const Expectation& expectation, const Recording& recording) {
+CheckedExpectation check_fact(const Expectation& expectation, const Recording& recording,
+                              const std::vector<HarmedRecords>& harmed) {
   if (!expectation.why_vacuous.empty()) return {Shown::not_comparable, expectation.why_vacuous};
   if (std::string lack = why_never_shown(expectation, recording.setup.config.is_kraft()); !lack.empty())
     return {Shown::not_shown, std::move(lack)};
   const std::string_view fact = model::fact_rows()[expectation.pattern.fact].name;
-  const std::vector<Occurrence> all = occurrences_of(fact, recording);
+  const std::vector<Occurrence> all = occurrences_of(fact, recording, harmed);
   const bool is_final = is_about_final_logs(fact);
   FactFields wanted = expectation.pattern.fields;
   if (expectation.form == Expectation::Form::never) {

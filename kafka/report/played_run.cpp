@@ -6,11 +6,10 @@
 #include <charconv>
 #include <utility>
 
-#include "kafka/recording/recorded_episodes.h"
 #include "kafka/report/played_timeline.h"
-#include "kafka/report/played_words.h"
 #include "reports/conform/outcome_words.h"
 #include "reports/run/answer.h"
+#include "reports/run/client_summary.h"
 #include "reports/run/impact_words.h"
 #include "reports/run/verdict.h"
 #include "reports/story/folding.h"
@@ -63,33 +62,25 @@ void add_copier_lines(const sim::Recording& recording, std::vector<std::string>&
     if (fact.name != "copied" || copier == nullptr || records == nullptr) continue;
     std::int64_t count = 0;
     if (std::from_chars(records->data(), records->data() + records->size(), count).ec == std::errc{})
-      lines.push_back(*copier + " copies " + counted(count, "record"));
+      lines.push_back(*copier + " copies " + counted(count, "record") + ".");
   }
 }
 
 }  // namespace
 
-void add_recording(const sim::Recording& recording, const std::vector<model::NodeId>& reached, bool is_verbose,
-                   PlayedRun& run) {
-  const model::ClusterConfig& config = recording.setup.config;
-  const sim::ObservedOutcome outcome = outcome_of(recording.setup, recording.observed);
-  std::vector<sim::Episode> episodes = recorded_episodes(recording, outcome, reached);
-  // The answer names only the harms that the verdict has counted.
-  const sim::Harms& harms = run.tested.summary.worst.impact.harms;
-  std::erase_if(episodes,
-                [&](const sim::Episode& one) { return harms[static_cast<std::size_t>(one.kind)].value == 0; });
-  run.answer = recorded_harm_lines(config, episodes);
-  std::vector<std::string> of_clients =
-      client_lines(outcome, config, is_verbose, harms[sim::harm_index("records_skipped")].value);
-  for (std::string& line : of_clients) {
-    const bool begins_with_name = config.producers.empty() || &line != &of_clients.front();
-    if (!begins_with_name || line.starts_with("group ")) line = capitalized(line);
+void add_evidence(const sim::Recording& recording, const scenarios::PlayedImpact& played, bool is_verbose,
+                  PlayedRun& run) {
+  constexpr std::size_t kClientsShown = 8;
+  run.answer = impact_lines(played.plan, played.outcome, is_verbose);
+  std::vector<std::string> clients = client_summaries(played.plan, played.outcome, false);
+  if (!is_verbose && clients.size() > kClientsShown + 1) {
+    const std::string rest = counted(static_cast<std::int64_t>(clients.size() - kClientsShown), "more client");
+    clients.resize(kClientsShown);
+    clients.push_back("-v lists " + rest + ".");
   }
-  run.answer.insert(run.answer.end(), of_clients.begin(), of_clients.end());
+  run.answer.insert(run.answer.end(), clients.begin(), clients.end());
   add_copier_lines(recording, run.answer);
-  for (std::string& sentence : run.answer) sentence += '.';
-  run.timeline = played_timeline(recording, episodes, is_verbose);
-  run.clock = recording.virtual_clock.value_or(sim::VirtualClock{});
+  run.timeline = played_timeline(recording, played, is_verbose);
 }
 
 void add_story(const std::vector<scenarios::PlayEvent>& story, PlayedRun& run) {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "kafka/verdict/kafka_findings.h"
+#include "kafka/verdict/played_impact.h"
 #include "reports/run/text_run.h"
 #include "reports/story/narrate.h"
 #include "reports/test/test_report.h"
@@ -21,9 +22,9 @@ struct PlayedRun {
   std::vector<Line> timeline{};
   std::optional<sim::VirtualClock> clock{};
 };
-// `reached` is as in sim::recorded_episodes().
-void add_recording(const sim::Recording& recording, const std::vector<model::NodeId>& reached, bool is_verbose,
-                   PlayedRun& run);
+// Adds the answer and the timeline.
+void add_evidence(const sim::Recording& recording, const scenarios::PlayedImpact& played, bool is_verbose,
+                  PlayedRun& run);
 void add_story(const std::vector<scenarios::PlayEvent>& story, PlayedRun& run);
 
 // The answer, the timeline, the checks and the verdict. Of the options, the colour, the columns, -q and -v count.

@@ -7,6 +7,7 @@
 #include <map>
 #include <utility>
 
+#include "reports/run/impact_words.h"
 #include "reports/story/change_words.h"
 #include "reports/story/fault_words.h"
 #include "reports/story/story.h"
@@ -172,21 +173,31 @@ class PlayedTimeline {
   std::vector<Draft> drafts_;
 };
 
+// "21 records skipped in t-0", at the time of the last one.
+Line line_of_harmed_records(const model::ClusterConfig& config, const sim::Episode& episode) {
+  std::vector<std::string> names;
+  for (const model::NodeId client : episode.clients) {
+    if (std::string name = account_name(config, client); !model::is_among(names, name))
+      names.push_back(std::move(name));
+  }
+  const bool is_alone = episode.clients.size() == 1;
+  return {.at = episode.until,
+          .who = is_alone ? config.name_of(episode.clients.front()) : "",
+          .what = fmt::format("{} in {}{}", harm_in_brief(config, episode), harmed_partitions(config, episode),
+                              is_alone ? "" : " (" + first_few(names, "clients") + ")"),
+          .why = "",
+          .ink = Ink::red};
+}
+
 }  // namespace
 
-std::vector<Line> played_timeline(const sim::Recording& recording, const std::vector<sim::Episode>& episodes,
+std::vector<Line> played_timeline(const sim::Recording& recording, const scenarios::PlayedImpact& played,
                                   bool lists_all) {
   std::vector<Line> lines = PlayedTimeline(recording, lists_all).lines();
-  // A wait during which records were given up may have ended without any success.
-  const auto is_unproven = [&](const sim::Episode& wait) {
-    return std::ranges::any_of(episodes, [&](const sim::Episode& other) {
-      return other.kind == sim::EpisodeKind::records_failed && other.from <= wait.until && wait.from <= other.until;
-    });
-  };
-  sim::Outcome waits;
-  waits.impact.episodes = episodes;
-  std::erase_if(waits.impact.episodes, is_unproven);
-  std::ranges::move(lines_of_waits(recording.setup.config, waits), std::back_inserter(lines));
+  for (const sim::Episode& episode : played.outcome.impact.episodes) {
+    if (counts_records(episode.kind)) lines.push_back(line_of_harmed_records(played.plan.config, episode));
+  }
+  std::ranges::move(lines_of_waits(played.plan.config, played.outcome), std::back_inserter(lines));
   std::ranges::stable_sort(lines, {}, &Line::at);
   return lines;
 }

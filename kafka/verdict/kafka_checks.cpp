@@ -7,7 +7,6 @@
 
 #include "kafka/recording/shown.h"
 #include "kafka/script/timing.h"
-#include "kafka/verdict/recorded_harms.h"
 #include "scenarios/on_kafka/clients.h"
 #include "scenarios/plan/kafka_clients.h"
 #include "scenarios/plan/state_words.h"
@@ -29,12 +28,6 @@ sim::ExpectationResult undecided_on_kafka(std::string_view reason, std::string_v
   return {.at = {}, .found = std::string(reason), .cure = std::string(cure)};
 }
 
-sim::ExpectationResult limit_on_kafka(const sim::Expectation& row, const sim::Impact& impact) {
-  const sim::Doubt doubt = impact.harms[row.harm].doubt;
-  if (doubt != sim::Doubt::unseen_waits) return judge_limit(row, impact, words_of(doubt));
-  return judge_limit(row, impact, {"some records were served during the wait", "limit the slow time instead"});
-}
-
 sim::ExpectationResult violation_on_kafka(const sim::Expectation& row, const KafkaFindings& findings) {
   const auto check = std::ranges::find(findings.invariants, static_cast<std::size_t>(row.invariant), &sim::Check::row);
   if (check == findings.invariants.end() || check->state == sim::CheckState::undecided || check->is_suspended)
@@ -46,7 +39,7 @@ sim::ExpectationResult violation_on_kafka(const sim::Expectation& row, const Kaf
 }
 
 sim::ExpectationResult shown_on_kafka(sim::Expectation row, const sim::Plan& plan, const sim::Recording& recording,
-                                      const sim::Harms& harms) {
+                                      const PlayedImpact& played) {
   sim::Expectation as_guard = row;
   as_guard.form = sim::Expectation::Form::never;
   const bool is_state = row.form == sim::Expectation::Form::state;
@@ -60,12 +53,13 @@ sim::ExpectationResult shown_on_kafka(sim::Expectation row, const sim::Plan& pla
     if (model::index(partition.topic) < recording.setup.config.topics.size())
       row.condition.partition = recording.setup.config.partition_of(partition.topic, partition.number);
   }
-  const sim::CheckedExpectation shown = is_state ? check_state(row, recording) : check_fact(row, recording);
+  const sim::CheckedExpectation shown =
+      is_state ? check_state(row, recording) : check_fact(row, recording, played.records);
   if (shown.result == sim::Shown::not_met || shown.result == sim::Shown::met_at_another_time)
     return decided_on_kafka(false, shown.detail);
   if (shown.result != sim::Shown::met || !shown.detail.empty()) return undecided_on_kafka(shown.detail, kUseModel);
   const bool is_guard = harm && row.form == sim::Expectation::Form::never;
-  const sim::Doubt doubt = is_guard ? harms[*harm].doubt : sim::Doubt::none;
+  const sim::Doubt doubt = is_guard ? played.outcome.impact.harms[*harm].doubt : sim::Doubt::none;
   if (doubt == sim::Doubt::none || doubt == sim::Doubt::sampled) return decided_on_kafka(true, "");
   sim::ExpectationResult result = undecided_on_kafka(words_of(doubt).reason, words_of(doubt).cure);
   result.needs_later_end = sim::needs_later_end(doubt);
@@ -74,14 +68,15 @@ sim::ExpectationResult shown_on_kafka(sim::Expectation row, const sim::Plan& pla
 
 sim::ExpectationResult judged_on_kafka(const sim::Expectation& row, const sim::Plan& plan,
                                        const sim::Recording& recording, const KafkaFindings& findings,
-                                       const sim::Impact& impact) {
+                                       const PlayedImpact& played) {
+  const sim::Impact& impact = played.outcome.impact;
   if (const std::optional<Unobservable> why = why_unobservable(plan, row))
     return undecided_on_kafka(why->reason, why->cure);
-  if (row.form == sim::Expectation::Form::harm) return limit_on_kafka(row, impact);
+  if (row.form == sim::Expectation::Form::harm) return judge_limit(row, impact, words_of(impact.harms[row.harm].doubt));
   if (row.form == sim::Expectation::Form::violates) return violation_on_kafka(row, findings);
   if (needs_application(plan) && row.from > sim::time_of(recording.setup.end))
     return undecided_on_kafka("your program ended the scenario before that time", "choose an earlier time");
-  return shown_on_kafka(row, plan, recording, impact.harms);
+  return shown_on_kafka(row, plan, recording, played);
 }
 
 sim::OpenHarm open_harm_of(const sim::Plan& plan, const KafkaFindings& findings) {
@@ -104,9 +99,9 @@ sim::OpenHarm open_harm_of(const sim::Plan& plan, const KafkaFindings& findings)
 }
 
 void add_played_expectations(const sim::Plan& plan, const sim::Recording& recording, const KafkaFindings& findings,
-                             sim::Outcome& outcome) {
+                             const PlayedImpact& played, sim::Outcome& outcome) {
   for (const sim::Expectation& row : plan.expectations)
-    outcome.expectations.push_back(judged_on_kafka(row, plan, recording, findings, outcome.impact));
+    outcome.expectations.push_back(judged_on_kafka(row, plan, recording, findings, played));
   doubt_blind_limits(plan, outcome);
   for (sim::ExpectationResult& result : outcome.expectations) {
     if (result.needs_later_end) result.cure = cure_of_open_harm(plan, open_harm_of(plan, findings));
@@ -167,31 +162,28 @@ void add_played_invariants(const sim::Plan& plan, const KafkaFindings& findings,
   }
 }
 
-model::Acks acks_of(const sim::Plan& plan, const PlayedLoss& loss) {
-  const auto producer = std::ranges::find(plan.config.producers, loss.producer, &model::ProducerConfig::name);
-  return producer == plan.config.producers.end() ? model::Acks::all : producer->acks;
+// Kafka has promised nothing about a record with acks=0.
+bool is_promised_loss(const sim::HarmedRecords& some) {
+  return some.kind == sim::EpisodeKind::records_lost && some.acks != model::Acks::none;
 }
 
-// Kafka has promised nothing about a record with acks=0.
-std::int64_t promised_losses(const sim::Plan& plan, const sim::Outcome& outcome, const PlayEvidence& evidence) {
-  std::int64_t lost = outcome.impact.harms[sim::harm_index("records_lost")].value;
-  if (!evidence.findings) return lost;
-  for (const PlayedLoss& loss : evidence.findings->losses) {
-    if (acks_of(plan, loss) == model::Acks::none) lost -= loss.records;
-  }
-  return std::max<std::int64_t>(lost, 0);
+std::int64_t promised_losses(const PlayEvidence& evidence) {
+  if (!evidence.impact) return 0;
+  std::int64_t lost = 0;
+  for (const sim::HarmedRecords& some : evidence.impact->records) lost += is_promised_loss(some) ? some.records : 0;
+  return lost;
 }
 
 // A play shows only whose records a partition has lost. Any other filter, such as a time or a reason, leaves the
 // expectation itself undecided, so the test does not pass.
-bool expects_played_loss(const sim::Plan& plan, const sim::Expectation& row, const PlayedLoss& loss) {
+bool expects_played_loss(const sim::Expectation& row, const sim::HarmedRecords& loss) {
   if (row.form == sim::Expectation::Form::violates)
-    return invariant_named("acked-record-not-lost") == row.invariant && acks_of(plan, loss) == model::Acks::all;
+    return invariant_named("acked-record-not-lost") == row.invariant && loss.acks == model::Acks::all;
   if (row.form != sim::Expectation::Form::fact || row.pattern.fact != model::kFactIndex<model::RecordLost>)
     return false;
   const sim::FactFields shown{{"producer", loss.producer},
                               {"partition", loss.partition},
-                              {"acks", std::to_string(static_cast<int>(acks_of(plan, loss)))}};
+                              {"acks", std::to_string(static_cast<int>(loss.acks))}};
   return std::ranges::all_of(row.pattern.fields, [&](const auto& filter) {
     const std::string* value = sim::field_of(shown, filter.first);
     return value == nullptr || sim::is_comparison(filter.second) || *value == filter.second;
@@ -199,16 +191,14 @@ bool expects_played_loss(const sim::Plan& plan, const sim::Expectation& row, con
 }
 
 void add_played_losses(const sim::Plan& plan, const PlayEvidence& evidence, sim::Outcome& outcome) {
-  if (!evidence.findings) return;
-  const std::int64_t lost = promised_losses(plan, outcome, evidence);
-  std::int64_t unexpected = lost;
-  for (const PlayedLoss& loss : evidence.findings->losses) {
-    const auto expects_it = [&](const sim::Expectation& row) { return expects_played_loss(plan, row, loss); };
-    if (acks_of(plan, loss) != model::Acks::none && model::has_any(plan.expectations, expects_it))
-      unexpected -= loss.records;
+  if (!evidence.impact) return;
+  std::int64_t unexpected = 0;
+  for (const sim::HarmedRecords& loss : evidence.impact->records) {
+    const auto expects_it = [&](const sim::Expectation& row) { return expects_played_loss(row, loss); };
+    if (is_promised_loss(loss) && !model::has_any(plan.expectations, expects_it)) unexpected += loss.records;
   }
-  outcome.losses_are_expected = lost > 0 && unexpected <= 0;
-  add_loss_check(plan, std::max<std::int64_t>(unexpected, 0), outcome);
+  outcome.losses_are_expected = promised_losses(evidence) > 0 && unexpected == 0;
+  add_loss_check(plan, unexpected, outcome);
 }
 
 // A play counts only the records of the scenario's own clients.
@@ -258,11 +248,11 @@ sim::Outcome outcome_of_play(const sim::Plan& drawn, const PlayEvidence& evidenc
   sim::Outcome outcome;
   outcome.seed = plan.seed;
   outcome.until = plan.until;
-  if (evidence.recording && evidence.findings) {
+  if (evidence.recording && evidence.findings && evidence.impact) {
     outcome.faults = evidence.findings->faults;
-    outcome.impact.harms = recorded_harms(plan, *evidence.recording, *evidence.findings);
+    outcome.impact.harms = evidence.impact->outcome.impact.harms;
     add_idle_producers(*evidence.recording, outcome);
-    add_played_expectations(plan, *evidence.recording, *evidence.findings, outcome);
+    add_played_expectations(plan, *evidence.recording, *evidence.findings, *evidence.impact, outcome);
     add_played_faults(plan, outcome);
   } else {
     doubt_play("the play reaches its end", "the play ended early: " + evidence.failure, "", outcome);
@@ -277,8 +267,7 @@ sim::Outcome outcome_of_play(const sim::Plan& drawn, const PlayEvidence& evidenc
   return outcome;
 }
 
-void add_play(sim::Summary& summary, const sim::Plan& plan, const sim::Moment& moment, sim::Outcome outcome,
-              const PlayEvidence& evidence) {
+void add_play(sim::Summary& summary, const sim::Moment& moment, sim::Outcome outcome, const PlayEvidence& evidence) {
   if (evidence.findings) {
     for (const std::string& report : evidence.findings->reports)
       summary.caveats.insert(fmt::format("reported (seed {}): {}", moment.seed, report));
@@ -286,7 +275,7 @@ void add_play(sim::Summary& summary, const sim::Plan& plan, const sim::Moment& m
   }
   const sim::Verdict verdict = outcome.verdict;
   sim::RunResult result{moment, verdict, outcome.impact.harms};
-  const std::int64_t lost = promised_losses(plan, outcome, evidence);
+  const std::int64_t lost = promised_losses(evidence);
   (verdict == sim::Verdict::safety_violated ? result.lost_to_bugs : result.lost_by_design) = lost;
   result.losses_are_expected = outcome.losses_are_expected;
   add_run(summary, std::move(result), std::move(outcome));

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "kafka/verdict/kafka_findings.h"
+#include "kafka/verdict/played_impact.h"
 #include "sim/replay/recording.h"
 #include "sim/run/experiment/summary.h"
 
@@ -16,7 +17,8 @@ namespace scenarios {
 struct PlayEvidence {
   std::optional<sim::Recording> recording;
   std::optional<KafkaFindings> findings;
-  std::string failure;  // why one of the two is missing
+  std::optional<PlayedImpact> impact;  // needs both
+  std::string failure;                 // why one of the three is missing
 };
 
 struct Unobservable {
@@ -30,8 +32,7 @@ std::optional<Unobservable> why_unobservable(const sim::Plan& plan, const sim::E
 // ignored settings that Kafka has not got either.
 sim::Outcome outcome_of_play(const sim::Plan& drawn, const PlayEvidence& evidence);
 // Adds the play as one run.
-void add_play(sim::Summary& summary, const sim::Plan& plan, const sim::Moment& moment, sim::Outcome outcome,
-              const PlayEvidence& evidence);
+void add_play(sim::Summary& summary, const sim::Moment& moment, sim::Outcome outcome, const PlayEvidence& evidence);
 
 // Returns a sentence for each harm that the producers' settings permit in a short race, and that no play has shown.
 std::vector<std::string> unseen_races(const sim::Plan& plan, const sim::Summary& summary);

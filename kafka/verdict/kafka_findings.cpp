@@ -78,17 +78,7 @@ std::vector<PlayedAppend> found_appends(const Value& by_partition, const model::
 }
 
 void read_ending(const Value& root, const model::ClusterConfig& config, KafkaFindings& findings) {
-  for (std::size_t harm = 0; harm < sim::kHarmMeasures.size(); ++harm) {
-    if (const Value* count = part_or_null(root, "counts").find(sim::kHarmMeasures[harm].key))
-      findings.counts.push_back({harm, count->integer});
-  }
-  for (const Value& row : part_or_null(root, "losses").items) {
-    findings.losses.push_back({part_or_null(row, "producer").text, part_or_null(row, "partition").text,
-                               part_or_null(row, "records").integer});
-  }
   for (const Value& row : part_or_null(root, "unchecked").items) findings.unchecked.push_back(row.text);
-  findings.writes_wait = part_or_null(root, "writes_wait").boolean;
-  findings.reads_wait = part_or_null(root, "reads_wait").boolean;
   findings.lacks_leader = part_or_null(root, "lacks_leader").boolean;
   findings.is_losing = part_or_null(root, "is_losing").boolean;
   for (const Value& name : part_or_null(root, "impaired").items) findings.impaired.push_back(found_node(name, config));

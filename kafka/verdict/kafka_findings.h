@@ -31,18 +31,6 @@ struct PlayedAppend {
   model::Offset end = 0;
 };
 
-// A number of harmed records, from the history of the play.
-struct CountedHarm {
-  std::size_t harm = 0;  // index into sim::kHarmMeasures
-  std::int64_t records = 0;
-};
-
-// Acknowledged records that the deciding log of their partition lacks at the end.
-struct PlayedLoss {
-  std::string producer, partition;
-  std::int64_t records = 0;
-};
-
 struct KafkaFindings {
   // One for each invariant that a play of this mode can show. A broken one names the log file and its clock time. An
   // undecided one has a reason only if a lasting fault has kept it from being checked.
@@ -50,14 +38,10 @@ struct KafkaFindings {
   std::vector<PlayDoubt> undecided;        // an invariant that this program does not know is one of them
   std::vector<std::string> reports;        // sentences about harms and exits that break no invariant
   std::vector<sim::RecordedFault> faults;  // that struck, each at its first time
-  bool writes_wait = false;                // at the end, a record had no answer
-  bool reads_wait = false;                 // at the end, a consumer had not read the last record of a partition
   std::vector<PlayEvent> story{};
   std::vector<std::string> requested_faults{};  // that the user's program has asked for, each with its time
-  std::vector<CountedHarm> counts{};
-  std::vector<PlayedAppend> appends{};  // by partition and time; only if a producer is not idempotent
-  std::vector<PlayedLoss> losses{};
-  bool lacks_leader = false;              // at the end, a partition with acknowledged records had no leader
+  std::vector<PlayedAppend> appends{};          // by partition and time; only if a producer is not idempotent
+  bool lacks_leader = false;                    // at the end, a partition with acknowledged records had no leader
   bool is_losing = false;                 // the play was cut off while a deposed leader still acknowledged records
   std::vector<model::NodeId> impaired{};  // at the end, they were down or paused, or had a faulty link or disk
   std::optional<sim::Time> until{};       // that the player has chosen for an open end

@@ -31,8 +31,9 @@ model::NodeId successor_after(const LeaderHistory& leaders, sim::Time at) {
 
 class PlayWatcher {
  public:
-  PlayWatcher(const sim::Plan& plan, const sim::Recording& recording, const KafkaFindings& findings)
-      : plan_(plan), recording_(recording), findings_(findings), leaders_(plan.config.partitions.size()) {
+  PlayWatcher(const sim::Plan& plan, const sim::Recording& recording, const KafkaFindings& findings,
+              const sim::Impact& impact)
+      : plan_(plan), findings_(findings), impact_(impact), leaders_(plan.config.partitions.size()) {
     const Names names(plan.config);
     for (const sim::StoryFact& fact : recording.observed.story) {
       if (fact.kind != sim::StoryFact::Kind::partition_state) continue;
@@ -106,9 +107,11 @@ class PlayWatcher {
   void add_disconnects(model::PartitionId partition) {
     for (const model::NodeId producer : producers_of(partition)) {
       const std::size_t number = plan_.config.producer_index(producer);
-      const auto& clients = recording_.observed.clients;
-      const bool has_timed_out = number < clients.size() && model::milliseconds(clients[number].slowest.value_or(0)) >=
-                                                                plan_.config.producers[number].request_timeout;
+      const auto is_long = [&](const sim::PartitionWrites& writes) {
+        return writes.slowest >= plan_.config.producers[number].request_timeout;
+      };
+      const bool has_timed_out =
+          number < impact_.producers.size() && model::has_any(impact_.producers[number].partitions, is_long);
       for (const sim::RecordedFault& fault : findings_.faults) {
         const sim::AppliedFault& applied = fault.applied;
         const sim::FaultTraits& traits = traits_of(plan_.faults[applied.row]);
@@ -154,8 +157,8 @@ class PlayWatcher {
   }
 
   const sim::Plan& plan_;
-  const sim::Recording& recording_;
   const KafkaFindings& findings_;
+  const sim::Impact& impact_;
   std::vector<LeaderHistory> leaders_;  // by PartitionId
   sim::Time first_fault_{INT64_MAX};
   sim::WatchedRun run_;
@@ -168,8 +171,9 @@ bool has_change_for(const sim::Plan& plan, const sim::WantedRace& race, const Wa
 }  // namespace
 
 WatchedPlay watch_play(const sim::Plan& plan, const PlayEvidence& evidence) {
-  if (!evidence.recording || !evidence.findings) return {moment_of(plan), {}};
-  return {moment_of(plan), PlayWatcher(plan, *evidence.recording, *evidence.findings).watch()};
+  if (!evidence.recording || !evidence.findings || !evidence.impact) return {moment_of(plan), {}};
+  return {moment_of(plan),
+          PlayWatcher(plan, *evidence.recording, *evidence.findings, evidence.impact->outcome.impact).watch()};
 }
 
 std::vector<sim::WantedRace> unmet_races(const sim::Plan& plan, const sim::Summary& summary,

@@ -7,7 +7,6 @@ from dataclasses import replace
 from saved_looks import (
     HARMED,
     KRAFT,
-    PLAYS,
     ack,
     broken,
     judge_after,
@@ -17,7 +16,6 @@ from saved_looks import (
     p1,
     read,
     saved,
-    saved_json,
     state,
     written,
 )
@@ -168,7 +166,7 @@ def test_deletion():
     follows = list(logged_starts("b2", [line + "leader offset increment (kafka.log.Log)"]))
     same(request + follows, [LogStartMoved("b1", "t-0", 6, True), LogStartMoved("b2", "t-0", 6, False)])
     judge = judge_after(KRAFT, [*follows, *request], trimmed("b1", 6), trimmed("b3", 6), state(), script=APPLICATION)
-    same((judge.findings.breaches, judge.harms.counts()["records_lost"]), ({}, 0))
+    same(judge.findings.breaches, {})
     same(set(codes(request, trimmed("b3", 7), script=APPLICATION)), {"log-start-has-cause", "isr-complete"})
     same(codes(follows, script=APPLICATION), {"log-start-has-cause": ("no-cause", "t-0")})
     same(broken(KRAFT, request), {"log-start-has-cause"})  # nobody has sent it
@@ -265,26 +263,6 @@ def test_always_refused():
         same(broken(KRAFT, looks.GivenUp("p2", Numbered("p2", 0), exception), script=script), expected)
 
 
-def test_counts():
-    """The history and the recording count the same harms in every stored play, and each harm has occurred"""
-    seen = set()
-    for name in PLAYS:
-        recording, judge = saved_json(name, "recording"), judge_after(name)
-        states = [row for row in recording["metadata_facts"] if row["fact"] == "partition_state"]
-        leaders = {row["partition"]: judge.stored.script.name_of(row["leader"]) for row in states}
-        flows = [
-            (flow, leaders[f"{producer.topic}-{number}"])
-            for producer in judge.stored.script.producers
-            for number, flow in recording["clients"][producer.name]["partitions"].items()
-        ]
-        members = {"lost": "acked_but_missing", "duplicated": "duplicated", "reordered": "reordered"}
-        wanted = {f"records_{harm}": sum(flow[key][leader] for flow, leader in flows) for harm, key in members.items()}
-        wanted["records_skipped"] = sum(each["checked"]["skipped"] for each in recording["readers"].values())
-        same((name, judge.harms.counts(), saved_json(name, "findings")["counts"]), (name, wanted, wanted))
-        seen |= {key for key, count in wanted.items() if count}
-    same(len(seen), 4)
-
-
 def test_permissions():
     """A report names the permission of each harm, and a skip without a reset has none"""
     text = "\n".join(what for name in HARMED for _, what in judged(name).reports.values())
@@ -301,7 +279,9 @@ def test_skip_over_deleted():
     script = with_servers(saved(KRAFT)[0], {"log.retention.ms": "1000"})
     deletion = [appended(p1(998), p1(999)), 60, [trimmed(node, NEXT + 1) for node in ("b1", "b2", "b3")]]
     judge = judge_after(KRAFT, *deletion, looks.PositionReset("r1", "t-0"), read(NEXT + 1, 999), script=script)
-    same((judge.harms.counts()["records_skipped"], judge.findings.breaches), (1, {}))
+    same(judge.findings.breaches, {})
+    judge.look(looks.Look(judge.findings.now, [looks.End([])]))
+    has(str(judge.findings.reports), "1 record skipped, which auto.offset.reset=earliest permits")
 
 
 def test_missing_protocol():

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
-from saved_looks import HARMED, KRAFT, ack, conditions, judge_after, last, p1, read, saved, state, written
+from saved_looks import KRAFT, ack, conditions, judge_after, last, p1, read, saved, state, written
 
 import tap
 from fencepost_player.facts import BecameLeader, Fact
@@ -116,8 +116,8 @@ def test_waiting_producer() -> None:
 def test_refused_producer() -> None:
     """Records that fail at once are a wait too, which is still open when the play is cut off"""
     refused = answering(lambda value: [looks.GivenUp("p1", p1(value), "NotEnoughReplicasException")])
-    _, story, judge = played(refused, writing())
-    same((story.is_cut_off, story.writes_wait, ending_of(judge, story)["writes_wait"]), (True, True, True))
+    _, story, _ = played(refused, writing())
+    same((story.is_cut_off, story.writes_wait), (True, True))
 
 
 def test_deposed_leader() -> None:
@@ -143,14 +143,6 @@ def test_script_of_recording() -> None:
     ended = writing().ending_at(90_000, {"p1": 361})
     same((ended.end, ended.has_open_end, ended.producers[0].highest_count), (93, False, 361))
     same((ended.scenario["until"], ended.scenario["clients"][0]["count"]), ("90000ms", 361))
-
-
-def test_losses() -> None:
-    """The findings say whose records each partition has lost"""
-    for name in HARMED:
-        ending = ending_of(judge_after(name))
-        lost = ending["counts"]["records_lost"]
-        same((lost > 0, ending["losses"]), (True, [{"producer": "p1", "partition": "t-0", "records": lost}]))
 
 
 if __name__ == "__main__":

@@ -20,7 +20,8 @@ std::vector<CheckedExpectation> check_expectations(const Recording& recording, c
   checked.reserve(played.expectations.size());
   for (const Expectation& expectation : played.expectations) {
     const bool is_state = expectation.form == Expectation::Form::state;
-    checked.push_back(is_state ? check_state(expectation, recording) : check_fact(expectation, recording));
+    checked.push_back(is_state ? check_state(expectation, recording)
+                               : check_fact(expectation, recording, harmed_records_of(recording)));
   }
   const auto is_moved = [](const Timing::Moment& moment) { return moment.written != moment.played; };
   if (checked.empty() || std::ranges::none_of(timing.moments, is_moved)) return checked;
@@ -125,7 +126,7 @@ Review review_of(const Recording& recording, const Plan& written, const Timing& 
       OutcomeJudge(recording.setup, LossSizes::ignored).compare(review.outcome, forecast.outcome);
   if (!comparison.agrees()) review.unpredicted = comparison.differences.front();
   review.has_predicted_harm = forecast.harm && has_harm(review.outcome, *forecast.harm, recording.setup.config);
-  review.episodes = recorded_episodes(recording, review.outcome, {});
+  review.episodes = recorded_episodes(recording, review.outcome);
   review.idle_faults = idle_faults_of(recording, retimed(written, timing));
   return review;
 }

@@ -4,11 +4,11 @@
 #include <array>
 #include <map>
 
-#include "kafka/report/played_words.h"
 #include "reports/conform/outcome_words.h"
 #include "reports/run/impact_words.h"
 #include "reports/text/words.h"
 #include "tools/rehearse/report/play.h"
+#include "tools/rehearse/report/recorded_words.h"
 
 namespace reports {
 namespace {

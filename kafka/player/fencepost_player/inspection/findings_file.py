@@ -7,7 +7,7 @@ from datetime import datetime, timezone
 
 from fencepost_player.application.hosts import is_program_log
 from fencepost_player.cluster.error_names import error_name
-from fencepost_player.facts import Row, name_in_kafka
+from fencepost_player.facts import Row
 from fencepost_player.faults.agenda import Deviation
 from fencepost_player.inspection.story_end import StoryEnd
 from fencepost_player.invariants.findings import Breach
@@ -83,7 +83,7 @@ def _impaired_nodes(stored: Stored) -> list[str]:
 
 
 def ending_of(judge: Judge, cut_off: StoryEnd | None = None) -> Row:
-    """What became of the records, and what was still open. `cut_off` is a story that has not ended in time."""
+    """What was still open at the end. `cut_off` is a story that has not ended in time."""
     producers = judge.history.producers
     answers = (call.subject for writes in judge.history.writes.values() for call in writes.values())
     written = {
@@ -92,17 +92,10 @@ def ending_of(judge: Judge, cut_off: StoryEnd | None = None) -> Row:
         if isinstance(each, Acknowledged) and producers[each.node].config["acks"] != "0"
     }
     return {
-        "writes_wait": bool(judge.producers.waiting() or (cut_off and cut_off.writes_wait)),
-        "reads_wait": bool(judge.consumers.waiting() or (cut_off and cut_off.reads_wait)),
         "is_losing": bool(cut_off and cut_off.is_losing),
         "lacks_leader": not all(map(judge.recovery.is_led, written & judge.stored.partitions.keys())),
         "impaired": _impaired_nodes(judge.stored),
         "unchecked": judge.unchecked,
-        "counts": judge.harms.counts(),
-        "losses": [
-            {"producer": producer, "partition": name_in_kafka(partition), "records": records}
-            for (producer, partition), records in judge.harms.losses().items()
-        ],
     }
 
 

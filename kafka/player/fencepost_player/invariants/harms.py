@@ -1,6 +1,6 @@
-"""Counts the lost, duplicated, reordered and skipped records, and requires a permission for each.
+"""Requires a permission for each lost, duplicated, reordered or skipped record.
 
-The counts compare the history with the log of each partition's leader. sim/replay/recording.h defines them.
+The program's ledger counts those records (inspection/history_file.py).
 """
 
 from __future__ import annotations
@@ -36,15 +36,6 @@ class HarmCheck:
     ) -> None:
         self._stored, self._history, self._reads = stored, history, reads
         self._weak, self._findings = weak, findings
-
-    def counts(self) -> dict[str, int]:
-        found = Counter(harm.kind for harm in self._harms())
-        return {f"records_{kind}": found[kind] for kind in _KINDS}
-
-    def losses(self) -> Counter[tuple[str, str]]:
-        """The lost records, by producer and partition."""
-        lost = ((harm.record.content, harm.partition) for harm in self._harms() if harm.kind == "lost")
-        return Counter((content.producer, partition) for content, partition in lost if isinstance(content, Numbered))
 
     def check(self, is_end: bool) -> None:
         """Follows the other checks of records, because a more specific breach stands for its partition's harms."""

@@ -1,4 +1,4 @@
-#include "kafka/report/played_words.h"
+#include "tools/rehearse/report/recorded_words.h"
 
 #include <fmt/format.h>
 
@@ -28,7 +28,7 @@ std::string records_line(const sim::RecordTotals& totals) {
 
 // The first member of a group has the ages and the harms of all members.
 std::string reads_line(sim::ClientOutcome consumer, const sim::ObservedOutcome& outcome,
-                       const model::ClusterConfig& config, bool has_all_skips) {
+                       const model::ClusterConfig& config) {
   const std::vector<model::NodeId> members = config.members_with(consumer.client);
   for (const sim::ClientOutcome& other : outcome.clients) {
     if (other.client != consumer.client && model::is_among(members, other.client)) consumer.read += other.read;
@@ -45,26 +45,23 @@ std::string reads_line(sim::ClientOutcome consumer, const sim::ObservedOutcome& 
         std::pair(checked.vanished, " truncated later"), std::pair(checked.unread, " left unread")}) {
     if (count > 0) harms.push_back(grouped(static_cast<std::uint64_t>(count)) + fate);
   }
-  if (harms.empty()) harms.emplace_back(has_all_skips ? "none skipped or read twice" : "none read twice");
+  if (harms.empty()) harms.emplace_back("none skipped or read twice");
   return text + ", with " + listed(harms);
 }
 
 }  // namespace
 
 std::vector<std::string> client_lines(const sim::ObservedOutcome& outcome, const model::ClusterConfig& config,
-                                      bool is_verbose, std::int64_t skipped) {
+                                      bool is_verbose) {
   constexpr std::int64_t kConsumersShown = 6;
-  for (const sim::ClientOutcome& client : outcome.clients) skipped -= client.checked ? client.checked->skipped : 0;
   std::vector<std::string> lines;
   std::int64_t consumers = 0;
   if (!config.producers.empty()) lines.push_back(records_line(sim::totals_of(outcome)));
   for (const sim::ClientOutcome& client : outcome.clients) {
     if (!config.is_consumer(client.client) || config.members_with(client.client).front() != client.client) continue;
-    if (is_verbose || ++consumers <= kConsumersShown)
-      lines.push_back(reads_line(client, outcome, config, skipped <= 0));
+    if (is_verbose || ++consumers <= kConsumersShown) lines.push_back(reads_line(client, outcome, config));
   }
   if (consumers > kConsumersShown) lines.push_back("and " + counted(consumers - kConsumersShown, "more consumer"));
-  if (skipped > 0) lines.push_back("Readers skip " + counted(skipped, "record") + " that Kafka had deleted by then");
   return lines;
 }
 

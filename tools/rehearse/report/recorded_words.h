@@ -9,10 +9,9 @@
 
 namespace reports {
 
-// Returns what became of the producers' records, and what each consumer or group read. `skipped` is a play's own
-// count, which includes the deleted records that a recording lacks.
+// Returns what became of the producers' records, and what each consumer or group read.
 std::vector<std::string> client_lines(const sim::ObservedOutcome& outcome, const model::ClusterConfig& config,
-                                      bool is_verbose, std::int64_t skipped = 0);
+                                      bool is_verbose);
 
 // The sentences about the harms. Reads that were skipped or repeated in unknown partitions are left to client_lines().
 std::vector<std::string> recorded_harm_lines(const model::ClusterConfig& config, std::vector<sim::Episode> episodes);
