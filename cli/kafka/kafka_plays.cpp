@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <deque>
 #include <filesystem>
-#include <fstream>
 #include <utility>
 
 #include "cli/kafka/folders.h"
@@ -98,8 +97,8 @@ class KafkaPlays {
     evidence.recording = load_played(ended.exit, arguments_, ended.play);
     evidence.failure = ended.play.reasons.empty() ? "the player left no findings" : ended.play.reasons.front();
     if (!evidence.findings || !evidence.recording) return evidence;
-    std::ifstream text(folder + "/history.txt");
-    if (const auto history = scenarios::read_played_history(text, evidence.recording->setup.config)) {
+    if (const auto history =
+            scenarios::read_played_history(folder + "/history.txt", evidence.recording->setup.config)) {
       const sim::Plan plan = plan_at(one.plan, moment_of_play(one, one.summary.runs.size()));
       evidence.impact = played_impact(plan, *history, *evidence.recording, *evidence.findings);
     } else {

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "scenarios/json/text_file.h"
 #include "scenarios/json/text_parts.h"
 
 namespace scenarios {
@@ -32,6 +33,13 @@ constexpr auto kHistoryKinds = std::to_array<HistoryKindRow>({
 });
 static_assert(kHistoryKinds.size() == static_cast<std::size_t>(HistoryLine::Kind::end) + 1);
 
+// The separator is taken too, but not returned.
+std::string_view take_until(char separator, std::string_view& text) {
+  const std::string_view part = text.substr(0, text.find(separator));
+  text.remove_prefix(std::min(part.size() + 1, text.size()));
+  return part;
+}
+
 class HistoryReader {
  public:
   explicit HistoryReader(const model::ClusterConfig& config) : history_{config, {}, {}} {
@@ -40,10 +48,10 @@ class HistoryReader {
       partitions_[config.name_of(model::partition_id(i))] = model::partition_id(i);
   }
 
-  std::optional<PlayedHistory> read(std::istream& text) {
+  std::optional<PlayedHistory> read(std::string_view text) {
     std::vector<HistoryLine>& lines = history_.lines;
-    for (std::string row; std::getline(text, row);) {
-      const std::optional<HistoryLine> line = line_of(row);
+    while (!text.empty()) {
+      const std::optional<HistoryLine> line = line_of(take_until('\n', text));
       if (!line) return std::nullopt;
       lines.push_back(*line);
     }
@@ -57,10 +65,7 @@ class HistoryReader {
  private:
   std::optional<HistoryLine> line_of(std::string_view row) {
     std::array<std::string_view, 7> words;
-    for (std::string_view& word : words) {
-      word = row.substr(0, row.find(' '));
-      row.remove_prefix(std::min(word.size() + 1, row.size()));
-    }
+    for (std::string_view& word : words) word = take_until(' ', row);
     const auto& [at_word, kind_word, node, partition, number_word, producer, value_word] = words;
     const auto at = whole_number<std::int32_t>(at_word), number = whole_number<std::int32_t>(number_word),
                value = whole_number<std::int32_t>(value_word);
@@ -122,8 +127,10 @@ class HistoryReader {
 
 }  // namespace
 
-std::optional<PlayedHistory> read_played_history(std::istream& text, const model::ClusterConfig& config) {
-  return HistoryReader(config).read(text);
+std::optional<PlayedHistory> read_played_history(const std::string& path, const model::ClusterConfig& config) {
+  constexpr std::size_t kHistoryBytesMax = INT32_MAX;  // a record that one consumer reads takes about 160 bytes
+  const std::optional<std::string> text = read_file(path, kHistoryBytesMax).value;
+  return text ? HistoryReader(config).read(*text) : std::nullopt;
 }
 
 }  // namespace scenarios

@@ -12,8 +12,8 @@
 
 #include <compare>
 #include <cstdint>
-#include <istream>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "sim/kernel/plan.h"
@@ -65,7 +65,8 @@ struct PlayedHistory {
   sim::Time end;
 };
 
-// `config` has every partition that the play has had. nullopt: the text is cut off, damaged, or of another cluster.
-std::optional<PlayedHistory> read_played_history(std::istream& text, const model::ClusterConfig& config);
+// `config` has every partition that the play has had. nullopt: the file is missing, cut off, damaged, or of
+// another cluster.
+std::optional<PlayedHistory> read_played_history(const std::string& path, const model::ClusterConfig& config);
 
 }  // namespace scenarios

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "kafka/history/played_logs.h"
+#include "sim/run/impairment_spans.h"
 
 namespace scenarios {
 namespace {

@@ -31,7 +31,7 @@ COVERED = {
     "jdk-25": (f"{PLAYER}machines/virtual/asm", f"{PLAYER}machines/virtual/jdk", "tests/jvm/jdk_test"),
     OF_CHECKS: (
         *(f"{PLAYER}{name}/" for name in ("inspection", "invariants", "kafka_files", "workloads")),
-        *("kafka/verdict/", "scenarios/kafka/fixed/", "tests/jvm/scenarios/verdicts/"),
+        *("kafka/history/", "kafka/verdict/", "scenarios/kafka/fixed/", "tests/jvm/scenarios/verdicts/"),
     ),
     "kafka-suite": ("scenarios/kafka/", "kafka/script/", f"{PLAYER}cluster/", f"{PLAYER}faults/"),
     "known-bugs": ("kafka/search/", f"{PLAYER}search/", "tests/jvm/known_bugs_test"),

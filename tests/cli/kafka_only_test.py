@@ -93,7 +93,7 @@ def test_leader_reached_by_program():
     # In the saved play, b1 leads until its crash at 3 s, and again from 28 s on.
     for sides, starts in [("b1 from b2,b3,p1,r1", ["3.0"]), ("b1", ["1.0", "28.0"])]:
         scenario = changed(faults=[f"cut {sides} at 1s"], expect=[])
-        text = ran(scenario, "--client", CLIENT, recording=recording, findings=findings).text
+        text = ran(scenario, "-v", "--client", CLIENT, recording=recording, findings=findings).text
         same(re.findall(r"no reachable leader for \S+ s from (\S+) s", text), starts)
 
 

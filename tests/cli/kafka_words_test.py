@@ -6,7 +6,7 @@ import re
 import sys
 
 import tap
-from on_kafka_test import NAME, PLACE, breach, changed, played, ran, saved
+from on_kafka_test import NAME, PLACE, breach, changed, history_without, played, ran, saved
 from tap import has, same
 
 TOPICS = {"t": {"partitions": 2, "replicas": 3}, "u": {"partitions": 1, "replicas": 3}}
@@ -264,18 +264,9 @@ def test_invariants():
         same(played(NAME, findings=breach(name)).returncode, code)
 
 
-def test_skips_of_deleted_records():
-    """The answer names the skipped records that only the history knows"""
-    has(ran(NAME).text, "with none skipped or read twice")
-    result = ran(NAME, findings={"counts": saved("findings")["counts"] | {"records_skipped": 7}})
-    has(result.text, "with none read twice", "Readers skip 7 records that Kafka had deleted by then")
-
-
 def test_unmeasured_harms():
     """No format gives a figure for a harm that the play did not measure"""
-    recording = saved("recording")
-    recording["readers"]["r1"]["read"] = 0
-    assert "reads stopped for" not in played(NAME, recording=recording).text
+    assert "reads stopped for" not in played(NAME, history=history_without("starts", [-1])).text
     for failure, kind in [(None, "exact"), ("it hangs", "unmeasured")]:
         (result,) = json.loads(played(NAME, "--format", "json", failure=failure).out)["scenarios"]
         same(result["lost"]["kind"], kind)

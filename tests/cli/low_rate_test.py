@@ -24,7 +24,7 @@ cp "$last/script.json" "$SCRIPTS/$(ls "$SCRIPTS" | wc -l)" && cp "$PLAY"/* "$las
 Path(PLACE.path(PLACE.write("player", FAKE_PLAYER))).chmod(0o755)
 PLACE.env.update(FENCEPOST_PYTHON=PLACE.path("player"), PLAY=PLACE.path("play"), SCRIPTS=PLACE.path("scripts"))
 with tarfile.open(f"{ROOT}/tests/player/inspected/leader-fails-over.tar.xz") as files:  # writes stop for 8.6 s
-    for name in ("findings.json", "recording.json"):
+    for name in ("findings.json", "recording.json", "history.txt"):
         saved = files.extractfile(name)
         assert saved is not None
         PLACE.write(f"play/{name}", saved.read().decode())

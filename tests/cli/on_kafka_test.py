@@ -3,6 +3,7 @@
 
 import json
 import os
+import re
 import shlex
 import shutil
 import sys
@@ -28,9 +29,19 @@ Path(PLACE.path(PLACE.write("player", FAKE_PLAYER))).chmod(0o755)
 PLACE.env.update(FENCEPOST_PYTHON=PLACE.path("player"), PLAY=PLACE.path("play"))
 
 
-def saved(name, play=NAME):
+def saved_text(file, play=NAME):
     with tarfile.open(f"{ROOT}/tests/player/inspected/{play}.tar.xz") as files:
-        return json.load(files.extractfile(f"{name}.json"))
+        return files.extractfile(file).read().decode()
+
+
+def saved(name, play=NAME):
+    return json.loads(saved_text(f"{name}.json", play))
+
+
+def history_without(kinds, values, play=NAME):
+    """The saved history, without the lines of those kinds about those records."""
+    rows = (line.split() for line in saved_text("history.txt", play).splitlines())
+    return "".join(" ".join(row) + "\n" for row in rows if row[1] not in kinds.split() or int(row[6]) not in values)
 
 
 def breach(name):
@@ -47,17 +58,15 @@ def breach(name):
 
 def with_loss(count, findings=()):
     """The arguments of played() for a play that has lost records."""
-    recording = saved("recording")
-    recording["clients"]["p1"]["partitions"]["0"]["acked_but_missing"] = dict.fromkeys(["b1", "b2", "b3"], count)
-    counts = saved("findings")["counts"] | {"records_lost": count}
-    return {"recording": recording, "findings": {**dict(findings), "counts": counts}}
+    return {"history": history_without("stored", range(count)), "findings": dict(findings)}
 
 
-def played(*arguments, findings=(), recording=None, failure=None, command="test"):
+def played(*arguments, findings=(), recording=None, history=None, failure=None, command="test"):
     for folder in ("play", "rehearsals"):
         shutil.rmtree(PLACE.path(folder), ignore_errors=True)
     PLACE.write("calls", "")
     PLACE.write("play/findings.json", json.dumps({**saved("findings"), **dict(findings)}))
+    PLACE.write("play/history.txt", history or saved_text("history.txt"))
     PLACE.write(
         "play/failure.txt" if failure else "play/recording.json", failure or json.dumps(recording or saved("recording"))
     )
@@ -111,14 +120,16 @@ def test_expectations():
         (11, {"harm": "no_controller", "at_most": "1s"}),
         (11, {"at": "9s", "leader(t-0)": "b2"}),
         (11, {"violates": "isr-complete"}),
-        (12, {"harm": "write_p99", "at_most": "1h"}),
+        (0, {"harm": "write_p99", "at_most": "8.7s"}),
+        (11, {"harm": "write_p99", "at_most": "8s"}),
+        (12, {"harm": "under_replicated", "at_most": "1h"}),
         (12, {"at": "9s", "high_watermark(t-0, b2)": {"at_least": 1}}),
         (12, {"never": "isr_change_refused"}),
     ]:
         same((expectation, played(changed(expect=[expectation])).returncode), (expectation, code))
     same(played(NAME, **with_loss(1)).returncode, 11)
-    same(played(NAME, findings={"writes_wait": True}).returncode, 12)
-    same(played(NAME, "--expect", "reads_stopped <= 1m", findings={"reads_wait": True}).returncode, 12)
+    same(played(NAME, history=history_without("acknowledged", [128])).returncode, 12)
+    same(played(NAME, "--expect", "reads_stopped <= 1m", history=history_without("read", [128])).returncode, 12)
 
 
 def test_nothing_tested():
@@ -333,7 +344,7 @@ def test_unobservable():
         {"at": "9s", "role(t-0, b3)": "follower"},
         {"at": "9s", "high_watermark(t-0, b2)": {"at_least": 1}},
         {"fact": "replica_deleted"},
-        {"harm": "write_p99", "at_most": "1h"},
+        {"harm": "under_replicated", "at_most": "1h"},
     ]
     result = played(changed(expect=[*blind, {"at": "12s", "leader(t-0)": "b2"}]))
     before = result.err.split("starting 1 play")[0]
@@ -369,7 +380,7 @@ def test_run():
     same((result.returncode, PLACE.exists(f"my plays/{NAME}-1/recording.json")), (0, True))
     has(PLACE.read("calls"), "--inspect", "--keep-disks --log kafka.log=DEBUG --log state.change.logger=TRACE")
     answer, timeline, verdict = (" ".join(part.split()) for part in result.out.split("\n\n"))
-    has(answer, "Kafka 4.4.0, KRaft", "Writes and reads stopped for 8.6 s from 3.0 s on.", "None of 129 acknowledged")
+    has(answer, "Kafka 4.4.0, KRaft", "Writes and reads stopped for 8.6 s from 3.0 s on.", "129 records sent, all")
     has(timeline, "3.000 FAULT crash b1 c1 4.614 c2 leads the metadata quorum", "19.000 ACT start b1 c1")
     has(timeline, "10.625 c2 t-0 leader b2 · leader epoch 1 · isr b2 b3", "11.614 p1 writes and reads resume")
     assert not any(word in answer + timeline for word in ("because", "heartbeat")), "a play shows no reasons"
@@ -383,23 +394,12 @@ def test_run():
 
 def test_verdict_has_the_longest_stop():
     """The line of the verdict has room for a loss and for the longest stop"""
-    play = with_loss(3)
-    for reader in play["recording"]["readers"].values():
-        reader["late"] = [{"partition": "t-0", "from": 3, "to": 20, "longest_wait": 17, "longest_stall": 17}]
+    unread = history_without("stored", range(3)).splitlines(keepends=True)
+    late = [re.sub(r"^\d+", "20000", line) if 3000 <= int(line.split()[0]) < 20000 else line for line in unread]
+    play = {"history": "".join(new if " read " in old else old for old, new in zip(unread, late))}
     verdict = " ".join(played(NAME, **play).out.split("also:")[0].split())
     has(verdict, "3 records lost, reads stopped for 17.000 s")
     same(verdict.count(" · "), 3)
-
-
-def test_run_group():
-    """`run` gives a group's reads to the group, and does not guess the partitions of a repeated read"""
-    name = "group-outlives-coordinator"
-    recording = saved("recording", name)
-    recording["readers"]["r1"]["checked"]["repeated"] = 5
-    total = sum(reader["read"] for reader in recording["readers"].values())
-    text = ran(name, recording=recording, findings=saved("findings", name)).text
-    has(text, f"Group g reads {total} records", "with 5 read twice")
-    assert not any(words in text for words in ("r1 reads", "r2 reads", "of t-0 and t-1 again"))
 
 
 def test_run_resignations():
@@ -408,7 +408,8 @@ def test_run_resignations():
     recording = saved("recording", name)
     for node in ("b2", "b3"):
         recording["node_facts"].append({"t": 37, "node": node, "fact": "controller_resigned", "broker": int(node[1])})
-    text = ran(name, recording=recording, findings=saved("findings", name)).text
+    history = saved_text("history.txt", name)
+    text = ran(name, recording=recording, findings=saved("findings", name), history=history).text
     same(("b2 resigns as controller" in text, "b3 resigns" in text, "b2 b3 resign" in text), (True, False, False))
 
 

@@ -89,7 +89,7 @@ def test_one_python() -> None:
     with python_that(f'echo >>{starts}; exec {sys.executable} "$@"'):
         code, output, files = files_of_run(*CRASH)
     same((code, PLACE.read("starts")), (0, "\n"))
-    has(output, "acks=all, 10 records/s", "None of 201 acknowledged")
+    has(output, "acks=all, 10 records/s", "201 records sent, all acknowledged")
     again = shlex.split(output.split("again: ")[1].split(" --on-kafka")[0])[2:]
     same(files_of_run(*again)[2]["recording.json"], files["recording.json"])
 

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Plays the stored plays again, and rewrites inspected/: `record_inspected.py PROGRAM [NAME...]`. This needs Java.
 
-Run it after a change of the looks or of the findings. A play is a scenario in inspected/, or else one of Kafka's suite.
+Run it after a change of the looks, the history or the findings. A play is a scenario in inspected/, or else one of
+Kafka's suite.
 """
 
 from __future__ import annotations
@@ -14,7 +15,7 @@ import tempfile
 from pathlib import Path
 
 FOLDER = Path(__file__).resolve().with_name("inspected")
-FILES = ("script.json", "findings.json", "recording.json", "logs/looks.jsonl")
+FILES = ("script.json", "findings.json", "recording.json", "history.txt", "logs/looks.jsonl")
 
 
 def pack(play: Path, name: str) -> None:

@@ -1,6 +1,6 @@
 """Judges the saved looks of a real play again, with edits just before its end.
 
-Each archive in inspected/ has four files from the folder of a play of that scenario, as record_inspected.py
+Each archive in inspected/ has five files from the folder of a play of that scenario, as record_inspected.py
 writes them. At the end of the two plays in which the leader fails over, b1 leads t-0, and the ISR is complete."""
 
 from __future__ import annotations

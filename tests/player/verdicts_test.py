@@ -12,11 +12,12 @@ from typing import Any
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "cli"))
 
 import tap
-from on_kafka_test import NAME, PLACE, SUITE, played, ran, with_loss
+from on_kafka_test import NAME, PLACE, SUITE, played, ran, saved, saved_text, with_loss
 from tap import has, same
 
 STORY = json.loads((SUITE / f"{NAME}.json").read_text())
-LOSS = with_loss(3, {"losses": [{"producer": "p1", "partition": "t-0", "records": 3}]})
+LOSS = with_loss(3)
+LEADERLESS = "34000 leader - t-0 -1 - -1\n" + saved_text("history.txt")
 LIMIT = "records_failed == 0"
 
 
@@ -40,7 +41,10 @@ def test_loss_fails() -> None:
         result = command(story(), **LOSS)
         same(result.returncode, 11)
         has(result.text, "LOST", "3 acknowledged records were lost", "expect 'records_lost <= 3'")
-    result = played(story(), "--acks", "0", **LOSS)
+    unanswered = saved("recording")
+    unanswered["scenario"]["clients"][0] |= {"acks": 0, "config": {"enable.idempotence": False}}
+    result = ran(story(), "--acks", "0", recording=unanswered, **LOSS)
+    has(result.text, "3 records of p1 were lost")
     same((result.returncode, "LOST" in result.text), (0, False))
     report = json.loads(played(story(), "--protocol", "--kafka-version", "2.8", "--format=json", **LOSS).out)
     assert "no acknowledged record is lost" not in json.dumps(report)
@@ -59,10 +63,15 @@ def test_allowed_loss() -> None:
 
 def test_other_loss() -> None:
     """An expected loss of one producer does not allow the loss of another"""
-    losses = [{"producer": name, "partition": "t-0", "records": count} for name, count in (("p1", 1), ("p2", 2))]
-    clients = [*STORY["clients"], {"producer": "p2", "acks": 1, "rate": "1/s"}]
-    file = story({"fact": "record_lost", "producer": "p1"}, clients=clients)
-    result = played(file, **with_loss(3, {"losses": losses}))
+    other = {"producer": "p2", "acks": 1, "rate": "1/s"}
+    recording = saved("recording")
+    recording["scenario"]["clients"].append(other)
+    recording["clients"]["p2"] = recording["clients"]["p1"]
+    recording["environment"]["first_ack"]["p2"] = 0.2
+    writes = (f"0 due - - -1 p2 {n}\n200 acknowledged - t-0 -1 p2 {n}\n" for n in range(2))
+    history = "".join(["0 starts p2 - -1 - -1\n", *writes, with_loss(1)["history"]])
+    file = story({"fact": "record_lost", "producer": "p1"}, clients=[*STORY["clients"], other])
+    result = played(file, recording=recording, history=history)
     same(result.returncode, 11)
     has(result.text, "LOST", "2 acknowledged records were lost")
 
@@ -72,7 +81,8 @@ def test_open_harms() -> None:
     lasting = [{"at": "3s", "crash": ["b1", "c1"]}, STORY["faults"][1]]
     for limit in ("records_lost == 0", "never record_lost"):
         same(played(story(limit)).returncode, 0)
-        result = played(story(limit, faults=lasting), findings={"lacks_leader": True, "impaired": ["b1"]})
+        findings = {"lacks_leader": True, "impaired": ["b1"]}
+        result = played(story(limit, faults=lasting), findings=findings, history=LEADERLESS)
         same(result.returncode, 12)
         has(result.text, "had no leader at the end", 'give "crash b1, c1" an end')
         result = played(story(limit), findings={"is_losing": True})

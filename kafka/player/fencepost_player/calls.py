@@ -12,7 +12,8 @@ input: a line of words, and a line of NAME=VALUE for the environment. Each word 
 The first play of a command therefore needs no second start of Python.
 
 With --virtual, the calls are about the virtual clock, and `play` takes a --seed. With --inspect as well, `play`
-checks invariants, and writes FOLDER/findings.json even if the play fails. A virtual play has two more options:
+checks invariants, and writes FOLDER/history.txt. It writes FOLDER/findings.json even if the play fails. A virtual play
+has two more options:
 
 --log LOGGER=LEVEL  adds that logger's lines to the logs, and removes none
 --keep-disks        copies each server's data folder to FOLDER/disks/NODE, even if the play fails

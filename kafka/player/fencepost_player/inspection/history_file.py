@@ -233,12 +233,16 @@ class HistoryFile:
                 yield producer.start_ms + value // producer.burst * producer.interval_us // 1000, value
 
     def _replicated_tail(self, log: str) -> list[Record]:
-        """The records that the whole ISR holds, although nothing has shown their commit."""
+        """The records that the whole ISR holds, although nothing has shown their commit. A deleted topic has no ISR,
+        and nothing more can happen to its records."""
+        told, known = self._told[log], self._history.logs[log]
+        if known.is_deleted and not told.is_replaced:
+            last = {at: each for copies in known.copies.values() for at, each in copies.items() if at >= told.end}
+            return sorted(last.values())
         if (leader := self._acting_leader(log)) is None:
             return []
         members = [self._stored.logs[node, log] for node in self._stored.names(self._stored.partitions[log].isr)]
-        end, entries = self._told[log].end, self._stored.logs[leader, log].entries
-        tail = (each for each in entries.values() if each.offset >= end)
+        tail = (each for each in self._stored.logs[leader, log].entries.values() if each.offset >= told.end)
         return list(takewhile(lambda record: all(each.contents[record.content] for each in members), tail))
 
     def _fates(self, ms: int, log: str, sent: set[Content]) -> Iterator[str]:
