@@ -17,9 +17,21 @@ class Caught(NamedTuple):
     invariants: str  # at least one of these breaks
     edits: tuple[str, ...]
 
+    @property
+    def file(self) -> Path:
+        return (ROOT if "/" in self.scenario else ROOT / "scenarios/kafka") / f"{self.scenario}.json"
+
     def read(self) -> Any:
-        folder = ROOT if "/" in self.scenario else ROOT / "scenarios/kafka"
-        return json.loads((folder / f"{self.scenario}.json").read_text())
+        return json.loads(self.file.read_text())
+
+    def write_classes(self, folder: str) -> str:
+        """An upgrade has the defect in its target."""
+        scenario = self.read()
+        targets = (each["to"] for each in scenario.get("faults", []) if "upgrade" in each)
+        release = next(targets, scenario["cluster"]["version"])
+        for edit in self.edits:
+            edits.write_classes(release, edit, folder)
+        return folder
 
 
 def row(scenario: str, invariants: str, *chosen: str) -> Caught:
@@ -30,7 +42,7 @@ _OF_SUITE = {
     "votes-for-shorter-log": ("stale-voter-runs", "quorum-leader-complete vote-needs-current-log"),
     "votes-twice": ("votes-split", "one-vote-per-epoch"),
     "minority-elects": ("stale-voter-runs", "quorum-leader-complete one-quorum-leader-per-epoch vote-on-disk"),
-    "election-state-not-read": ("controllers-lose-power", "quorum-epoch-grows one-vote-per-epoch"),
+    "election-state-not-read": ("controllers-lose-power", "vote-on-disk"),
     "no-check-quorum": ("isolated-controller-resigns", "timeouts-kept"),
     "election-outside-isr": ("stale-replica-does-not-lead", "clean-election leader-in-isr"),
     "lagging-follower-stays": ("lagging-follower-waits", "timeouts-kept"),
@@ -46,6 +58,7 @@ CAUGHT = {
     "dead-brokers-reported": row(f"{OWN}/verdicts/lower-min-isr", "metadata-arrives", edits.DEAD_BROKERS_REPORTED),
     "lag-by-wrong-clock": row("lagging-follower-waits", "timeouts-kept", edits.LAG_BY_WRONG_CLOCK),
     "commits-alone": row("lagging-follower-waits", "isr-complete acks-all-earned", edits.COMMITS_ALONE),
+    "never-admits": row("brokers-restart-in-turn", "isr-recovers", edits.NEVER_ADMITS),
     "keeps-old-retention": row(f"{OWN}/verdicts/raised-settings", "log-start-has-cause", edits.IGNORES_SETTINGS),
     "keeps-old-minimum": row(f"{OWN}/verdicts/raised-settings", "acks-all-earned", edits.IGNORES_SETTINGS),
     "ignores-sequences": row(

@@ -3,33 +3,20 @@
 
 Speaks TAP."""
 
-import subprocess
 import sys
 from pathlib import Path
 
-from kafka_edits import CONTROLLER, HERE, java_with_asm
-from on_kafka import PLACE, broken, recorded, results
+from on_kafka import broken, broken_by, recorded, results
 
 import tap
 from tap import has, same
 
 CASES = Path(__file__).resolve().with_name("scenarios") / "directories"
 LEADS_NOTHING, MOVES_COMPLETE = "failed-directory-leads-nothing", "replica-moves-complete"
-PARTITION = "kafka.cluster.Partition"
 
 
 def case(name):
     return str(CASES / f"{name}.json")
-
-
-def broken_by(scenario, version, *edits):
-    """A later edit reads the class that an earlier one has written."""
-    folder, (*java, jars) = PLACE.path(edits[0].split()[1]), java_with_asm(version)
-    for edit in edits:
-        subprocess.run(
-            [*java, f"{folder}:{jars}", HERE / "bytecode/EditMethod.java", folder, *edit.split()], check=True
-        )
-    return broken(scenario, "--classpath", folder)
 
 
 def test_legal_behaviour():
@@ -45,12 +32,8 @@ def test_repeatable():
 
 def test_ignored_failure():
     """A controller that ignores a failed directory, and a broker that does not report one, leave the leader there"""
-    ignores = f"{CONTROLLER}.ReplicationControlManager handleDirectoriesOffline return void"
-    has(broken_by("directory-fails", "4.4", ignores), LEADS_NOTHING)
-    has(
-        broken_by("zk-directory-fills-up", "3.9", "kafka.zk.KafkaZkClient propagateLogDirEvent return void"),
-        LEADS_NOTHING,
-    )
+    has(broken_by("ignores-failed-directory"), LEADS_NOTHING)
+    has(broken_by("hides-failed-directory"), LEADS_NOTHING)
 
 
 def test_unreported_directory():
@@ -60,25 +43,17 @@ def test_unreported_directory():
 
 def test_needless_exit():
     """A broker must not halt while it has a working directory"""
-    halts = "org.apache.kafka.storage.internals.log.LogManager handleLogDirFailure call isEmpty 1"
-    same(broken_by("directory-fails", "4.4", halts), {"nothing-impossible"})
+    same(broken_by("halts-needlessly"), {"nothing-impossible"})
 
 
 def test_endless_move():
     """A future replica that is never promoted breaks the move"""
-    same(
-        broken_by(case("long-move"), "3.9", f"{PARTITION} maybeReplaceCurrentWithFutureReplica return 0"),
-        {MOVES_COMPLETE},
-    )
+    same(broken_by("never-promotes"), {MOVES_COMPLETE})
 
 
 def test_early_promotion():
     """A future replica that is promoted before it has caught up loses records, without an excuse"""
-    edits = (
-        f"{PARTITION} runCallbackIfFutureReplicaCaughtUp call contains 1",
-        f"{PARTITION} $anonfun$runCallbackIfFutureReplicaCaughtUp$3 return 1",
-    )
-    has(broken_by(case("long-move"), "3.9", *edits), "acked-record-not-lost")
+    has(broken_by("promotes-early"), "acked-record-not-lost")
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """A defect that a scenario catches is still caught after earlier events, and beside a lasting fault. Speaks TAP.
 
-`distractions_test.py PROGRAM SEED [COUNT | DEFECT...]` draws that many defects, or takes the named ones, or all.
+`distractions_test.py PROGRAM SEED [NUMBER | DEFECT...]` takes that share of the defects, the named ones, or all.
 """
 
 import json
@@ -11,18 +11,17 @@ from concurrent.futures import ThreadPoolExecutor
 
 from caught_defects import CAUGHT
 from distractions import after_earlier_events, beside_lasting_fault
-from kafka_edits import write_classes
 from on_kafka import PLACE, broken
 
 import tap
+
+SHARES = 13
 
 
 def check(name, seed):
     defect = CAUGHT[name]
     scenario, wanted = defect.read(), set(defect.invariants.split())
-    release = next((each["to"] for each in scenario.get("faults", []) if "upgrade" in each), None)
-    for edit in defect.edits:
-        classes = write_classes(release or scenario["cluster"]["version"], edit, PLACE.path(name))
+    classes = defect.write_classes(PLACE.path(name))
 
     def miss(distract):
         text = json.dumps(distract(scenario, random.Random(f"{seed} {name} {distract.__name__}")))
@@ -43,7 +42,7 @@ def case_of(name, seed):
 
 
 def main(seed, *chosen):
-    names = random.Random(seed).sample(sorted(CAUGHT), int(chosen[0])) if "".join(chosen).isdigit() else chosen
+    names = [*CAUGHT][int(chosen[0]) % SHARES :: SHARES] if "".join(chosen).isdigit() else chosen
     return tap.main([case_of(name, seed) for name in names or CAUGHT])
 
 

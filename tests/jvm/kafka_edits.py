@@ -38,6 +38,7 @@ VOTES_NOT_SYNCED = f"{RAFT}.FileQuorumStateStore writeElectionStateToFile skip s
 LAG_BY_WRONG_CLOCK = "kafka.cluster.Partition getOutOfSyncReplicas rename milliseconds hiResClockMs"
 DEAD_BROKERS_REPORTED = "kafka.server.KafkaApis handleTopicMetadataRequest rename getAliveBrokerNodes getBrokerNodes"
 COMMITS_ALONE = "kafka.cluster.Partition $anonfun$maybeIncrementLeaderHW$2 return void"
+NEVER_ADMITS = "kafka.cluster.Partition isFollowerInSync return 0"
 MARKS_ALL_COMMITTED = "org.apache.kafka.common.requests.WriteTxnMarkersRequest markers call transactionResult 1"
 NEVER_TIMES_OUT = "kafka.coordinator.transaction.TransactionCoordinator abortTimedOutTransactions return void"
 IGNORES_SETTINGS = "kafka.log.LogManager updateTopicConfig return void"  # of Kafka 3.9

@@ -8,14 +8,13 @@ import sys
 from pathlib import Path
 from typing import Any
 
-from kafka_edits import DEAD_BROKERS_REPORTED, NEVER_TIMES_OUT, write_classes
+from kafka_edits import DEAD_BROKERS_REPORTED, NEVER_ADMITS, NEVER_TIMES_OUT, write_classes
 from on_kafka import PLACE, broken_in, printed, results
 
 import tap
 from tap import has, same
 
 SCENARIO = json.loads((Path(__file__).resolve().with_name("scenarios") / "lasting/spare-broker.json").read_text())
-NEVER_ADMITS = "kafka.cluster.Partition isFollowerInSync return 0"
 LASTING = [
     {"fail_directory": "b1", "directory": 4},
     {"cut": "b4"},

@@ -8,6 +8,8 @@ import tempfile
 from pathlib import Path
 from typing import Any
 
+from caught_defects import CAUGHT
+
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "cli"))
 
 from place import Place
@@ -47,6 +49,17 @@ def broken_in(result: Any) -> set[str]:
 def broken(*arguments: str) -> set[str]:
     (result,) = results(*arguments)
     return broken_in(result)
+
+
+def with_defect(name: str) -> Any:
+    """Returns the result of the scenario that catches that defect."""
+    defect = CAUGHT[name]
+    (result,) = results(str(defect.file), "--classpath", defect.write_classes(PLACE.path(name)))
+    return result
+
+
+def broken_by(name: str) -> set[str]:
+    return broken_in(with_defect(name))
 
 
 def first_play(arguments: list[str]) -> Any:

@@ -10,8 +10,9 @@ import sys
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from kafka_edits import DEAD_BROKERS_REPORTED, LAG_BY_WRONG_CLOCK, VOTES_NOT_SYNCED, write_classes
-from on_kafka import PLACE, broken, broken_in, results
+from caught_defects import CAUGHT
+from kafka_edits import write_classes
+from on_kafka import PLACE, broken, broken_by, broken_in, results, with_defect
 
 import tap
 from tap import has, same
@@ -19,7 +20,6 @@ from tap import has, same
 FIXED = Path(__file__).resolve().parents[2] / "scenarios/kafka/fixed"
 CASES = Path(__file__).resolve().with_name("scenarios") / "verdicts"
 PROMISES, PROGRAMS = CASES.with_name("promises"), Path(__file__).resolve().with_name("applications")
-APPEND_INFO = "org.apache.kafka.storage.internals.log.ProducerAppendInfo"
 FETCH_ANSWER = "org.apache.kafka.common.message.OffsetFetchResponseData$OffsetFetchResponsePartitions"
 EXPIRATION = "org.apache.kafka.coordinator.group.OffsetExpirationConditionImpl"
 GROUP_SETTINGS = "org.apache.kafka.coordinator.group.GroupCoordinatorConfig"
@@ -138,28 +138,32 @@ def test_loss_before_deletion():
 
 def test_late_duplicate():
     """A broker that ignores sequence numbers stores a request again that arrives after its retry was acknowledged"""
-    scenario, edit = str(PROMISES / "late-duplicate.json"), f"{APPEND_INFO} checkSequence return void"
-    same(broken(scenario, "--classpath", write_classes("4.4", edit, PLACE.path("unchecked"))), {"no-duplicate"})
-    same(results(scenario)[0]["exit"], 0)
+    same(broken_by("ignores-sequences"), {"no-duplicate"})
+    same(results(str(PROMISES / "late-duplicate.json"))[0]["exit"], 0)
 
 
 def test_defects():
     """Unsynced votes, a mixed-up clock and a stale answer each fail a test"""
-    unsynced = write_classes("4.4", VOTES_NOT_SYNCED, PLACE.path("unsynced"))
-    has(broken(case("controller-loses-power"), "--classpath", unsynced), "nothing-impossible")
-    stale = write_classes("4.4", DEAD_BROKERS_REPORTED, PLACE.path("stale"))
-    same(broken(case("lower-min-isr"), "--classpath", stale), {"metadata-arrives"})
-    (result,) = results(
-        "lagging-follower-waits", "--classpath", write_classes("4.4", LAG_BY_WRONG_CLOCK, PLACE.path("clock"))
-    )
-    assert result["exit"] in (10, 11), result["exit"]
+    has(broken_by("votes-not-synced"), "nothing-impossible")
+    same(broken_by("dead-brokers-reported"), {"metadata-arrives"})
+    assert with_defect("lag-by-wrong-clock")["exit"] in (10, 11)
+
+
+def test_raised_settings():
+    """A broker that keeps a replaced retention and min.insync.replicas breaks an invariant with each"""
+    has(broken_by("keeps-old-retention"), "log-start-has-cause", "acks-all-earned")
+
+
+def test_settings_of_deleted_topic():
+    """Kafka 4.4 applies a deleted topic's retention to its namesake, and so deletes acknowledged records"""
+    has(broken(str(CASES.with_name("known") / "deleted-topic-retention.json")), "log-start-has-cause")
 
 
 def test_group_defects():
     """A coordinator that accepts any member's commit, and loads no commit, breaks the promises about groups"""
-    folder, group = PLACE.path("coordinator"), "kafka.coordinator.group"
-    write_classes("3.9", f"{group}.GroupCoordinator validateOffsetCommit return empty", folder)
-    write_classes("3.9", f"{group}.GroupMetadata initializeOffsets return void", folder)
+    folder = PLACE.path("coordinator")
+    for defect in ("accepts-any-commit", "loads-no-commit"):
+        CAUGHT[defect].write_classes(folder)
     found = broken(case("removed-member-commits"), "--classpath", folder)
     same(found, {"stale-commit-refused", "resumes-at-commit", "no-programming-error"})
 
