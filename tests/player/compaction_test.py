@@ -157,6 +157,15 @@ def test_uncommitted_successor():
     same(codes_of(judge), {KEEPS: "lost-successor"})
 
 
+def test_expired_tombstone():
+    """A tombstone that is old enough needs no successor, so an uncommitted one does not matter"""
+    old, new = log_of("a- z a"), log_of("a- z b", epoch=1)
+    forked = [changed("b1", appended=old), changed("b2", appended=[*old[:2], new[2]])]
+    later = facts.PartitionState("c-0", 2, 1, 1, [2], [1, 2, 3]), looks.Checkpoint("b2", "c-0", 3), 1
+    for seconds, broken in ((RETENTION, {}), (1, {KEEPS: "lost-successor"})):
+        same(codes_of(judge_of(forked, seconds, changed("b1", [0]), *later, isr=[1, 2])), broken)
+
+
 def lagging(text, copied, removed):
     """b2 has copied the first records, and gets the rest after b1 has cleaned its log."""
     records = log_of(text)

@@ -142,9 +142,13 @@ class CompactionCheck:
         if successor := view.successor_of(record):
             if successor.is_tombstone:
                 self._findings.observe(_STAYS_DELETED)
-            if successor.offset >= view.log.end:
+            if successor.offset >= view.log.end and self._objection_to_last(view, record):
                 self._replacements.append(_Replacement(view.node, view.partition, record, successor))
             return None
+        return self._objection_to_last(view, record)
+
+    def _objection_to_last(self, view: ReplicaView, record: Record) -> _Objection | None:
+        """Only a tombstone may go without a successor."""
         if not record.is_tombstone:
             return _Objection(_KEEPS, "last-value", "it is the last committed value of its key")
         self._findings.observe(_STAYS_DELETED)
