@@ -25,6 +25,7 @@ def delayed(scenario: Any, by: float) -> Any:
     result = copy.deepcopy({key: scenario[key] for key in ("cluster", "on_kafka", "seed") if key in scenario})
     clients, faults = scenario.get("clients", []), scenario.get("faults", [])
     result["clients"] = [{**each, "start": f"{seconds(each.get('start', '0s')) + by}s"} for each in clients]
+    result["clients"] = [each if "copier" in each else {"topic": "t", **each} for each in result["clients"]]
     result["faults"] = [{**each, "at": f"{seconds(each['at']) + by}s"} for each in faults]
     result["until"] = f"{seconds(scenario['until']) + by}s"
     brokers = result["cluster"]["brokers"]
@@ -84,14 +85,14 @@ def beside_lasting_fault(scenario: Any, rng: random.Random) -> Any:
         if words in text or "copier" in text:
             cluster["topics"].setdefault(topic, placed)
     cluster["brokers"], spare = count + 1, f"b{count + 1}"
-    fault = rng.choice(
-        [
-            {"fail_directory": spare, "directory": 2},
-            {"slow_disk": spare, "by": "200ms"},
-            {"cut": [[spare], ["b1"]]},
-            {"delay": [[spare], ["b1"]], "by": "300ms"},
-        ]
-    )
+    faults = [
+        {"fail_directory": spare, "directory": 2},
+        {"slow_disk": spare, "by": "200ms"},
+        {"cut": [[spare], ["b1"]]},
+        {"delay": [[spare], ["b1"]], "by": "300ms"},
+    ]
+    # An upgrade restarts that broker too, and so waits for its links and its disk.
+    fault = rng.choice(faults[:1] if any("upgrade" in each for each in result["faults"]) else faults)
     if "fail_directory" in fault:
         result["on_kafka"] = {"log_directories": 2, **result.get("on_kafka", {})}
     result["faults"].insert(0, {"at": "1s", **fault})
