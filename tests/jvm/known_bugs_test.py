@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import cache
 from typing import NamedTuple
 
-from kafka_edits import CONTROLLER, KRAFT_DEFECTS, MARKS_ALL_COMMITTED, RAFT, write_classes
+from kafka_edits import CONTROLLER, KRAFT_DEFECTS, MARKS_ALL_COMMITTED, NEVER_ADMITS, RAFT, write_classes
 from on_kafka import PLACE, first_play
 
 import tap
@@ -21,7 +21,6 @@ IGNORES_MINIMUM = "kafka.cluster.Partition effectiveMinIsr return 1"
 FORGETS_BATCHES = "org.apache.kafka.storage.internals.log.ProducerStateEntry findDuplicateBatch return empty"
 KEEPS_DEAD_LEADER = f"{RAFT}.FollowerState hasFetchTimeoutExpired return 0"
 CLOSED = "java.nio.channels.ClosedChannelException"
-NEVER_ADMITS = "kafka.cluster.Partition isFollowerInSync return 0"
 KEEPS_REMOVED_REPLICA = "kafka.controller.KafkaController stopRemovedReplicasOfReassignedPartition return void"
 FORGETS_COMMITS = (
     "org.apache.kafka.common.message.OffsetFetchResponseData$OffsetFetchResponsePartitions committedOffset return 0"
@@ -219,6 +218,7 @@ NEARBY = {
         [0, {"at": "3s", "fail_directory": "b1", "directory": 2, "for": "8s"}],
         scenario=f"{KNOWN}/directory-fails-in-start.json",
     ),
+    "kafka-15608": Nearby(NEVER_ADMITS, "isr-recovers", [0], scenario=f"{KNOWN}/kafka-15608.json"),
     "kafka-17754": Nearby(
         "org.apache.kafka.common.requests.EndTxnRequest result call committed 1",
         "transactions-atomic",

@@ -359,6 +359,16 @@ CASES = {
         [looks.ProcessStarted("b2"), DirectoriesImpaired("b2", [2]), death("b2", FAILED_CHECKPOINT)],
         **DEATH,
     ),
+    "kafka-15608": Case(
+        KRAFT,
+        [state(leader=2), DirectoryListed("b2", 2, [], ["t-0"]), DirectoryListed("b2", 2, ["t-0"], [])],
+        "isr-recovers",
+        "b1",
+        "t-0",
+        untainted="b2",
+        cure=(log("b2", appended=[(OFFSET + 1, EPOCH + 1, p1(999))]),),
+        later=(state(leader=2, isr=[2]),),
+    ),
     "kafka-17754": Case(
         KRAFT,
         [

@@ -65,6 +65,7 @@ SIGNATURES: Mapping[str, type[Signature]] = {
     "gap-revived-replica": zookeeper_bugs.RevivedReplica,
     "gap-vacancy-missed": zookeeper_bugs.MissedVacancy,
     "kafka-12315": zookeeper_bugs.KeptRequestBatch,
+    "kafka-15608": storage_bugs.ForgottenEpochs,
     "kafka-17754": transaction_bugs.LateEndTxn,
     "kafka-19446": transaction_bugs.LateMarker,
     "kafka-20247": controller_bugs.AbandonedRegistration,

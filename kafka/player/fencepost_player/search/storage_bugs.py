@@ -7,6 +7,7 @@ import re
 from fencepost_player import facts
 from fencepost_player.invariants import looks
 from fencepost_player.invariants.directory_facts import DirectoriesImpaired, DirectoryListed
+from fencepost_player.invariants.findings import Breach
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.search.signature import OwnException, Signature
 
@@ -32,6 +33,35 @@ class InterruptedMove(Signature):
         elif isinstance(fact, looks.ProcessStarted):
             self._cure(fact.node)
         self._taint(node for node, _ in self._moving)
+
+
+class ForgottenEpochs(Signature):
+    """A leader that moves to another directory forgets each epoch without a record, and refuses that epoch's leader."""
+
+    invariants = ("isr-recovers",)
+
+    def __init__(self, stored: Stored) -> None:
+        super().__init__(stored)
+        self._futures: dict[tuple[str, int], list[str]] = {}  # by broker and directory
+        self._moved_in: dict[str, int] = {}  # the leader epoch, by partition
+
+    def note(self, fact: facts.Fact) -> None:
+        stored = self._stored
+        if isinstance(fact, DirectoryListed):
+            moved = {*self._futures.get((fact.node, fact.directory), [])}.intersection(fact.replicas)
+            self._futures[fact.node, fact.directory] = fact.futures
+            for name, state in stored.partitions.items() if moved else ():
+                if facts.name_in_kafka(name) in moved and stored.leads(fact.node, name):
+                    self._moved_in[name] = state.leader_epoch
+        if isinstance(fact, (DirectoryListed, facts.PartitionState)):
+            for name in self._moved_in:
+                self._taint((each for each in stored.assignments[name] if not stored.leads(each, name)), name)
+
+    def confirms(self, _invariant: str, breach: Breach, /) -> bool:
+        """A new epoch, or a record of the present one, gives the leader an epoch again."""
+        stored, name = self._stored, breach.partition
+        epoch, log = self._moved_in[name], stored.logs[stored.leader_of(name), name]
+        return stored.partitions[name].leader_epoch == epoch and all(r.epoch < epoch for r in log.entries.values())
 
 
 class DirectoryFailsInStart(OwnException):
