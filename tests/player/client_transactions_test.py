@@ -10,10 +10,11 @@ from dataclasses import replace
 from saved_looks import p1, saved
 
 import tap
-from fencepost_player.facts import PartitionState
+from fencepost_player.facts import BecameLeader, PartitionState
 from fencepost_player.invariants import looks
 from fencepost_player.invariants import transaction_calls as calls
 from fencepost_player.invariants.judge import Judge
+from fencepost_player.kafka_files.stored_records import Record
 from tap import same
 
 SCRIPT, LOOKS = saved("copier-copies")
@@ -32,7 +33,7 @@ def judged(*edits, script=SCRIPT, then=()):
     now = end.t
     for step in then:
         now += step if isinstance(step, int) else 0
-        judge.look(looks.Look(now, [] if isinstance(step, int) else [step]))
+        judge.look(looks.Look(now, [] if isinstance(step, int) else step if isinstance(step, list) else [step]))
     judge.look(looks.Look(now, [looks.End(list(judge.findings.states))]))
     return judge.findings
 
@@ -66,6 +67,15 @@ def test_unedited():
     """Readers pass over markers and aborted records, and the play exercises each check"""
     findings = judged()
     same((findings.breaches, {findings.states[name] for name in OWN}), ({}, {"held"}))
+
+
+def test_lost_abort_marker():
+    """A reader has rightly passed over aborted records, even if a power loss later takes their marker"""
+    cut = looks.LogChanged("b1", "t-0", 0, list(range(17, 24)), [])
+    leads = next(each for each in FACTS if isinstance(each, BecameLeader) and each.partition == "t-0")
+    loss = [looks.DiskDamaged("b1", "the power loss"), cut, leads]
+    later = looks.LogChanged("b1", "t-0", 0, [], [Record(17, 1, "later")])
+    same(codes(then=[loss, later], among={"harms-permitted"}), {})
 
 
 def test_aborted_read():

@@ -250,7 +250,7 @@ class HistoryFile:
         leader = self._acting_leader(log)
         replicas = [leader] if leader else self._stored.assignments.get(log, [])
         held = {each.content for node in replicas for each in self._stored.logs[node, log].entries.values()}
-        trimmed = {each.content for each in known.trimmed.values()}
+        trimmed, aborted = {each.content for each in known.trimmed.values()}, visibility.once_aborted(log)
         for content in dict.fromkeys([*known.copies, *told.acknowledged]):
             is_deleted = not _is_overwritten(known, content) if known.is_deleted else content in known.deleted
             if is_deleted or (content in held and not known.is_deleted):
@@ -258,7 +258,8 @@ class HistoryFile:
             if is_deleted and content not in trimmed:
                 yield self._line(ms, "vanished" if known.is_deleted else "compacted", log=log, record=content)
             for record in [*known.copies.get(content, {}).values()][-1:]:
-                if record.marker or (record.is_transactional and visibility.marker_of(log, record) == "abort"):
+                is_aborted = record.is_transactional and visibility.marker_of(log, record) == "abort"
+                if record.marker or is_aborted or content in aborted:
                     yield self._line(ms, "marker" if record.marker else "aborted", log=log, record=content)
                 if content not in sent and not record.marker:
                     yield self._line(self._ms(record.timestamp_ms / 1000), "written", log=log, record=content)

@@ -132,8 +132,10 @@ class ReadCheck:
             passed = (at for offsets, _ in self._jumps[reads] for at in offsets if at in trimmed and at not in got)
             missed = {at for at in passed if not self._visibility.is_withheld(consumer, partition, trimmed[at])}
             entries = held | {at: trimmed[at] for at in missed}
+            aborted = self._visibility.once_aborted(partition) if consumer.reads_committed else set()
             for offset in range(min(got), reads.calls[-1].subject.offset + 1) if got else []:
                 is_passed = offset in entries and entries[offset].content not in got[offset]
+                is_passed = is_passed and entries[offset].content not in aborted
                 if offset in missed or (
                     is_passed and not self._visibility.is_hidden(consumer, partition, entries[offset])
                 ):

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Mapping
 
 from fencepost_player.invariants.history import History
+from fencepost_player.invariants.lost_records import why_lost
 from fencepost_player.invariants.stored import Stored
-from fencepost_player.kafka_files.stored_records import Record
+from fencepost_player.kafka_files.stored_records import Content, Record
 from fencepost_player.script import Consumer
 
 
@@ -41,6 +43,18 @@ class Visibility:
             if is_held and (found := _next_marker(record, replica.entries, replica.end, True)):
                 return found
         return ""
+
+    def once_aborted(self, partition: str) -> set[Content]:
+        """The records whose abort marker the partition has abandoned. A consumer may have passed over them before."""
+        aborted, unended = set[Content](), defaultdict[int, list[Content]](list)
+        for record in (each for each in self._stored.written[partition] if each.is_transactional):
+            if not record.marker:
+                unended[record.producer_id].append(record.content)
+                continue
+            ended = unended.pop(record.producer_id, [])
+            if record.marker == "abort" and why_lost(self._stored, partition, record.content):
+                aborted.update(ended)
+        return aborted
 
     def is_hidden(self, consumer: Consumer, partition: str, record: Record) -> bool:
         return record.content in self._logs[partition].deleted or self.is_withheld(consumer, partition, record)
