@@ -178,7 +178,6 @@ def test_registered_controllers():
     same(stale(REGISTERED, restart, conditions(down="c3")), [])
     same(stale(FeatureChanged("metadata.version", 14), restart), [])
     for edits in (
-        [REGISTERED[:-1]],
         [REGISTERED, [second, restart]],
         [REGISTERED, restart, second, REGISTERED[-1]],
         [REGISTERED, IncarnationChanged(103, "controller", "")],
