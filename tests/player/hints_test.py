@@ -41,6 +41,12 @@ def test_explained_errors():
     same(quoted(error(0, f"{STORAGE}, caused by {RENAME}")), f"{STORAGE}, caused by {RENAME}")
 
 
+def test_echo_of_injected_error():
+    """An exception at the instant of an injected error is its consequence, and does not begin a cascade"""
+    same(quoted(error(10, INJECTED), error(10.001, OLD), error(10.5, RENAME)), RENAME)
+    same(quoted(error(10, INJECTED), error(10.1, OLD), error(10.5, RENAME)), OLD)
+
+
 def test_onset():
     """An overdue duty points to the last change of its partition or the last fault of its node, not to its deadline"""
 

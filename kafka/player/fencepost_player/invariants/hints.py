@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import re
 
 from fencepost_player import facts
@@ -14,12 +15,14 @@ _INJECTED = re.compile(r"Input/output error|No space left on device \(simulated\
 # These classes stand for the error codes of Kafka's protocol, which faults cause all the time.
 _ROUTINE = re.compile(r"org\.apache\.kafka\.common\.errors\.(?!.*\b(?:java|scala)\.)")
 _CASCADE = 1.0  # seconds; an error that follows another one this closely is taken for its consequence
+_ECHO = 0.02  # seconds; Kafka may report an injected error again at once, without quoting it
 
 
 class Hints:
     def __init__(self) -> None:
         self._unexplained: dict[str, ErrorLogged] = {}  # by node: the beginning of the last cascade of exceptions
         self._cascade_ends: dict[str, float] = {}
+        self._injected_at: dict[str, float] = {}
         self._last_errors: dict[str, ErrorLogged] = {}  # of any kind; one with an exception leads its cascade
         self._doomed: set[str] = set()  # the nodes that have logged a fatal error, from which all later ones follow
         self._changed_at: dict[str, float] = {}  # by node, by partition and by deleted topic
@@ -70,7 +73,9 @@ class Hints:
             self._last_errors[node] = error
         if error.is_fatal and self._last_errors[node].exception:
             self._doomed.add(node)
-        is_explained = _INJECTED.search(error.exception) or _ROUTINE.match(error.exception)
+        if _INJECTED.search(error.exception):
+            self._injected_at[node] = error.t
+        is_explained = error.t - self._injected_at.get(node, -math.inf) <= _ECHO or _ROUTINE.match(error.exception)
         if error.exception and (error.is_fatal or not is_explained):
             if node not in self._unexplained or error.t - self._cascade_ends[node] > _CASCADE:
                 self._unexplained[node] = error
