@@ -53,7 +53,7 @@ void write_planned_faults(reports::JsonWriter& json, const sim::Plan& plan, cons
     json.member("index", index < 0 ? -1 : index);
     json.member("kind", sim::name_of(fault.kind));
     json.member("text", fault.text);
-    if (!fault.when && !fault.when_state) json.member("at", fault.at.us);
+    if (!has_trigger(fault)) json.member("at", fault.at.us);
     if (fault.lasts) json.member("lasts", fault.lasts->us);
     json.end_object();
     ++index;

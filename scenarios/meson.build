@@ -1,6 +1,7 @@
 # These include model/rules/rules.h. They share their unity groups, so that a new rule recompiles few others.
 with_rules = files(
   'plan/apply_key.cpp',
+  'plan/code_places.cpp',
   'plan/consistency.cpp',
   'plan/late_topics.cpp',
   'plan/plan_builder.cpp',

@@ -35,7 +35,8 @@ bool ignores_rate(const sim::Fault& fault) {
   constexpr std::array kHarmless{crash,        stop,     start,     pause,        resume,
                                  cut,          heal,     reset,     elect,        move_controller,
                                  create_topic, reassign, add_voter, remove_voter, expire_session};
-  if (fault.when || (fault.when_state && !counts_no_records(*fault.when_state)) || fault.unclean) return false;
+  if (has_trigger(fault) && !(fault.when_state && counts_no_records(*fault.when_state))) return false;
+  if (fault.unclean) return false;
   return model::is_among(kHarmless, fault.kind) || scenarios::is_upgrade(fault);
 }
 

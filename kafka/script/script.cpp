@@ -294,6 +294,7 @@ class ScriptWriter {
 
   void write_trigger(const sim::Fault& fault, Value& step) const {
     if (fault.when_state) member_in(step, "when_state") = scripted_condition(*fault.when_state, config_);
+    if (!fault.when_place.empty()) member_in(step, "place") = tree_of_json(fault.when_place);
     if (fault.when) {
       Value& when = member_in(step, "when");
       member_in(when, "fact") = string_value(std::string(model::fact_rows()[fault.when->fact].name));

@@ -119,9 +119,8 @@ void add_played_faults(const sim::Plan& plan, sim::Outcome& outcome) {
     if (std::ranges::none_of(outcome.faults, [&](const sim::RecordedFault& one) { return one.applied.row == i; })) {
       check.state = sim::CheckState::undecided;
       check.reason = "never struck";
-      check.cure = fault.when || fault.when_state
-                       ? "change its trigger or its target"
-                       : "it came too late or changed nothing; change its time or its target";
+      check.cure = has_trigger(fault) ? "change its trigger or its target"
+                                      : "it came too late or changed nothing; change its time or its target";
     }
     outcome.checks.push_back(std::move(check));
   }

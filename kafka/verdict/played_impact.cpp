@@ -105,8 +105,8 @@ bool is_measured_by_play(const sim::Plan& plan, std::size_t harm) {
   const bool is_of_leaders = harm == harm_index("no_leader_us");
   if ((is_of_isr || is_of_leaders) && has_fault("delete_topic")) return false;
   // Nor does it show that a running leader has lost its directory, or which brokers a copier can reach.
-  if (is_of_leaders &&
-      (has_fault("fail_directory") || has_fault("fill_disk") || (has_copiers(plan) && has_fault("cut"))))
+  if (is_of_leaders && (has_fault("fail_directory") || has_fault("fill_disk") || has_fault("fail_io") ||
+                        (has_copiers(plan) && has_fault("cut"))))
     return false;
   return !model::is_among(kUnplayedHarms, harm);
 }

@@ -57,6 +57,7 @@ Table faults_table() {
   for (TableRow& row : table.rows) {
     if (row.name.starts_with("alter_")) continue;  // example_in_words() cannot express their "config"
     const std::size_t example = row.why.find("Example: ");
+    if (row.why.find("{\"when\"", example) != std::string::npos) continue;
     row.why.insert(example, fmt::format("In words: --fault '{}'. ", example_in_words(row.why.substr(example))));
   }
   return table;

@@ -78,7 +78,7 @@ VerdictLine verdict_line(std::vector<std::string> findings, const std::string& r
 
 std::string scope_text(const sim::Plan& plan, bool has_moved) {
   const auto is_timed = [](const sim::Fault& fault) {
-    return is_disturbance(fault.kind) && !fault.when && !fault.when_state && fault.at >= sim::Time{0};
+    return is_disturbance(fault.kind) && !has_trigger(fault) && fault.at >= sim::Time{0};
   };
   return "Kafka " + plan.version + (!has_moved && model::has_any(plan.faults, is_timed) ? ", one moment" : "");
 }

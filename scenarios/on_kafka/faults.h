@@ -137,6 +137,30 @@ inline constexpr auto kKafkaFaults = std::to_array<sim::FaultTraits>({
                     "another of its \"log_directories\", by default the next one.",
      .vacuous_if = "no server takes the request",
      .example = R"j({"at": "10s", "move_replica": "t-0", "on": "b1", "directory": 2})j"},
+    {.kind = sim::FaultKind::external,
+     .name = "hold_thread",
+     .noun = "held thread",
+     .subject = sim::FaultSubject::flag,
+     .members = {"until"},
+     .label = "Hold a thread",
+     .summary = "One thread of a server stops at a place in Kafka's code.",
+     .description =
+         "Only with --on-kafka: the thread that has reached the place in \"when\" stops there, and keeps its "
+         "locks. It goes on after \"for\", or at the place in \"until\", whichever comes first.",
+     .undoing = "lets the thread go on",
+     .vacuous_if = "no thread reaches the place",
+     .example = R"j({"when": {"enters": "Partition.makeLeader", "node": "b2"}, "hold_thread": true, "for": "2s"})j"},
+    {.kind = sim::FaultKind::external,
+     .name = "fail_io",
+     .noun = "I/O error",
+     .subject = sim::FaultSubject::flag,
+     .label = "Fail a file operation",
+     .summary = "One file operation of a server fails with an I/O error.",
+     .description =
+         "Only with --on-kafka: the thread that has reached the place in \"when\" gets an I/O error from its "
+         "next operation on the server's disk. All other operations work.",
+     .vacuous_if = "no thread reaches the place, or that thread uses no file afterwards",
+     .example = R"j({"when": {"enters": "LogSegment.append", "node": "b2"}, "fail_io": true})j"},
 });
 
 // Returns the model's faults, and then those of kKafkaFaults.

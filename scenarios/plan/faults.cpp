@@ -8,6 +8,7 @@
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/on_kafka/faults.h"
+#include "scenarios/plan/code_places.h"
 #include "scenarios/plan/fact_patterns.h"
 #include "scenarios/plan/fault_actions.h"
 #include "scenarios/plan/fault_windows.h"
@@ -73,11 +74,12 @@ void check_members(const Value& object, const sim::FaultTraits& verb, Problems& 
     if (member.key == "for" && verb.can_last()) continue;
     if (member.key == "pins" && (verb.kind == FaultKind::start || verb.ends_process)) continue;
     problems.error_at_key("unknown-key", member,
-                          "\"" + member.key + "\" has no meaning for \"" + std::string(verb.name) + "\"");
+                          "\"" + member.key + "\" has no meaning for \"" + std::string(verb.name) + "\"",
+                          std::string(advice_on_fault(member.key)));
   }
 }
 
-// {"fact": "became_leader", "node": "b2"} or {"isr(t-0)": ["b1"]}.
+// {"fact": "became_leader", "node": "b2"}, {"isr(t-0)": ["b1"]} or a place.
 void read_when(const Member& when, Fault& fault, const FaultContext& context) {
   Problems& problems = context.problems;
   if (!when.value.is_object()) {
@@ -91,6 +93,7 @@ void read_when(const Member& when, Fault& fault, const FaultContext& context) {
     fault.when = pattern ? std::move(pattern) : sim::FactPattern{};
     return;
   }
+  if (names_place(when.value)) return read_place_trigger(when, fault, context);
   const Member* state = nullptr;
   for (const Member& member : when.value.members) {
     if (member.key == kNoteKey) continue;

@@ -135,7 +135,7 @@ void check_broker_changes(const Value& config, const FaultContext& context) {
 
 // A fault with a trigger has no time, so the order of the list decides.
 bool comes_before(const sim::Fault& one, const sim::Fault& other) {
-  const bool has_times = !one.when && !one.when_state && !other.when && !other.when_state;
+  const bool has_times = !has_trigger(one) && !has_trigger(other);
   return has_times && one.at != other.at ? one.at < other.at : &one < &other;
 }
 

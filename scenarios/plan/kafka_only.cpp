@@ -12,6 +12,7 @@
 #include "scenarios/json/value_tree.h"
 #include "scenarios/on_kafka/faults.h"
 #include "scenarios/on_kafka/invariants.h"
+#include "scenarios/plan/code_places.h"
 #include "scenarios/plan/kafka_acts.h"
 #include "scenarios/plan/upgrade.h"
 
@@ -46,6 +47,8 @@ constexpr auto kFaultReaders = std::to_array<FaultReader>({
     {"fail_directory", read_fail_directory},
     {"fill_disk", read_fill_disk},
     {"move_replica", read_move_replica},
+    {"hold_thread", read_hold_thread},
+    {"fail_io", read_fail_io},
 });
 static_assert(std::ranges::equal(kFaultReaders, kKafkaFaults, {}, &FaultReader::name, &sim::FaultTraits::name));
 

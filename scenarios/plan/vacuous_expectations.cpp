@@ -77,7 +77,7 @@ std::string why_impossible(const sim::FactPattern& pattern, const model::Cluster
 bool writes_end_before_faults(const sim::Plan& plan) {
   std::optional<sim::Time> first;
   for (const sim::Fault& fault : plan.faults) {
-    if (fault.when || fault.when_state) return false;
+    if (has_trigger(fault)) return false;
     if (!fault.is_old_topic) first = std::min(fault.at, first.value_or(fault.at));
   }
   return first && !plan.config.producers.empty() && std::ranges::all_of(plan.starts, [&](const sim::Start& start) {

@@ -60,8 +60,7 @@ Value with_critical_situation(const Shrunk& finding, const sim::Goal& goal) {
     const auto cue = std::find_if(outcome.facts.rbegin(), outcome.facts.rend(), [&](const sim::RecordedFact& told) {
       return told.at < fault.at && model::contains(kCues, told.fact.index());
     });
-    if (fault.when || fault.when_state || cue == outcome.facts.rend() || cue->at.us < 0 ||
-        fault.at - cue->at > kCloselyFollows)
+    if (has_trigger(fault) || cue == outcome.facts.rend() || cue->at.us < 0 || fault.at - cue->at > kCloselyFollows)
       continue;
     Value changed = best;
     Value& entry = member_in(changed, "faults").items[place];

@@ -57,7 +57,7 @@ Value subject_value(const sim::Fault& fault, const model::ClusterConfig& config)
 }
 
 void write_moment(const sim::Fault& fault, Value& entry) {
-  if (!fault.when && !fault.when_state) {
+  if (!has_trigger(fault)) {
     member_in(entry, "at") = time_value({fault.at.us});
     return;
   }

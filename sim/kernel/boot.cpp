@@ -314,7 +314,7 @@ bool must_become_ready(const Plan& plan) { return can_elect_controller(plan) && 
 
 bool has_timed_boot_fault(const Plan& plan) {
   return std::ranges::any_of(plan.faults, [](const Fault& fault) {
-    const Time time = fault.when || fault.when_state ? fault.waits_from : fault.at;
+    const Time time = has_trigger(fault) ? fault.waits_from : fault.at;
     return !fault.is_old_topic && time.us != INT64_MIN && time < Time{0};
   });
 }

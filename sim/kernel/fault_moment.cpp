@@ -25,7 +25,6 @@ model::Duration part_of_window(model::Duration length, std::uint64_t seed, std::
   return {length < model::seconds(1) ? us : us - us % kStepUs};
 }
 
-bool waits_for_trigger(const Fault& fault) { return fault.when || fault.when_state; }
 bool is_in(const Fault& fault, const std::optional<Window>& window) {
   return fault.window && Window(fault.window->first, fault.window->last) == window;
 }
@@ -42,7 +41,7 @@ void set_count(model::ProducerConfig& producer, std::int64_t count) {
 std::optional<Time> start_of_schedule(const Plan& plan) {
   std::optional<Time> first;
   for (const Fault& fault : plan.faults) {
-    const Time time = waits_for_trigger(fault) ? fault.waits_from : fault.at;
+    const Time time = has_trigger(fault) ? fault.waits_from : fault.at;
     if (is_disturbance(fault.kind) && !fault.window && time >= Time{0}) first = std::min(time, first.value_or(time));
   }
   return first && *first <= plan.until ? first : std::nullopt;
@@ -92,7 +91,7 @@ void shift_schedule(Plan& plan, Time first, model::Duration shift) {
       fault.window->offset = fault.window->offset + more;
       fault.at = fault.at + more;
     } else {
-      move.apply(waits_for_trigger(fault) ? fault.waits_from : fault.at);
+      move.apply(has_trigger(fault) ? fault.waits_from : fault.at);
     }
   }
   for (Start& start : plan.starts) move_client(move, start, plan);
@@ -108,7 +107,7 @@ void shift_schedule(Plan& plan, Time first, model::Duration shift) {
 std::string moment_words(const Fault& fault, std::string (*spell)(model::Duration)) {
   if (const auto& window = fault.window)
     return "at " + spell({(window->first + window->offset).us}) + ".." + spell({(window->last + window->offset).us});
-  if (!fault.when && !fault.when_state) return "at " + spell({fault.at.us});
+  if (!has_trigger(fault)) return "at " + spell({fault.at.us});
   std::string words = "when " + fault.when_text;
   if (fault.waits_from.us > 0) words += " from " + spell({fault.waits_from.us}) + " on";
   if (fault.after.us != 0) words += ", " + spell(fault.after) + " later";
@@ -157,7 +156,7 @@ void make_movable(Plan& plan, model::Duration length) {
   // A window is known by its times, so the schedule's must differ from the others.
   while (windows_of(plan).contains(window)) window.second = window.second + model::microseconds(1);
   for (Fault& fault : plan.faults) {
-    if (fault.window || waits_for_trigger(fault) || fault.at < *first) continue;
+    if (fault.window || has_trigger(fault) || fault.at < *first) continue;
     fault.window = FaultWindow{window.first, window.second, fault.at - *first};
     plan.schedule = window;
   }

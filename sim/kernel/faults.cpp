@@ -436,7 +436,7 @@ void schedule_plan(Engine& engine) {
   }
   for (std::size_t row = 0; row < plan.faults.size(); ++row) {
     const Fault& fault = plan.faults[row];
-    if (fault.when || fault.when_state) continue;
+    if (has_trigger(fault)) continue;
     schedule_planned(engine, fault.at, Control::What::fault, row);
   }
 }

@@ -100,7 +100,7 @@ struct Fault {
   Time at;                              // if there is no trigger
   std::optional<FactPattern> when;      // each time this fact is told, `times` times; or
   std::optional<Condition> when_state;  // each time this comes true that was false before, `times` times
-  Time waits_from{INT64_MIN};           // what `when` or `when_state` wait for counts from here on; the boot too
+  Time waits_from{INT64_MIN};           // what a trigger waits for counts from here on; the boot too
   model::Duration after;                // from then to the fault
   std::int32_t times = 1;
   std::vector<Target> who;  // crash, power_loss, stop, start, pause, resume, wipe, slow_disk, clock_rate,
@@ -127,6 +127,7 @@ struct Fault {
   std::int32_t line = 0;                // where it stands in the scenario file; 0 unknown
   std::optional<FaultWindow> window{};  // from which `at` was drawn
   std::optional<ExternalAction> external{};
+  std::string when_place{};  // a trigger that only another engine notices, as the JSON that it takes
   bool operator==(const Fault&) const = default;
 };
 
@@ -134,9 +135,12 @@ inline const FaultTraits& traits_of(const Fault& fault) {
   return fault.external ? *fault.external->traits : traits_of(fault.kind);
 }
 
+// False: the fault has a time.
+inline bool has_trigger(const Fault& fault) { return fault.when || fault.when_state || !fault.when_place.empty(); }
+
 // Whether a world that runs already can take it. Triggers and throttles are set up before the first event.
 inline bool can_be_added(const Fault& fault) {
-  return !fault.when && !fault.when_state && !fault.throttle && !fault.throttled_leaders && !fault.throttled_followers;
+  return !has_trigger(fault) && !fault.throttle && !fault.throttled_leaders && !fault.throttled_followers;
 }
 
 struct Expectation {

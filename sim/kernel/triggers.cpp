@@ -11,7 +11,7 @@ void arm_triggers(Engine& engine) {
   engine.held_before.resize(plan.faults.size());
   for (std::size_t row = 0; row < plan.faults.size(); ++row) {
     const Fault& fault = plan.faults[row];
-    if (!fault.when && !fault.when_state) continue;
+    if (!has_trigger(fault)) continue;
     engine.times_left[row] = fault.times;
     if (fault.when) engine.trigger_facts |= model::FactSet{1} << fault.when->fact;
     if (!fault.when_state) continue;

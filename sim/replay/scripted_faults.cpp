@@ -54,8 +54,6 @@ void add_restarting_fault(const RecordingSetup& setup, const Fault& fault, std::
 
 }  // namespace
 
-bool has_trigger(const Fault& fault) { return fault.when || fault.when_state; }
-
 std::vector<Fault> scripted_faults(const RecordingSetup& setup) {
   if (!setup.script || std::ranges::none_of(setup.script->faults, has_trigger)) return {};
   std::vector<Fault> recorded = setup.faults;

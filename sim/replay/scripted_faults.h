@@ -14,9 +14,6 @@ namespace sim {
 // The player reports a step that is later than this as a deviation.
 inline constexpr Millis kLatestStep = 1'000;
 
-// Whether the fault waits for a fact or a state.
-bool has_trigger(const Fault& fault);
-
 // Returns the script's faults, without those of the boot. A timed fault is as late as in the play, and a server
 // restarts as fast as in the play. The result is empty if the script is unknown or has no trigger.
 std::vector<Fault> scripted_faults(const RecordingSetup& setup);

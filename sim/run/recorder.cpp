@@ -159,7 +159,7 @@ void Recorder::on_fault(const AppliedFault& applied) {
   tell(*judge_, plan_, applied);
   // A trigger aims at the middle of a change, when liveness cannot be expected. A late packet is a fault at work.
   const Fault& fault = plan_.faults[applied.row];
-  if (applied.at > Time{0} && quiet_.is_known() && (applied.undo || (!fault.when && !fault.when_state)) &&
+  if (applied.at > Time{0} && quiet_.is_known() && (applied.undo || !has_trigger(fault)) &&
       !world_->has_late_packets()) {
     judge_->judge_liveness(quiet_.known_length(applied.at));
     take_verdicts(applied.at, false);

@@ -31,9 +31,8 @@ Time time_of_last_fault(const Plan& plan, const World& world, const std::vector<
   }
   for (std::size_t row = 0; row < plan.faults.size(); ++row) {
     const Fault& fault = plan.faults[row];
-    const bool has_trigger = fault.when || fault.when_state;
-    if (!has_trigger) include(fault, fault.at);
-    if (has_trigger && times_struck[row] < world.times_triggered(row)) include(fault, plan.until + fault.after);
+    if (!has_trigger(fault)) include(fault, fault.at);
+    if (has_trigger(fault) && times_struck[row] < world.times_triggered(row)) include(fault, plan.until + fault.after);
   }
   return last;
 }
@@ -133,7 +132,7 @@ void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& out
   outcome.until = plan.until;
   outcome.last_fault = time_of_last_fault(plan, world, outcome.faults);
   for (std::size_t row = 0; row < plan.faults.size(); ++row)
-    outcome.awaits_trigger |= (plan.faults[row].when || plan.faults[row].when_state) && world.times_triggered(row) == 0;
+    outcome.awaits_trigger |= has_trigger(plan.faults[row]) && world.times_triggered(row) == 0;
   recorder.decide_liveness(world);
   outcome.expectations = recorder.expectations().conclude(outcome.impact);
   judge_catches(plan, outcome);

@@ -70,8 +70,7 @@ model::Duration duration_to_try(const Space& space) {
 // A run may end when the plan's own faults are over. A fault that waits for a trigger may come at any time.
 void end_after_own_faults(Space& space, const ElectionWindow& window) {
   const Plan& plan = space.plan;
-  const auto waits = [](const Fault& fault) { return fault.when || fault.when_state; };
-  space.own_faults_end = std::ranges::any_of(plan.faults, waits) ? plan.until : window.faults_end;
+  space.own_faults_end = std::ranges::any_of(plan.faults, has_trigger) ? plan.until : window.faults_end;
   space.earliest_end = std::max(space.own_faults_end, window.to);
   for (const Start& start : plan.starts) space.earliest_end = std::max(space.earliest_end, start.at);
 }

@@ -40,6 +40,10 @@ COVERED = {
     "manual": ("tests/checks/transcripts",),
     "packages": ("packaging/", "pyproject.toml", "tests/packages"),
     "pages": ("playground/", "reports/page/", "reports/scene/", "scenarios/lessons/", "tests/pages/"),
+    "places": (
+        *("scenarios/plan/code_places", f"{PLAYER}faults/places", f"{PLAYER}releases/code_places"),
+        *("tests/jvm/places_test", "tests/jvm/why_test"),
+    ),
     "properties": ("sim/run/", "tools/remedies/"),
     "real-kafka": ("cli/collect/", "tests/real_kafka/live_audit"),
     "rehearsal": ("cli/kafka/", PLAYER, "tools/rehearse/", "tests/real_kafka/rehearsal"),

@@ -68,7 +68,7 @@ def test_examples():
     rows = json.loads(PLACE.run("describe", "faults", "--format", "json").out)["faults"]
     texts = [row["why"] for row in rows if row["what"].startswith("Only with --on-kafka")]
     pairs = [pair for text in texts for pair in re.findall(r"--fault '(.*)'. Example: (.*)", text)]
-    same(len(pairs), len(texts) - 1)  # alter_broker_config has only JSON
+    same(len(pairs), len(texts) - 3)  # alter_broker_config and the two faults of a thread have only JSON
     typed = script_of(scenario(faults=[f"{words} at 10s" for words, _ in pairs]))
     same(script_of(scenario(faults=[json.loads(example) for _, example in pairs]))["steps"], typed["steps"])
 
@@ -190,6 +190,60 @@ def test_wrong_faults():
     refused(scenario(faults=grown), 'cannot name those of "add_partitions"')
     for fault in ("fail_directory b1 at 5s", "move_replica t-0 on b1 at 5s"):
         refused(scenario(faults=[fault], directories=1), "needs several log directories")
+
+
+ENTRY = {"enters": "Partition.makeLeader", "node": "b1"}
+
+
+def test_places():
+    """A place reaches the script with any fault, and the model refuses it"""
+    line = {"logs": 'a ... "b"', "node": "c1", "thread": "raft", "nth": 2}
+    played_line = {"kind": "logs", "text": 'a ... "b"', "node": "c1", "thread": "raft", "nth": 2}
+    played_entry = {"kind": "enters", "text": "Partition.makeLeader", "node": "b1"}
+    faults = [
+        {"when": ENTRY, "since": "2s", "times": 3, "crash": "b2", "for": "1s"},
+        {"when": ENTRY, "hold_thread": True, "until": line},
+        {"when": line, "fail_io": True},
+    ]
+    script = script_of(scenario(faults=faults))
+    crash, hold, error = script["steps"]
+    same((crash["place"], crash["waits_from_ms"], crash["times"], "at_ms" in crash), (played_entry, 2000, 3, False))
+    same((hold["place"], hold["until"], hold["who"]), (played_entry, played_line, B1))
+    same((error["do"], error["place"], error["who"]), ("fail_io", played_line, [{"node": "c1"}]))
+    same(script["scenario"]["faults"][1:], faults[1:])
+    result = PLACE.run("run", PLACE.write("place.json", json.dumps({"cluster": {}, "faults": faults[:1]})))
+    same(result.returncode, 65)
+    has(result.err, "a place exists only in Kafka's own code", "--on-kafka")
+
+
+def test_wrong_places():
+    """A place that names no server or no method is refused, and so is a thread's fault without a place"""
+    for place, words in [
+        ({"enters": "makeLeader", "node": "b1"}, "does not name a class and its method"),
+        ({"enters": "A.b -version", "node": "b1"}, "does not name a class and its method"),
+        ({"enters": "A.b(int, int)", "node": "b1"}, "does not name a class and its method"),
+        ({"logs": " ... ", "node": "b1"}, "needs words of one line"),
+        ({"logs": "a" * 501, "node": "b1"}, "at most 500 characters"),
+        ({"metadata_record": "partition_change", "node": "b1"}, "is not the type of a metadata record"),
+        ({"enters": "A.b"}, '"node"'),
+        (ENTRY | {"node": "controller"}, "a place is on a broker or a controller"),
+        (ENTRY | {"logs": "a"}, 'a place has either "enters" or "logs"'),
+        (ENTRY | {"nth": 0}, '"nth"'),
+        (ENTRY | {"call": 2}, '"call"'),
+    ]:
+        refused(scenario(faults=[{"when": place, "crash": "b1"}]), words)
+    for fault, words in [
+        ({"at": "1s", "fail_io": True}, "exists only at a place"),
+        ("hold_thread b1 at 1s for 2s", "exists only at a place"),
+        ({"when": ENTRY, "hold_thread": True}, "when does the thread go on?"),
+        ({"when": ENTRY, "hold_thread": "b1", "for": "1s"}, 'takes its server from "when"'),
+        ({"when": ENTRY, "hold_thread": True, "until": "5s"}, '"until" needs a place'),
+        ({"when": ENTRY, "fail_io": True, "after": "1s"}, "strikes at its place, and not later"),
+        ({"when": ENTRY, "crash": "b1", "until": ENTRY}, 'write how long the fault lasts in "for"'),
+    ]:
+        refused(scenario(faults=[fault]), words)
+    record = {"when": {"metadata_record": "TopicRecord", "node": "b1"}, "crash": "b1"}
+    refused(scenario(faults=[record], version="3.9", mode="zookeeper"), "ZooKeeper mode has no metadata records")
 
 
 def test_releases():

@@ -39,6 +39,7 @@ CAUGHT_BY = {
     "16583": "fencing-follows-life",
     "16814": "nothing-impossible",
     "17076": "isr-complete",
+    "19221": "log-start-has-cause",
     "19233": "group-settles",
     "19383": "snapshots-match-log",
     "20247": "registrations-current",

@@ -159,7 +159,7 @@ void cover_faults(const Value& scenario, const ScenarioEdits& edits, SampledClie
   if (!plan) return;
   sim::Time last{};
   for (const sim::Fault& fault : plan->faults)
-    last = std::max(last, fault.when || fault.when_state ? plan->until : fault.at + model::seconds(1));
+    last = std::max(last, has_trigger(fault) ? plan->until : fault.at + model::seconds(1));
   plan->until = std::min(plan->until, last);
   const sim::Outcome trial = sim::run(*plan, {.keep_figures = true, .totals_only = true});
   plan->config.producers.clear();  // SampledClients knows which partitions get enough records

@@ -41,7 +41,7 @@ std::vector<PlannedStop> planned_stops(const Symptom& symptom) {
     if (fault.kind != sim::FaultKind::stop || applied.undo) continue;
     const bool has_own_window =
         fault.window && !stops.empty() && fault.window != symptom.plan.faults[stops[0].row].window;
-    if (fault.when || fault.when_state || has_own_window) return {};
+    if (has_trigger(fault) || has_own_window) return {};
     for (const model::NodeId broker : applied.who) {
       const auto start = std::find_if(stop, faults.end(), [&](const sim::RecordedFault& one) {
         return symptom.plan.faults[one.applied.row].kind == sim::FaultKind::start &&
@@ -199,7 +199,7 @@ std::optional<Proposal> wipes_in_turn(const Symptom& symptom) {
     const sim::Fault& fault = symptom.plan.faults[applied.row];
     if (fault.kind != sim::FaultKind::wipe || applied.undo) continue;
     const bool is_one_broker = applied.who.size() == 1 && symptom.plan.config.is_broker(applied.who.front());
-    if (!is_one_broker || !fault.lasts || fault.when || fault.when_state) return std::nullopt;
+    if (!is_one_broker || !fault.lasts || has_trigger(fault)) return std::nullopt;
     const sim::Time asked = fault.window ? fault.window->last : applied.at;
     const PlannedStop stop{.broker = applied.who.front(),
                            .at = std::max(asked, free_from),

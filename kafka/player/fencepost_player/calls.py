@@ -68,7 +68,7 @@ from fencepost_player.releases.home import from_home, notes_on
 from fencepost_player.releases.log_levels import LogLevel, parse_log_level
 from fencepost_player.script import Script, Search, read_feed
 from fencepost_player.search.searched_play import searched_play
-from fencepost_player.stage import Code, Stage, prepare_stage, read_played_script, releases_of
+from fencepost_player.stage import Code, Stage, prepare_stage, read_played_script, refusals_of_places, releases_of
 from fencepost_player.workloads.application import play_application
 
 _GOES_ON = "FENCEPOST_GOES_ON"
@@ -100,6 +100,7 @@ def _check(paths: list[Path], code: Code, is_virtual: bool) -> int:
     versions = {version for script in playable for version in code.fetched_versions(script)}
     if playable and is_virtual:
         launch.require_tools(versions)
+        refused = [sentences or [*refusals_of_places(script, code)] for script, sentences in zip(scripts, refused)]
     elif playable:
         needed = [] if all(map(distribution.is_cached, versions)) else ["mvn"]
         if any(needs_mounts(script) for script in playable):

@@ -101,7 +101,9 @@ class Player:
         if self._script.delays_threads:
             self._cluster.machine.delay_threads()
         for step in self._script.steps:
-            if step.at_ms is not None and step.at_ms / 1000 <= self._last_step:
+            if step.place is not None:
+                self.faults.places.watch(step)
+            elif step.at_ms is not None and step.at_ms / 1000 <= self._last_step:
                 self.plan(step, step.at_ms / 1000 if step.at_us is None else step.at_us / 1e6)
         return self.play_on(math.inf if self._script.aftermath_ms else self._script.end, ends_early)
 
@@ -111,6 +113,7 @@ class Player:
             next_look = self.after_look()
             while self.agenda.next_due() <= self.agenda.now():
                 self.agenda.perform_next()
+            self.faults.places.release_threads()
             if ends_early():
                 return max(now, 0)
             self._progress.tick(max(now, 0))
@@ -119,7 +122,9 @@ class Player:
 
     def _await_change(self, latest: float) -> None:
         before = self.agenda.now()
-        is_urgent = self.has_armed_trigger()
+        is_urgent = any(each.fired < each.step.times and not each.step.place for each in self._triggers)
+        if self._cluster.machine.has_arrivals():  # a step has let time pass
+            latest = before
         if self._is_inspected:
             if self._looks_paid < before + _LOOKS_IN_BURST * _LOOK_INTERVAL:
                 self._looks_paid = max(self._looks_paid, before) + _LOOK_INTERVAL
@@ -132,14 +137,18 @@ class Player:
             self.agenda.deviate("stalled-machine", f"this machine stalled for {stall:.1f} s at {before:.1f} s")
 
     def _observe(self) -> None:
+        places = self.faults.places
+        places.before_look()
         self._cluster.observer.poll()
+        places.after_look()
         facts = self._cluster.observer.facts[self._facts_seen :]
         self._facts_seen += len(facts)
         for fact in facts:
             self._show(fact)
         for trigger in self._triggers:
             is_first = trigger.fired == 0
-            firings = trigger.firings(facts, self._state, self.zero, self.agenda.now())
+            arrivals = places.arrivals(trigger.step) if trigger.step.place else 0
+            firings = trigger.firings(facts, self._state, self.zero, self.agenda.now(), arrivals)
             if is_first and firings and min(firings) > self._last_step:
                 self.agenda.deviate("late-trigger", f'"{trigger.step.text}" became due only after "until"')
             for due in (each for each in firings if each <= self._last_step):
@@ -187,8 +196,14 @@ class Player:
         for request in self.faults.operator.requests:
             if request.error_code:
                 self._progress.say(f'Kafka answered "{request.text}" with {error_name(request.error_code)}')
-        for trigger in (each for each in self._triggers if each.fired == 0):
-            agenda.deviate("never-triggered", f'"{trigger.step.text}" was never triggered')
+        for step in (each.step for each in self._triggers if each.fired == 0):
+            if step.place is None:
+                agenda.deviate("never-triggered", f'"{step.text}" was never triggered')
+            else:
+                agenda.deviate(
+                    "never-reached", step.place.absence(), "name another place, or add the fault that leads there"
+                )
+        self.faults.places.finish()
         self.faults.processes.finish()
         # Kafka may exit by itself, and the model does so too. A signal comes from elsewhere.
         for ended in (each for each in observer.exits if each.code < 0 and not (each.was_told_to or each.has_halted)):

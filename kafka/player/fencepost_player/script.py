@@ -167,8 +167,30 @@ class Condition:
 
 
 @dataclass(frozen=True)
+class Place:
+    """In Kafka's code, on one server."""
+
+    kind: str  # enters, leaves, logs or metadata_record
+    text: str  # the method, the words of the line, or the type of the record
+    node: str
+    thread: str = ""  # a part of its name
+    nth: int = 1
+
+    def absence(self) -> str:
+        thread = f' in a thread "{self.thread}"' if self.thread else ""
+        times = "never reached" if self.nth == 1 else f"not reached {self.nth} times"
+        return f"the place where {self.node} {self.words()}{thread} was {times}"
+
+    def words(self) -> str:
+        """Follows the name of the server."""
+        return {"logs": f'logs "{self.text}"', "metadata_record": f"replays a {self.text}"}.get(
+            self.kind, f"{self.kind} {self.text}"
+        )
+
+
+@dataclass(frozen=True)
 class Step:
-    """A fault or an operator's action. It has a time (`at_ms`) or a trigger (`when` or `when_state`)."""
+    """A fault or an operator's action. It has a time (`at_ms`) or a trigger (`when`, `when_state` or `place`)."""
 
     do: str
     text: str
@@ -176,6 +198,8 @@ class Step:
     at_us: int | None = None  # only if the time lies between two milliseconds, as that of a race does
     when: FactPattern | None = None
     when_state: Condition | None = None
+    place: Place | None = None
+    until: Place | None = None  # ends the hold of a thread
     waits_from_ms: int | None = None
     after_ms: int = 0
     times: int = 1
@@ -347,6 +371,10 @@ class Script:
         return any("compact" in (each.get(key) or "") for each in configs for key in _CLEANUP_POLICIES)
 
     @property
+    def places(self) -> list[Place]:
+        return [place for step in self.steps for place in (step.place, step.until) if place]
+
+    @property
     def delays_threads(self) -> bool:
         return bool(self.on_kafka.get("delayed_threads"))
 
@@ -404,6 +432,8 @@ def step_of(row: dict[str, Any]) -> Step:
         members["when"] = FactPattern(**row["when"])
     if "when_state" in row:
         members["when_state"] = Condition(**row["when_state"])
+    for key in row.keys() & {"place", "until"}:
+        members[key] = Place(**row[key])
     return Step(**members)
 
 

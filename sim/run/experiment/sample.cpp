@@ -250,7 +250,7 @@ std::int64_t load_of(const Plan& plan) {
 bool depends_on_load(const Fault& fault) {
   using enum FaultKind;
   // A trigger may wait for a fact of any partition, or for a count of records.
-  return fault.when || fault.when_state || fault.kind == delay || fault.kind == lose || fault.kind == slow_disk ||
+  return has_trigger(fault) || fault.kind == delay || fault.kind == lose || fault.kind == slow_disk ||
          fault.kind == throttle;
 }
 

@@ -65,7 +65,6 @@ void drop_latencies(Harms& harms) {
 }  // namespace
 
 std::optional<model::Duration> aftermath_of(const Plan& plan, const Outcome& outcome) {
-  const auto has_trigger = [](const Fault& fault) { return fault.when || fault.when_state; };
   if (!outcome.has_figures || plan.config.has_application() || model::has_any(plan.faults, has_trigger))
     return std::nullopt;
   const Time last = last_planned(plan);

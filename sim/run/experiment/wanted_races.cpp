@@ -51,9 +51,8 @@ bool writes_before(const Plan& plan, model::NodeId client, Time change) {
   const model::ProducerConfig& producer = plan.config.producer(client);
   const Time last = start->at + producer.due_after(producer.count - 1);
   return model::has_any(plan.faults, [&](const Fault& fault) {
-    const bool has_trigger = fault.when || fault.when_state;
     const Time earliest = fault.window ? fault.window->first + fault.window->offset : fault.at;
-    return !fault.is_old_topic && (has_trigger || earliest <= last);
+    return !fault.is_old_topic && (has_trigger(fault) || earliest <= last);
   });
 }
 

@@ -72,9 +72,10 @@ class Cluster:
         self.observer = Observer(script, self.servers, machine, logs, log_limit)
         self.observer.on_shortening = lambda log, moved: self.application.note_shortening(log, moved)
         self.state = self.observer.state
-        # The caller provides these two, if the script needs them.
+        # The caller provides these three, if the script needs them.
         self.application = Application(script, logs, {})
         self.targets: Mapping[str, Kafka] = {}  # by the release that an upgrade names
+        self.probes: Mapping[tuple[str, str], list[int]] = {}  # their numbers, by the kind and the text of a place
 
     def set_delays(self, of_faults: list[Latency]) -> None:
         """They add to the latencies of the script."""

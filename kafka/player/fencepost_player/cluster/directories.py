@@ -21,6 +21,7 @@ class Impairment:
     directory: int
     is_failure: bool  # False: the directory is full
     has_ended: bool = False  # but the repair waits for the next start
+    is_one_error: bool = False  # the directory itself works
 
 
 class Directories:
@@ -35,6 +36,11 @@ class Directories:
     def impair(self, server: str, directory: int, is_failure: bool) -> Impairment:
         self.impairments.append(impairment := Impairment(server, directory, is_failure))
         self._update(impairment)
+        return impairment
+
+    def note_error(self, server: str, directory: int) -> Impairment:
+        """One operation has failed, so the running process may give the directory up."""
+        self.impairments.append(impairment := Impairment(server, directory, True, has_ended=True, is_one_error=True))
         return impairment
 
     def has_refused(self, impairment: Impairment) -> bool:
@@ -61,7 +67,8 @@ class Directories:
 
     def _update(self, changed: Impairment) -> None:
         place = changed.server, changed.directory
-        kinds = {each.is_failure for each in self.impairments if (each.server, each.directory) == place}
+        lasting = (each for each in self.impairments if not each.is_one_error)
+        kinds = {each.is_failure for each in lasting if (each.server, each.directory) == place}
         self._machine.impair_folder(changed.server, data_folder(*place), True in kinds, False in kinds)
 
     def _delete_duplicates(self, impairment: Impairment) -> None:

@@ -15,6 +15,7 @@ from fencepost_player.faults.directories import DirectoryFaults
 from fencepost_player.faults.disks import DiskFaults
 from fencepost_player.faults.links import LinkFaults
 from fencepost_player.faults.operator_requests import Operator
+from fencepost_player.faults.places import PlaceFaults
 from fencepost_player.faults.processes import ProcessFaults
 from fencepost_player.faults.upgrades import Upgrades
 from fencepost_player.script import Script, Step
@@ -28,6 +29,7 @@ class Faults:
         self.disks = DiskFaults(cluster, agenda, self.processes)
         self.directories = DirectoryFaults(cluster, agenda, self.processes)
         self.links = LinkFaults(cluster, agenda)
+        self.places = PlaceFaults(cluster, agenda)
         self.operator = Operator(cluster, agenda)
         self.upgrades = Upgrades(cluster, agenda, self.processes)
 
@@ -72,6 +74,8 @@ KINDS: Mapping[str, Kind] = {
     "move_replica": Kind("move a replica", lambda faults: faults.operator.move_replica, is_only_virtual=True),
     "slow_disk": Kind("slow a disk down", lambda faults: faults.disks.slow_down, is_only_virtual=True),
     "hang_disk": Kind("make a disk hang", lambda faults: faults.disks.hang, is_only_virtual=True),
+    "hold_thread": Kind("hold a thread", lambda faults: faults.places.hold, is_only_virtual=True),
+    "fail_io": Kind("fail a file operation", lambda faults: faults.places.fail_io, is_only_virtual=True),
     "cut": Kind("cut a link", lambda faults: faults.links.cut),
     "heal": Kind("heal a link", lambda faults: faults.links.heal),
     "delay": Kind("delay packets", lambda faults: faults.links.delay),

@@ -97,11 +97,16 @@ class Trigger:
     fired: int = 0
     held_before: bool = True  # a state that holds at 0 must become false before it can come true
 
-    def firings(self, facts: list[Timed], state: State, zero: float, now: float) -> list[float]:
-        """When the step has become due, in seconds from `zero`. `facts` are those since the last call."""
+    def firings(self, facts: list[Timed], state: State, zero: float, now: float, arrivals: int = 0) -> list[float]:
+        """When the step has become due, in seconds from `zero`.
+
+        `facts` and the `arrivals` at the step's place are those since the last call."""
         step = self.step
         if self.fired >= step.times:
             return []
+        if step.place is not None:
+            self.fired += arrivals
+            return [now + step.after_ms / 1000] * arrivals
         if step.when is not None:
             times = [each.t - zero for each in facts if matches(state.script, step.when, each.fact)]
         else:

@@ -15,15 +15,14 @@ from fencepost_player.invariants.directory_facts import (
     DirectoryOffline,
     FailureReportTimedOut,
 )
+from fencepost_player.kafka_files.logged_errors import OFFLINE_DIRECTORY
 
-# The thread that meets the error logs the first, and the thread that handles the failure logs the second.
-_OFFLINE = re.compile(r"\] ERROR .*\.LogDirFailureChannel\)$|Stopping serving replicas in dir")
 _TIMED_OUT = "couldn't communicate offline log dir"
 
 
 def logged_failures(node: str, lines: list[str]) -> Iterator[Fact]:
     for line in lines:
-        if _OFFLINE.search(line) and (found := re.search(rf"\b{re.escape(node)}/data(\d?)\b", line)):
+        if OFFLINE_DIRECTORY.search(line) and (found := re.search(rf"\b{re.escape(node)}/data(\d?)\b", line)):
             yield DirectoryOffline(node, int(found[1] or 1))
         elif _TIMED_OUT in line:
             yield FailureReportTimedOut(node)

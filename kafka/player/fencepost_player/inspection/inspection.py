@@ -323,7 +323,7 @@ class Inspection:
         conditions = looks.Conditions(
             awake=sorted({*filter(servers.is_awake, self._script.processes), *self._reading}),
             links=sorted(faults.links.impaired()) if faults else [],
-            slow_disks=faults.disks.slow_servers() if faults else [],
+            slow_disks=[*dict.fromkeys(faults.disks.slow_servers() + faults.places.held_servers())] if faults else [],
             failed_disks=list(filter(servers.has_failed_disk, self._script.processes)),
         )
         if conditions != self._conditions:

@@ -16,8 +16,8 @@ from fencepost_player.invariants.directory_facts import (
 from fencepost_player.invariants.looks import Began, Exited, FaultStruck, ProcessStarted, RecoveryEnded
 from fencepost_player.invariants.stored import Stored
 
-FAULTS = ("fail_directory", "fill_disk")
-_IN_CONDITIONS = ("cut", "delay", "heal", "slow_disk", "hang_disk")
+FAULTS = ("fail_directory", "fill_disk", "fail_io")
+_IN_CONDITIONS = ("cut", "delay", "heal", "slow_disk", "hang_disk", "hold_thread")
 TIMEOUT, _DEFAULT_TIMEOUT_MS = "log.dir.failure.timeout.ms", 30_000
 _METADATA_DIRECTORY = 1
 

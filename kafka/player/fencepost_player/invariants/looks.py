@@ -120,7 +120,7 @@ class Conditions(Fact):
     kind = "conditions"
     awake: list[str] = field(default_factory=list)  # the servers and consumers that run, and are not paused
     links: list[tuple[str, str]] = field(default_factory=list)  # the directions that are cut or delayed
-    slow_disks: list[str] = field(default_factory=list)  # and hanging ones
+    slow_disks: list[str] = field(default_factory=list)  # and hanging ones, and servers with a held thread
     failed_disks: list[str] = field(default_factory=list)
 
 

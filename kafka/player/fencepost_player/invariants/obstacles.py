@@ -34,7 +34,7 @@ class Obstacles:
         self._stored, self._script, self._directories = stored, stored.script, directories
         self._links: dict[_Link, str] = {}
         self._delayed: set[_Link] = set()  # the other impaired links are cut
-        self._slow: set[str] = set()  # the other members of Conditions.slow_disks hang
+        self._slow: dict[str, str] = {}  # what slows each server down; the other Conditions.slow_disks hang
         self._stopping: set[str] = set()
         self._elections = 0  # since the conditions last changed
         self.electors: list[str] = []  # they have to choose the controller: voters, or brokers in ZooKeeper mode
@@ -63,8 +63,8 @@ class Obstacles:
             links = [frozenset((a, b)) for a in fault.sources for b in fault.to if a != b]
             self._links = dict.fromkeys(links, _words_for(fault)) | self._links
             self._delayed.update(links if fault.what == "delay" else ())
-        elif fault.what == "slow_disk":
-            self._slow.update(fault.who)
+        elif fault.what in ("slow_disk", "hold_thread"):
+            self._slow |= dict.fromkeys(fault.who, "slow disk" if fault.what == "slow_disk" else "held thread")
         elif fault.what == "stop":
             self._stopping.update(fault.who)
 
@@ -72,7 +72,7 @@ class Obstacles:
         links = {frozenset(each): f"the cut between {' and '.join(sorted(each))}" for each in now.links}
         self._links = {link: self._links.get(link, words) for link, words in links.items()}
         self._delayed.intersection_update(links)
-        self._slow.intersection_update(now.slow_disks)
+        self._slow = {name: cause for name, cause in self._slow.items() if name in now.slow_disks}
 
     def between(self, one: str, other: str) -> str:
         return self._links.get(frozenset((one, other)), "")
@@ -90,7 +90,7 @@ class Obstacles:
         if name not in stored.awake:
             return ""
         if name in stored.conditions.slow_disks:
-            return f"the {'slow' if name in self._slow else 'hanging'} disk of {name}"
+            return f"the {self._slow.get(name, 'hanging disk')} of {name}"
         if name not in stored.conditions.failed_disks:
             return ""
         failed = self._directories.impaired.get(name, set())

@@ -31,7 +31,7 @@ _PROBLEMS = {
     "setting-stays": "{} never lost its setting {}",
 }
 # A broker stores its log starts only once a minute, and when it stops cleanly.
-_FORGETFUL = ("crash", "power_loss", "wipe", "fail_disk", "fail_directory", "fill_disk")
+_FORGETFUL = ("crash", "power_loss", "wipe", "fail_disk", "fail_directory", "fill_disk", "fail_io")
 
 
 def _setting(owner: str, key: str, value: str | None) -> _Effect:

@@ -14,6 +14,8 @@ _UNCAUGHT = "Exception in thread "
 _EXCEPTION = re.compile(r'(?:Exception in thread "[^"]*" |Caused by: )?((?:\w+\.)+[\w$]*(?:Exception|Error)\b.*)')
 # Kafka's Scala code logs a fatal error at the level ERROR, so only the words tell it apart.
 _FATAL = re.compile(r"\b[Ff]atal (?:fault|error|exception)\b")
+# The thread that meets the error logs the first, and the thread that handles the failure logs the second.
+OFFLINE_DIRECTORY = re.compile(r"\] ERROR .*\.LogDirFailureChannel\)$|Stopping serving replicas in dir")
 _NOTICES = ("SLF4J", "log4j:", "Picked up ", "WARNING: ", "OpenJDK ")  # of the loggers and the JVM
 _QUOTE_LENGTH = 240
 

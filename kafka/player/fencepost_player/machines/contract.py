@@ -12,7 +12,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Protocol
+from typing import NamedTuple, Protocol
 
 from fencepost_player.kafka_files.compression import Codecs
 from fencepost_player.machines.real.delay_line import Delays
@@ -103,6 +103,34 @@ class RetryLoop:
     request: bytes  # its first bytes; empty for an attempt to connect
 
 
+class Probe(NamedTuple):
+    """The entry or the exits of one method."""
+
+    owner: str  # the binary name of the class
+    method: str
+    descriptor: str
+    is_exit: bool
+
+
+class Watch(NamedTuple):
+    """fencepost.machine.Places.Order describes the members."""
+
+    host: str
+    thread: str
+    probes: Sequence[int]
+    words: Sequence[str]
+    since: float
+    nth: int = 1
+    times: int = 1
+
+
+class Arrival(NamedTuple):
+    """A thread has stopped at a place."""
+
+    stop: int  # several watches can share one
+    thread: str  # its name, without the path of the working directory
+
+
 class Machine(ABC):
     clock: Clock
     network: Network
@@ -140,6 +168,10 @@ class Machine(ABC):
         """The loops that the machine has slowed down so far, in the order of their starts."""
         return []
 
+    def has_arrivals(self) -> bool:
+        """Whether a thread has stopped at a place, and `take_arrivals` has not returned it yet."""
+        return False
+
     # Only one of the machines has each of the following abilities. refusals.py keeps scripts away from the other.
 
     def start_program(self, host: str, command: Sequence[str], log: Path) -> Process:
@@ -147,6 +179,25 @@ class Machine(ABC):
 
     def delay_threads(self) -> None:
         """From now on, threads lose the processor at locks."""
+        raise NotImplementedError
+
+    def watch_place(self, watch: Watch) -> str:
+        """Returns the name of the watch."""
+        raise NotImplementedError
+
+    def take_arrivals(self, watch: str) -> list[Arrival]:
+        """Each thread waits for `release_thread`."""
+        raise NotImplementedError
+
+    def release_thread(self, stop: int) -> None:
+        raise NotImplementedError
+
+    def fail_next_operation(self, stop: int) -> None:
+        """The stopped thread's next operation on its disk gets an I/O error."""
+        raise NotImplementedError
+
+    def take_failed_file(self, stop: int) -> Path | None:
+        """The file of that operation, once it has failed."""
         raise NotImplementedError
 
     def reset_connections(self, directions: set[Direction]) -> None:

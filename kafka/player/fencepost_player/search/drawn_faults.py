@@ -260,7 +260,7 @@ class Drawn(NamedTuple):
     is_wide: bool = False  # only a play with a wide workload has this kind
 
 
-# Every kind of faults/table.py has a row, except the upgrade, which only --upgrade-to or a scenario adds.
+# Every kind of faults/table.py has a row, except the upgrade and the faults that need a place.
 DRAWN: Mapping[str, Drawn] = {
     "crash": Drawn(FaultDraw.hit_nodes, 70, 4),
     "stop": Drawn(FaultDraw.hit_nodes, 55, 3),

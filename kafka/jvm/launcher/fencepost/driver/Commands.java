@@ -36,6 +36,7 @@ final class Commands {
   private final Machine machine;
   private final Network network;
   private final Notices notices;
+  private final PlaceCommands places;
   private final Map<String, VirtualProcess> processes = new HashMap<>();
   private final Map<String, Endpoint> sockets = new HashMap<>();
   private final Map<String, ClassLoader> loaders = new HashMap<>(); // by class path
@@ -45,6 +46,7 @@ final class Commands {
     this.machine = machine;
     this.notices = notices;
     network = machine.network();
+    places = new PlaceCommands(machine.places(), notices);
     machine.requests().setListener((id, line) ->
         notices.add("request", id, HexFormat.of().formatHex(line.getBytes(StandardCharsets.UTF_8))));
     loaders.put("", ClassLoader.getSystemClassLoader());
@@ -55,6 +57,8 @@ final class Commands {
     switch (subject) {
       case "run" -> run(words.number(), words.flag());
       case "locks" -> onLocks(machine.scheduler(), words.text(), words);
+      case "probes" -> PlaceCommands.install(loaderOf(words.text()), words);
+      case "place" -> places.execute(words.text(), words);
       case "count" -> notices.add("switches", "", machine.scheduler().switches());
       case "loops" -> network.slowedLoops().forEach(loop -> notices.add("loops", "", rowOf(loop)));
       case "describe" -> {

@@ -5,6 +5,7 @@ import static fencepost.scheduler.Nanos.SECOND;
 
 import fencepost.scheduler.Baton;
 import fencepost.scheduler.Scheduler;
+import fencepost.scheduler.Task;
 import fencepost.scheduler.Waiters;
 import java.io.FileDescriptor;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import jdk.internal.access.SharedSecrets;
 
@@ -51,6 +53,7 @@ public final class Disk {
   private final Set<Path> changedPaths = new HashSet<>();
   private final Waiters blocked = new Waiters();
   private final Map<Path, Volume> volumes = new LinkedHashMap<>(); // the folders that have had a fault
+  private final Map<Task, Consumer<Path>> failingTasks = new HashMap<>();
   private boolean hangs;
   private long writeDelay;
   private long writeJitter;
@@ -107,8 +110,17 @@ public final class Disk {
     return volumeAt(part).hasRefused;
   }
 
+  /** Only that task's next operation fails. `onError` gets its path, relative to the parent of the disk's folder. */
+  public void failNextOperation(Task task, Consumer<Path> onError) {
+    failingTasks.merge(task, onError, Consumer::andThen);
+  }
+
   /** The caller must report an I/O error if this returns true. */
   public boolean refusesAccess(Path path) {
+    if (!failingTasks.isEmpty() && failingTasks.containsKey(Baton.task()) && contains(path)) {
+      failingTasks.remove(Baton.task()).accept(folder.getParent().relativize(resolved(path)));
+      return true;
+    }
     return refuses(path, volume -> volume.hasFailed);
   }
 
@@ -173,6 +185,7 @@ public final class Disk {
   public void closeFiles() {
     for (OpenFile file : openFiles.values()) Baton.withoutHooks(file.channel::close);
     openFiles.clear();
+    failingTasks.clear();
     for (Volume volume : volumes.values()) volume.hasRefused = false;
   }
 

@@ -30,6 +30,7 @@ public final class Machine {
   private final RocksDbStores rocksDbStores = new RocksDbStores();
   private final LogLevels logLevels = new LogLevels();
   private final Requests requests = new Requests();
+  private final Places places = new Places();
   private final ReferenceWaits referenceWaits = new ReferenceWaits();
   private final FileTimes fileTimes;
   private final VirtualProcess system;
@@ -62,6 +63,10 @@ public final class Machine {
 
   public Requests requests() {
     return requests;
+  }
+
+  public Places places() {
+    return places;
   }
 
   public SelectorProvider selectorProvider() {

@@ -154,7 +154,9 @@ public final class VirtualProcess extends TaskGroup implements ChannelOwner {
     } catch (IOException error) {
       throw Failure.of("the log of " + name() + " cannot be written", error);
     }
-    if (isWatched && disk != null) machine.onServerWrite.run();
+    if (!isWatched || disk == null) return;
+    machine.places().noteOutput(bytes, offset, length);
+    machine.onServerWrite.run();
   }
 
   private void runMain(ClassLoader loader, String mainClass, String[] arguments) {

@@ -136,6 +136,14 @@ public final class Task {
     if (LockDelays.holdsNoRealLock(Task::isOfProgram)) spin(() -> false);
   }
 
+  /** Whether the calling task could block other processes, because it runs an initialiser or has a class's monitor. */
+  public boolean holdsSharedLock() {
+    for (StackTraceElement frame : new Throwable().getStackTrace()) {
+      if (frame.getMethodName().equals("<clinit>")) return true;
+    }
+    return heldMonitors.hasClass() || group.visitors > 0;
+  }
+
   /** A thread that defines a class is not in a busy loop. A framework's start takes very many locks. */
   public void noteNewClass() {
     releases = 0;

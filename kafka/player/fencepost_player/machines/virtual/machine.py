@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import random
 import signal
 from collections.abc import Callable, Mapping, Sequence
@@ -10,7 +11,7 @@ from functools import partial
 from pathlib import Path
 
 from fencepost_player.errors import RehearsalError, ToolError
-from fencepost_player.machines.contract import Address, Machine, RetryLoop
+from fencepost_player.machines.contract import Address, Arrival, Machine, Probe, RetryLoop, Watch
 from fencepost_player.machines.real.delay_line import Delays
 from fencepost_player.machines.real.network import Direction, addresses_of
 from fencepost_player.machines.virtual.clock import VirtualClock
@@ -306,6 +307,35 @@ class VirtualMachine(Machine):
 
     def delay_threads(self) -> None:
         self._driver.send("locks", "delay")
+
+    def install_probes(self, kafka: Kafka, numbers: Mapping[Probe, int]) -> None:
+        """Must precede the release's first server, and can be called once for each release."""
+        words = (word for probe, number in numbers.items() for word in (number, *probe))
+        self._driver.send("probes", self._class_path_of(kafka), *words)
+
+    def watch_place(self, watch: Watch) -> str:
+        name, since_ns = self._driver.new_id(), math.floor(watch.since * 1000) * 1_000_000
+        lists = (word for each in (watch.probes, watch.words) for word in (len(each), *each))
+        self._driver.send("place", "watch", name, watch.host, watch.thread, *lists, since_ns, watch.nth, watch.times)
+        return name
+
+    def has_arrivals(self) -> bool:
+        return any(kind == "arrival" for kind, _ in self._driver.notices)
+
+    def take_arrivals(self, watch: str) -> list[Arrival]:
+        rows = (row.split(",") for row in self._driver.notices.pop(("arrival", watch), "").split(";")[:-1])
+        names = ((stop, bytes.fromhex(thread).decode(errors="replace")) for stop, thread in rows)
+        return [Arrival(int(stop), name.replace(f"{Path.cwd()}/", "")) for stop, name in names]
+
+    def release_thread(self, stop: int) -> None:
+        self._driver.send("place", "release", stop)
+
+    def fail_next_operation(self, stop: int) -> None:
+        self._driver.send("place", "fail", stop)
+
+    def take_failed_file(self, stop: int) -> Path | None:
+        path = self._driver.notices.pop(("io-error", str(stop)), None)
+        return None if path is None else Path(bytes.fromhex(path).decode(errors="replace"))
 
     def thread_switches(self) -> int:
         self._driver.send("count")

@@ -1,0 +1,105 @@
+#!/usr/bin/env python3
+"""Stops the threads of a small program at places, without Kafka: `probes_test.py [TEST...]`. Speaks TAP."""
+
+import contextlib
+import signal
+import sys
+from pathlib import Path
+
+from small_programs import new_machine, start
+
+import tap
+from fencepost_player.machines.contract import Probe, Watch
+from tap import same
+
+ENTRY, EXIT = 0, 1
+PROBES = {Probe("programs.Steps", "step", "(Ljava/lang/String;)V", side == EXIT): side for side in (ENTRY, EXIT)}
+WHOLE = [f"wrote {thread}{number}" for number in (1, 2, 3) for thread in ("early", "late")]
+
+
+@contextlib.contextmanager
+def watched(side, host="a", thread="", words=(), since=0, nth=1, times=1):
+    with new_machine() as machine:
+        machine.install_probes(None, PROBES)
+        watch = machine.watch_place(Watch(host, thread, [side], words, machine.clock.time() + since, nth, times))
+        process = start(machine, "Steps")
+
+        def arrivals():
+            machine.clock.wait(20, machine.has_arrivals)
+            return machine.take_arrivals(watch)
+
+        yield machine, process, arrivals
+
+
+def lines_at_stop(side, **options):
+    with watched(side, **options) as (_, process, arrivals):
+        return [each.thread for each in arrivals()], process.lines()
+
+
+def test_sides():
+    """A thread stops before the first statement of a method, or after its last"""
+    same(lines_at_stop(ENTRY), (["early"], []))
+    same(lines_at_stop(EXIT), (["early"], WHOLE[:1]))
+
+
+def test_filters():
+    """Only the arrivals of the host and the thread count, from the given time on"""
+    same(lines_at_stop(ENTRY, nth=4), (["late"], WHOLE[:3]))
+    same(lines_at_stop(ENTRY, thread="la", nth=3), (["late"], WHOLE[:5]))
+    same(lines_at_stop(ENTRY, host="b"), ([], WHOLE))
+    same(lines_at_stop(ENTRY, since=15), ([], WHOLE))
+
+
+def test_line():
+    """A thread stops at the next probe after it has written the words in their order"""
+    same(lines_at_stop(EXIT, words=["wrote", "te2"]), (["late"], WHOLE[:4]))
+    same(lines_at_stop(EXIT, words=["te2", "wrote"]), ([], WHOLE))
+
+
+def test_held_thread():
+    """A stopped thread keeps its lock until its release, and a watch ends after its number of stops"""
+    with watched(ENTRY, times=2) as (machine, process, arrivals):
+        (first,) = arrivals()
+        machine.clock.sleep(60)
+        same((process.lines(), machine.has_arrivals()), ([], False))
+        machine.release_thread(first.stop)
+        (second,) = arrivals()
+        same((second.thread, process.lines()), ("late", WHOLE[:1]))
+        machine.release_thread(second.stop)
+        same((arrivals(), sorted(process.lines()), process.poll()), ([], sorted(WHOLE), 0))
+
+
+def test_killed_thread():
+    """A thread that is killed at its place never goes on"""
+    with watched(ENTRY) as (machine, process, arrivals):
+        (first,) = arrivals()
+        process.send_signal(signal.SIGKILL)
+        machine.release_thread(first.stop)
+        machine.clock.sleep(10)
+        same(process.lines(), [])
+
+
+def test_failed_operation():
+    """Only the next file operation of the stopped thread fails"""
+    with watched(EXIT) as (machine, process, arrivals):
+        (first,) = arrivals()
+        machine.fail_next_operation(first.stop)
+        same(machine.take_failed_file(first.stop), None)
+        machine.release_thread(first.stop)
+        process.wait()
+        same(process.lines(), [*WHOLE[:2], "a/early2: Input/output error", *WHOLE[3:]])
+        same((machine.take_failed_file(first.stop), Path("a/early2").exists()), (Path("a/early2"), False))
+
+
+def test_fingerprint():
+    """A probe at which no thread stops does not change the play"""
+    with watched(ENTRY, nth=7) as (machine, process, _):
+        process.wait()
+        probed = machine.identity()
+    with new_machine() as machine:
+        start(machine, "Steps").wait()
+        same(machine.identity(), probed)
+
+
+if __name__ == "__main__":
+    sys.exit(tap.main([globals()[name] for name in sys.argv[1:]] or tap.cases_of(globals())))
