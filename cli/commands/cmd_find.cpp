@@ -60,7 +60,7 @@ int find_command(const FindCall& find) {
   const SearchArguments& arguments = find.search;
   int exit = kGood;
   const std::optional<PreparedSearch> on_kafka =
-      arguments.run.is_on_kafka ? prepare_search(arguments, find.kafka, exit) : std::nullopt;
+      arguments.run.is_on_kafka ? prepare_search("find", arguments, find.kafka, exit) : std::nullopt;
   if (exit != kGood) return exit;
   const std::optional<Campaign> campaign = on_kafka          ? campaign_on_kafka(*on_kafka)
                                            : find.has_file() ? campaign_of_file(find, exit)

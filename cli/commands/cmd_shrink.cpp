@@ -3,6 +3,8 @@
 #include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/searching.h"
+#include "cli/commands/shrink_on_kafka.h"
+#include "cli/kafka/kafka_options.h"
 #include "cli/load.h"
 #include "cli/output.h"
 #include "reports/search/search_report.h"
@@ -14,6 +16,11 @@
 
 namespace cli {
 namespace {
+
+struct ShrinkCall {
+  SearchArguments search;
+  RehearseArguments kafka;
+};
 
 std::string size_words(const sim::Plan& plan) {
   const auto some = [](std::size_t count, const char* noun) {
@@ -27,7 +34,9 @@ std::string size_words(const sim::Plan& plan) {
       ", ");
 }
 
-int shrink_command(const SearchArguments& arguments) {
+int shrink_command(const ShrinkCall& call) {
+  const SearchArguments& arguments = call.search;
+  if (arguments.run.is_on_kafka) return shrink_on_kafka(arguments, call.kafka);
   int exit = kGood;
   std::optional<Searched> searched = load_searched(arguments, exit, SearchedEnd::of_story);
   if (!searched) return exit;
@@ -72,25 +81,38 @@ rounder times, a smaller cluster, fewer records, more default settings and an ea
 Without a goal, the command preserves the first broken invariant, or else an unmet expectation, or
 else the loss of records. It exits with 12 if the run has none of these.
 
-Example:
-  fencepost shrink all-isr-die-unclean --out -)";
+--on-kafka preserves the first broken invariant of Kafka's own code, with at most 40 plays. It tries
+the last episodes of a search alone, and then fewer faults and fewer clients.
 
-void add_shrink_options(Options& options, SearchArguments& shrink) {
+Examples:
+  fencepost shrink all-isr-die-unclean --out -
+  fencepost shrink kafka-20247-no-registration --on-kafka --kafka-version 4.0.0)";
+
+void add_shrink_options(Options& options, ShrinkCall& call) {
+  SearchArguments& shrink = call.search;
   add_one_run(options, shrink.run);
   add_budget(options, shrink.run);
   add_goal(options, shrink.goal);
+  options.add({"--on-kafka", &shrink.run.is_on_kafka, "", "shrink a failure of Kafka's own code"});
+  add_kafka_options(options, call.kafka);
+  add_application_options(options, shrink.run);
+  add_jobs(options, "with --on-kafka, make N plays at a time (default: one per core)");
   options.add(
       {"--out,-o", &shrink.out, "FILE", "the new file (default NAME-small.json); - is standard output", FileKind::any});
 }
 
-Wrong read_shrink(const Texts& texts, SearchArguments& shrink) {
+Wrong read_shrink(const Texts& texts, ShrinkCall& call) {
+  SearchArguments& shrink = call.search;
   if (Wrong wrong = read_search(texts, shrink)) return wrong;
+  if (Wrong wrong = read_on_kafka(shrink.run, call.kafka)) return wrong;
+  if (shrink.run.is_on_kafka && shrink.goal.count() > 0 && shrink.goal.breaks.empty())
+    return "--on-kafka preserves only a broken invariant of Kafka; name it with --breaks, or leave out the goal";
   return choose_scenario(shrink.run);
 }
 
 }  // namespace
 
-constexpr Command kShrinkCommand = make_command<SearchArguments, add_shrink_options, read_shrink, shrink_command>(
+constexpr Command kShrinkCommand = make_command<ShrinkCall, add_shrink_options, read_shrink, shrink_command>(
     {"shrink", Task::write_scenarios, "make a failing scenario as small as possible", kShrinkHelp});
 
 }  // namespace cli

@@ -5,13 +5,12 @@
 
 #include <algorithm>
 #include <filesystem>
-#include <set>
 
+#include "cli/kafka/kafka_shrinking.h"
 #include "cli/kafka/play_orders.h"
 #include "cli/load.h"
 #include "cli/output.h"
 #include "cli/progress.h"
-#include "kafka/search/smaller_plays.h"
 #include "kafka/search/worlds.h"
 #include "reports/search/kafka_search.h"
 #include "reports/search/search_report.h"
@@ -24,8 +23,7 @@
 namespace cli {
 namespace {
 
-// Shrinking one finding ends at either limit.
-constexpr std::int64_t kShrinkingPlays = 12, kShrinkingSwitches = 800'000;
+constexpr ShrinkingBudget kBudgetOfFinding{.plays = 12, .switches = 800'000};
 
 // A search must not resume after its classes were compiled again. The sum does not depend on the order of the files.
 std::uint64_t hash_of_code(const std::filesystem::path& path, bool takes_classes) {
@@ -98,7 +96,8 @@ class SearchOnKafka {
   // An interruption leaves the finding as it was, so the same command shrinks it in the same way.
   int conclude(sim::Discovery& stored) {
     sim::Discovery found = stored;
-    print_error(fmt::format("shrinking the scenario of play {}, with at most {} plays\n", found.run, kShrinkingPlays));
+    print_error(
+        fmt::format("shrinking the scenario of play {}, with at most {} plays\n", found.run, kBudgetOfFinding.plays));
     if (const int exit = shrink(found); exit != kGood) return exit;
     if (found.kafka.replay.empty()) {
       const auto fails = [&](const scenarios::SearchedPlay& play) { return fails_alike(play, found); };
@@ -164,37 +163,15 @@ class SearchOnKafka {
     return files_.folder + file;
   }
 
-  // Further jobs only play ahead. The first proposal that fails wins, and later plays do not count.
   int shrink(sim::Discovery& found) const {
-    std::set<std::string> tried;
-    std::int64_t switches = 0;
-    for (bool has_shrunk = true; std::exchange(has_shrunk, false) && switches < kShrinkingSwitches;) {
-      std::vector<scenarios::SmallerPlay> smaller = smaller_plays(order_of(found).scenario);
-      std::erase_if(smaller,
-                    [&](const auto& one) { return tried.contains(one.change) || !plan_of_tree(one.scenario); });
-      smaller.resize(std::min(smaller.size(), static_cast<std::size_t>(kShrinkingPlays) - tried.size()));
-      expect_plays(smaller.size());
-      std::size_t started = 0, taken = 0;
-      const auto next = [&]() -> std::optional<scenarios::PlayOrder> {
-        if (started == smaller.size()) return std::nullopt;
-        return scenarios::PlayOrder{smaller[started++].scenario, record_.invariant};
-      };
-      const int exit = play_orders(prepared_.player, prepared_.kafka, next, [&](const scenarios::SearchedPlay& play) {
-        tried.insert(smaller[taken++].change);
-        switches += play.switches;
-        has_shrunk = fails_alike(play, found);
-        if (!has_shrunk || !play.breach) return switches < kShrinkingSwitches;
-        found.sentence = play.breach->sentence;
-        found.kafka.replay = "fails";
-        set_scenario(play.scenario, found);
-        print_error("  a smaller scenario fails too; it has " + reports::counted(std::ssize(found.faults), "fault") +
-                    "\n");
-        return false;
-      });
-      expect_plays(0);
-      if (exit != kGood) return exit;
-    }
-    return kGood;
+    const auto take_if_alike = [&](const scenarios::SearchedPlay& play) {
+      if (!play.breach || !fails_alike(play, found)) return false;
+      found.sentence = play.breach->sentence;
+      found.kafka.replay = "fails";
+      set_scenario(play.scenario, found);
+      return true;
+    };
+    return shrink_play(prepared_.player, prepared_.kafka, order_of(found), kBudgetOfFinding, take_if_alike).exit;
   }
 
   int replay(const Player& player, const scenarios::PlayOrder& order, const TakePlay& fails,
@@ -226,7 +203,8 @@ class SearchOnKafka {
 
 }  // namespace
 
-std::optional<PreparedSearch> prepare_search(const SearchArguments& search, const RehearseArguments& kafka, int& exit) {
+std::optional<PreparedSearch> prepare_search(std::string_view command, const SearchArguments& search,
+                                             const RehearseArguments& kafka, int& exit) {
   const std::optional<PlaySeries> plays = PlaySeries::of(search, exit);
   if (!plays) return std::nullopt;
   std::optional<Player> player = find_player(kafka.kafka_home, kafka.classpath, true);
@@ -240,7 +218,7 @@ std::optional<PreparedSearch> prepare_search(const SearchArguments& search, cons
   exit = refusals.exit;
   if (exit != kGood) return std::nullopt;
   for (const std::string& reason : refusals.by_script.front()) {
-    print_error("fencepost find: error[not-playable]: " + reports::one_line(reason) + "\n");
+    print_error(fmt::format("fencepost {}: error[not-playable]: {}\n", command, reports::one_line(reason)));
     exit = search.run.files.empty() || reason.starts_with("--") ? kUsage : kBadScenario;
   }
   if (exit != kGood) return std::nullopt;

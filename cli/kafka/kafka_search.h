@@ -4,6 +4,7 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "cli/kafka/play_series.h"
 #include "cli/kafka/player.h"
@@ -22,7 +23,8 @@ struct PreparedSearch {
 };
 
 // Starts no Kafka. nullopt: standard error has said why nothing can be played, and `exit` is set.
-std::optional<PreparedSearch> prepare_search(const SearchArguments& search, const RehearseArguments& kafka, int& exit);
+std::optional<PreparedSearch> prepare_search(std::string_view command, const SearchArguments& search,
+                                             const RehearseArguments& kafka, int& exit);
 
 // Both return false after they have printed an error.
 struct SearchFiles {

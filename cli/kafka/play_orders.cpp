@@ -19,7 +19,7 @@ int play_orders_in(const std::string& folder, PlayQueue& queue, const NextOrder&
       if (ended->exit == kInterrupted) return kInterrupted;
       const auto play = read_searched_play(text_of_file(ended->play.folder + "/searched.json"), playing.front());
       if (ended->exit != kGood || !play) {
-        print_error(ended->messages + "fencepost find: the player has left no result\n");
+        print_error(ended->messages + "fencepost: the player has left no result\n");
         return ended->exit == kUsage || ended->exit == sim::kMissingTool || ended->exit == kVacuous ? ended->exit
                                                                                                     : kInternal;
       }

@@ -94,7 +94,9 @@ std::optional<SearchedPlay> read_searched_play(const std::string& text, const Pl
   return play;
 }
 
-std::optional<model::Duration> time_of_fault(const Value& fault) { return duration_in(fault, "at"); }
+std::optional<model::Duration> time_of_fault(const Value& fault) {
+  return duration_in(fault, fault.find("when") == nullptr ? "at" : "since");
+}
 
 void replace_faults(std::vector<Value> faults, Value& scenario) {
   const std::vector<Value> old_faults = part_or_null(scenario, "faults").items;

@@ -40,7 +40,8 @@ struct SearchedPlay {
 // `text` is that of searched.json. nullopt: it is no such result.
 std::optional<SearchedPlay> read_searched_play(const std::string& text, const PlayOrder& order);
 
-// The time of a fault that the writer or the player has written. nullopt: the fault has a trigger.
+// The time of a fault that the writer or the player has written, or the "since" of its trigger. nullopt: it has
+// neither.
 std::optional<model::Duration> time_of_fault(const Value& fault);
 
 // Replaces the scenario's faults. A topic goes with the fault that creates it, unless it exists at the boot.

@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cstdint>
+#include <optional>
 #include <span>
 
 #include "kafka/search/searched_play.h"
@@ -34,7 +36,8 @@ void start_with_controller(const Value& state, Value& scenario) {
   swap_names(controller, "c1", member_in(scenario, "faults"));
 }
 
-// The first replica leads after the boot. Returns the reassignments that then restore the order of the replicas.
+// The first replica leads after the boot, and Kafka creates only a topic whose partitions have equally many replicas.
+// Returns the reassignments that then restore each list.
 std::vector<Value> start_with_leaders(const Value& state, Value& topics) {
   std::vector<Value> faults;
   for (const Member& topic : part_or_null(state, "replicas").members) {
@@ -42,13 +45,17 @@ std::vector<Value> start_with_leaders(const Value& state, Value& topics) {
     erase_member(written, "replicas");
     std::vector<Value>& partitions = (member_in(written, "partitions") = topic.value).items;
     const std::vector<Value>& leaders = part_or_null(part_or_null(state, "leaders"), topic.key).items;
-    for (std::size_t i = 0; i < std::min(partitions.size(), leaders.size()); ++i) {
+    std::size_t fewest = SIZE_MAX;
+    for (const Value& partition : partitions) fewest = std::min(fewest, partition.items.size());
+    for (std::size_t i = 0; i < partitions.size(); ++i) {
+      const std::string wanted = json_of(partitions[i]);
       std::vector<Value>& replicas = partitions[i].items;
-      const auto leader = std::ranges::find(replicas, leaders[i].integer, &Value::integer);
-      if (leader == replicas.begin() || leader == replicas.end()) continue;
-      faults.push_back(tree_of_json(
-          fmt::format(R"({{"at": "1s", "reassign": "{}-{}", "to": {}}})", topic.key, i, json_of(partitions[i]))));
-      std::rotate(replicas.begin(), leader, leader + 1);
+      const auto leader = std::ranges::find(replicas, i < leaders.size() ? leaders[i].integer : -1, &Value::integer);
+      if (leader != replicas.end()) std::rotate(replicas.begin(), leader, leader + 1);
+      replicas.resize(fewest);
+      if (json_of(partitions[i]) == wanted) continue;
+      faults.push_back(
+          tree_of_json(fmt::format(R"({{"at": "1s", "reassign": "{}-{}", "to": {}}})", topic.key, i, wanted)));
     }
   }
   return faults;
@@ -86,7 +93,9 @@ Value from_fault_on(std::size_t first, const Value& whole) {
     faults.push_back(tree_of_json(fmt::format(R"({{"at": {}, "crash": {}}})", json_of(crash_time), json_of(node))));
   const model::Duration start = time_of_fault(all[first]).value_or(kFirstEpisode);
   for (Value fault : all.subspan(first)) {
-    member_in(fault, "at") = time_value(time_of_fault(fault).value_or(start) - start + std::min(start, earliest));
+    if (const std::optional<model::Duration> time = time_of_fault(fault))
+      member_in(fault, fault.find("when") == nullptr ? "at" : "since") =
+          time_value(*time - start + std::min(start, earliest));
     faults.push_back(std::move(fault));
   }
   replace_faults(std::move(faults), scenario);
@@ -113,7 +122,7 @@ void propose_last_episodes(const Value& scenario, std::vector<SmallerPlay>& all)
 
 // Removing a late fault leaves most of the play as it was, so late faults go first.
 void propose_fewer_faults(const Value& scenario, std::vector<SmallerPlay>& all) {
-  constexpr std::ptrdiff_t kSingleFaultsMax = 8;
+  constexpr std::ptrdiff_t kSingleFaultsMax = 8, kPartsMax = 64;  // each proposal is a copy of the scenario
   const std::vector<Value>& faults = part_or_null(scenario, "faults").items;
   const std::ptrdiff_t count = std::ssize(faults);
   for (std::ptrdiff_t length = count > kSingleFaultsMax ? count / 3 : 1; length > 0; length /= 2) {
@@ -124,7 +133,7 @@ void propose_fewer_faults(const Value& scenario, std::vector<SmallerPlay>& all) 
       kept.erase(first, first + length);
       replace_faults(std::move(kept), all.back().scenario);
     }
-    if (length <= count / kSingleFaultsMax) break;  // no budget reaches further
+    if (length <= count / kPartsMax) break;
   }
 }
 

@@ -33,9 +33,14 @@ def result_of(script: dict[str, Any], ending: str) -> dict[str, Any]:
     return result
 
 
+def is_refused(script: dict[str, Any]) -> bool:
+    return [step["do"] for step in script["steps"]] == os.environ.get("FAKE_REFUSAL", "-").split()
+
+
 def main() -> int:
     if sys.argv[3] == "check":
-        print('{"refused": [[]]}')
+        scripts = [json.loads(Path(each).read_text()) for each in sys.argv if each.endswith(".json")]
+        print(json.dumps({"refused": [["no"] if is_refused(each) else [] for each in scripts]}))
         return 0
     folder, endings = Path(sys.argv[-1]), json.loads(os.environ["FAKE_ENDINGS"])
     script = json.loads((folder / "script.json").read_text())

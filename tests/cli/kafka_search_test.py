@@ -20,12 +20,12 @@ CHANGED = ["--classpath", "my change"]
 MIXED = ["none", "breach", "known", "cut_off"]
 
 
-def find(endings, *arguments, continues=False, interruption=-1):
+def find(endings, *arguments, continues=False, interruption=-1, command="find", refusal="-"):
     for folder in ["scripts"] if continues else ["scripts", "kafka-found"]:
         shutil.rmtree(PLACE.path(folder), ignore_errors=True)
     Path(PLACE.path("scripts")).mkdir()
-    env = {"FAKE_ENDINGS": json.dumps(endings), "FAKE_INTERRUPTION": str(interruption)}
-    result = PLACE.run("find", "--on-kafka", *arguments, env=env)
+    env = {"FAKE_ENDINGS": json.dumps(endings), "FAKE_INTERRUPTION": str(interruption), "FAKE_REFUSAL": refusal}
+    result = PLACE.run(command, "--on-kafka", *arguments, env=env)
     result.text = " ".join(result.out.split())
     result.scripts = [json.loads(each.read_text() or "{}") for each in Path(PLACE.path("scripts")).iterdir()]
     return result
@@ -41,6 +41,46 @@ def test_finding():
     saved = [json.loads(each.read_text()) for each in Path(PLACE.path("kafka-found")).glob("isr-complete-*")]
     same(sorted((len(each["faults"]), "new" in each["cluster"]["topics"]) for each in saved), [(1, False), (4, True)])
     assert all(each["on_kafka"]["check_each_recovery"] for each in saved)
+
+
+def shrink(faults, *arguments, **options):
+    cluster = {"version": "4.4", "brokers": 3, "topics": {"t": {"partitions": 2, "replicas": 3}}}
+    file = PLACE.write("big.json", json.dumps({"cluster": cluster, "faults": faults, "until": "90s"}))
+    return find(["breach"], file, "--jobs", "1", *arguments, command="shrink", **options)
+
+
+PAUSES = [{"at": f"{n}s", "pause": "b1", "for": "1s"} for n in range(10, 40, 2)]
+CRASH = {"at": "61s", "crash": "b2", "for": "1s"}
+
+
+def test_shrink():
+    """`shrink --on-kafka` removes every needless fault, and plays nothing that the player would refuse"""
+    result = shrink([*PAUSES, CRASH], *CHANGED, "--out", "small.json")
+    same((result.returncode, json.loads(PLACE.read("small.json"))["faults"]), (0, [CRASH]))
+    has(result.text, "b2 lacks it (isr-complete)", "before 16 faults", "after 1 fault,")
+    has(result.text, "test small.json --on-kafka --classpath 'my change'")
+    result = shrink([*PAUSES, CRASH], *CHANGED, "--out", "-", refusal="crash")
+    assert ["crash"] not in ([step["do"] for step in each["steps"]] for each in result.scripts)
+    same(len(json.loads(result.out)["faults"]), 2)
+    result = shrink([CRASH])
+    same(result.returncode, 12)
+    has(result.err, "this play breaks no invariant")
+    same(shrink([CRASH], "--lost").returncode, 64)
+
+
+def test_start_of_late_episode():
+    """A late episode starts with equally long lists of replicas and its own leaders, and keeps its places"""
+    state = {"episode": 7, "leaders": {"t": [1, 2]}, "replicas": {"t": [[2, 3, 1], [2, 1]]}}
+    place = {"when": {"enters": "A.b", "node": "b1"}, "since": "60.5s", "fail_io": True}
+    faults = [*PAUSES, {"at": "60s", "pause": "b1", "for": "1s", "note": state}, place, CRASH]
+    scripts = shrink(faults, *CHANGED, "--out", "-").scripts
+    first = max(
+        (each for each in scripts if each["topics"][0]["assignment"][0] == [1, 2]), key=lambda s: len(s["steps"])
+    )
+    same(first["topics"][0]["assignment"][1], [2, 1])
+    times = [(each["do"], each.get("at_ms") or each["waits_from_ms"]) for each in first["steps"]]
+    same(times, [("reassign", 1000), ("pause", 10_000), ("fail_io", 10_500), ("crash", 11_000)])
+    same(first["steps"][0]["replicas"], [2, 3, 1])
 
 
 def test_nothing_found():
