@@ -191,7 +191,8 @@ std::vector<FixFile> fix_files_of(const sim::Audit& audit, const AuditContext& c
   for (const sim::AuditFinding& finding : audit.findings) {
     if (!finding.fix) continue;
     const sim::Fix& fix = *finding.fix;
-    for (const sim::FixStep& step : fix.procedure.confirmed().steps()) {
+    const sim::ConfirmedSteps confirmed = fix.procedure.confirmed();
+    for (const sim::FixStep& step : confirmed.steps()) {
       if (!step.moves.empty()) files.push_back({reassignment_file_of(fix, audit), reassignment_json(step)});
     }
     const std::vector<ShellStep> steps = shell_steps_of(fix, audit, context);

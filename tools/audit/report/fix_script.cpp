@@ -128,8 +128,9 @@ std::string script_of(const sim::Fix& fix, const std::vector<ShellStep>& steps, 
       fmt::format("# {}\nset -e\ntopics() {{ {} \"$@\"; }}\nconfigs() {{ {} \"$@\"; }}{}{}", advice_of(fix),
                   tools.topics, tools.configs, kScriptFunctions, fix.reassignments.empty() ? "" : kThrottleFunctions);
   std::set<std::string> pinned;
+  const sim::ConfirmedSteps confirmed = fix.procedure.confirmed();
   for (std::size_t i = 0; i < steps.size(); ++i) {
-    const sim::FixStep& step = fix.procedure.confirmed().steps()[i];
+    const sim::FixStep& step = confirmed.steps()[i];
     const ShellStep& shell = steps[i];
     // The functions do the work of these steps, with the state of their own time.
     if (step.kind < pin_min_isr || step.kind == restore_throttle) continue;

@@ -10,7 +10,7 @@
 namespace scenarios {
 namespace {
 
-std::span<const Value> list_at(const Value& root, const std::string& path) {
+std::span<const Value> list_at(const Value& root, std::string_view path) {
   const Value* list = value_at(root, path);
   return list == nullptr ? std::span<const Value>() : list->items;
 }

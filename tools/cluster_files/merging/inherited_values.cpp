@@ -38,6 +38,11 @@ bool may_inherit(const DescribedTopic& topic) {
 // What the topics of an export show about its age.
 enum class ExportAge : std::uint8_t { current, unclear, suspect };
 
+const NodeFile& least_safe_server(const Setting<model::BrokerSettings>& row, const std::vector<NodeFile>& nodes) {
+  const std::vector<const NodeFile*> deciding = deciding_nodes(row.key, nodes);
+  return least_safe_node(row, deciding);
+}
+
 // Compares the topics' values of one key with the servers' files.
 class InheritedKeyCheck {
  public:
@@ -46,7 +51,7 @@ class InheritedKeyCheck {
       : key_(key),
         row_(*find_setting<model::BrokerSettings>(key.of_broker)),
         nodes_(nodes),
-        server_(least_safe_node(row_, deciding_nodes(key.of_broker, nodes))),
+        server_(least_safe_server(row_, nodes)),
         setting_(server_.find(key.of_broker)),
         present_(value_text(row_, server_.broker)),
         topics_(topics),
