@@ -5,7 +5,6 @@ interpreter = import('python').find_installation(pure: true)
 interpreter.install_sources(
   'fencepost/__init__.py',
   'fencepost/__main__.py',
-  'fencepost/_compat.py',
   'fencepost/audits.py',
   'fencepost/kafka_tests.py',
   'fencepost/late_failures.py',

@@ -6,11 +6,11 @@ import json
 import shutil
 import subprocess
 import sys
+import tomllib
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-import tomllib
 from site_links import problems_of
 from site_sources import PLAYGROUND, Sources
 

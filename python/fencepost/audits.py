@@ -1,13 +1,10 @@
 """The worst that can happen to a cluster, as Python has it: what `fencepost audit --format json` prints."""
 
-from __future__ import annotations
-
 import html
 import json
 from collections.abc import Iterable, Mapping
-from typing import Any, Optional, Union
+from typing import Any, Unpack
 
-from fencepost._compat import Unpack
 from fencepost.options import File, Options
 from fencepost.program import ScenarioError, require
 from fencepost.result import Scenario, _asked, _warn
@@ -78,14 +75,14 @@ class Audit(dict[str, Any]):
 
 
 def audit(
-    scenario: Optional[Scenario] = None,
+    scenario: Scenario | None = None,
     *,
-    repair: Optional[str] = None,
-    pairs: Optional[int] = None,
-    accept: Union[str, Iterable[str]] = (),
+    repair: str | None = None,
+    pairs: int | None = None,
+    accept: str | Iterable[str] = (),
     controller_racks: Iterable[str] = (),
     broker_racks: Iterable[str] = (),
-    out: Optional[File] = None,
+    out: File | None = None,
     jobs: int = 0,
     **changes: Unpack[Options],
 ) -> Audit:

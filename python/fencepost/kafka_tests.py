@@ -1,13 +1,10 @@
 """Tests of Kafka's own code: `fencepost test --on-kafka`."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Iterable
-from typing import Any, Optional, Union
+from typing import Any, Unpack
 
-from fencepost._compat import Unpack
 from fencepost.options import File, Options
 from fencepost.program import BAD_SCENARIO, WRONG_USAGE, FencepostError, ScenarioError, call
 from fencepost.result import Scenario, _asked, _warn
@@ -40,13 +37,13 @@ class KafkaResult(dict[str, Any]):
 
 
 def on_kafka(
-    scenario: Optional[Scenario] = None,
+    scenario: Scenario | None = None,
     *,
     protocol: bool = False,
-    kafka_home: Optional[File] = None,
-    classpath: Union[File, Iterable[File]] = (),
-    seed: Optional[int] = None,
-    seeds: Optional[str] = None,
+    kafka_home: File | None = None,
+    classpath: File | Iterable[File] = (),
+    seed: int | None = None,
+    seeds: str | None = None,
     jobs: int = 0,
     **options: Unpack[Options],
 ) -> KafkaResult:

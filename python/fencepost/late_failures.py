@@ -7,10 +7,8 @@ Stopping the cluster right after the call would make those fixtures hang. Tearin
 every fixture that reads the test's outcome.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
-from typing import Any, Optional
+from typing import Any
 
 import pytest
 from _pytest import runner
@@ -18,9 +16,7 @@ from _pytest import runner
 _CALL_REPORT = pytest.StashKey[pytest.TestReport]()
 
 
-def run_and_report_afterwards(
-    item: pytest.Item, nextitem: Optional[pytest.Item], caller: Callable[..., object]
-) -> None:
+def run_and_report_afterwards(item: pytest.Item, nextitem: pytest.Item | None, caller: Callable[..., object]) -> None:
     """Does the work of pytest_runtest_protocol for `caller`, which implements that hook."""
     # Plugins that rerun or fork tests have precedence, in whichever order they were loaded.
     hooks = item.config.hook.pytest_runtest_protocol.get_hookimpls()
@@ -55,7 +51,7 @@ class CallPhase:
         item.addfinalizer(lambda: item.config.pluginmanager.unregister(self))
 
     @pytest.hookimpl(hookwrapper=True)
-    def pytest_runtest_makereport(self, item: pytest.Item, call: pytest.CallInfo[None]) -> Generator[None, Any, None]:
+    def pytest_runtest_makereport(self, item: pytest.Item, call: pytest.CallInfo[None]) -> Generator[None, Any]:
         outcome = yield
         if item is self._item and call.when == "call" and outcome.excinfo is None:
             # Subtests come before their test. The report of a strict xfail has failed if the call has passed.

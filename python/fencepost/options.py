@@ -1,42 +1,40 @@
 """The keyword arguments that describe or change a scenario. Each becomes the program's option for the same purpose."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Iterable, Mapping
-from typing import Any, Optional, TypedDict, Union
+from typing import Any, TypedDict
 
-File = Union[str, os.PathLike[str]]
-Entry = Union[str, Mapping[str, Any]]  # the words of the command line, or the entry of a scenario file
+File = str | os.PathLike[str]
+Entry = str | Mapping[str, Any]  # the words of the command line, or the entry of a scenario file
 
 
 class Options(TypedDict, total=False):
-    properties: Union[File, Iterable[File]]
-    topics: Optional[File]
-    ignore: Union[str, Iterable[str]]
-    faults: Union[Entry, Iterable[Entry]]
-    brokers: Optional[int]
-    controllers: Optional[int]
-    combined: Optional[bool]
-    partitions: Optional[int]
-    replicas: Optional[int]
-    racks: Optional[int]
-    latency: Optional[str]
-    library: Optional[str]
-    rate: Union[str, int, None]
-    consumers: Optional[int]
-    until: Optional[str]
-    moment: Optional[str]
-    acks: Union[str, int, None]
-    settings: Optional[Mapping[str, object]]
-    mode: Optional[str]
-    kafka_version: Optional[str]
-    without: Union[str, Iterable[str]]
-    defects: Union[str, Iterable[str]]
-    expect: Union[Entry, Iterable[Entry]]
-    never: Union[str, Iterable[str]]
-    invariants: Optional[File]
+    properties: File | Iterable[File]
+    topics: File | None
+    ignore: str | Iterable[str]
+    faults: Entry | Iterable[Entry]
+    brokers: int | None
+    controllers: int | None
+    combined: bool | None
+    partitions: int | None
+    replicas: int | None
+    racks: int | None
+    latency: str | None
+    library: str | None
+    rate: str | int | None
+    consumers: int | None
+    until: str | None
+    moment: str | None
+    acks: str | int | None
+    settings: Mapping[str, object] | None
+    mode: str | None
+    kafka_version: str | None
+    without: str | Iterable[str]
+    defects: str | Iterable[str]
+    expect: Entry | Iterable[Entry]
+    never: str | Iterable[str]
+    invariants: File | None
 
 
 RENAMED = {"properties": "from", "faults": "fault", "settings": "set", "defects": "defect"}

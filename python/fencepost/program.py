@@ -1,7 +1,5 @@
 """Finds the program `fencepost` and calls it."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

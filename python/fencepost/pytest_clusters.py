@@ -1,10 +1,8 @@
 """The fixtures and markers that give a test a simulated cluster for real clients."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Callable, Iterator
-from typing import Any, Optional
+from typing import Any
 
 import pytest
 
@@ -50,7 +48,7 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
         )
 
 
-def pytest_runtest_protocol(item: pytest.Item, nextitem: Optional[pytest.Item]) -> Optional[bool]:
+def pytest_runtest_protocol(item: pytest.Item, nextitem: pytest.Item | None) -> bool | None:
     if "fencepost_cluster" in getattr(item, "fixturenames", ()) or item.get_closest_marker("fencepost_cluster"):
         run_and_report_afterwards(item, nextitem, pytest_runtest_protocol)
         return True
@@ -93,7 +91,7 @@ def fencepost_serve(
     fencepost_cluster, but a session that does not pass is an error of that fixture's teardown."""
 
     @contextlib.contextmanager
-    def served(scenario: Optional[Scenario] = None, **options: Any) -> Iterator[Session]:
+    def served(scenario: Scenario | None = None, **options: Any) -> Iterator[Session]:
         options.setdefault("out", tmp_path_factory.mktemp("fencepost") / "session.json")
         with serve(scenario, **options) as session, pytest.MonkeyPatch.context() as patch:
             patch.setenv("KAFKA_BOOTSTRAP_SERVERS", session.bootstrap_servers)

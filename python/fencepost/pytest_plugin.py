@@ -1,7 +1,5 @@
 """The plugin for pytest. Every project in the environment loads this module, so it stays inactive below pytest 7."""
 
-from __future__ import annotations
-
 import pytest
 
 from fencepost.sessions import DRILLS

@@ -1,7 +1,5 @@
 """Scenarios as tests of pytest: `pytest scenarios/` runs every scenario below that folder, each as one test."""
 
-from __future__ import annotations
-
 import argparse
 import fnmatch
 import os
@@ -9,7 +7,6 @@ import re
 import textwrap
 from collections.abc import Iterator
 from pathlib import Path
-from typing import Optional
 from xml.etree import ElementTree
 
 import pytest
@@ -51,7 +48,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     )
 
 
-def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> Optional[ScenarioFile]:
+def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> ScenarioFile | None:
     patterns = parent.config.getini("fencepost_scenarios")
     is_taken = _matches(file_path, patterns, parent.config.rootpath) if patterns else is_scenario(file_path)
     return ScenarioFile.from_parent(parent, path=file_path) if is_taken else None

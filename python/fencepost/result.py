@@ -1,7 +1,5 @@
 """Runs of scenarios as Python has them: what `fencepost run --format json` prints, and what can be asked of a run."""
 
-from __future__ import annotations
-
 import html
 import json
 import operator
@@ -10,14 +8,13 @@ import warnings
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, Optional, Union
+from typing import Any, Unpack
 
-from fencepost._compat import Unpack
 from fencepost.options import Options, arguments_of
 from fencepost.program import Answer, FencepostError, ScenarioError, ScenarioWarning, as_argument, require
 
 # A name of the library, the path of a file, or what such a file holds.
-Scenario = Union[str, os.PathLike[str], Mapping[str, Any]]
+Scenario = str | os.PathLike[str] | Mapping[str, Any]
 
 PAGE_HEIGHT = 720  # pixels of a notebook
 
@@ -27,7 +24,7 @@ class Asked:
     """What a run was made of. The program makes the same run of it again."""
 
     scenario: tuple[str, ...]  # "-" stands for `text`; empty if the options describe the scenario
-    text: Optional[str]
+    text: str | None
     changes: tuple[str, ...] = field(repr=False)  # a traceback must not show a password among the settings
     folder: str  # in which a relative path holds
 
@@ -134,7 +131,7 @@ class Run(dict[str, Any]):
     def _name(self) -> str:
         return str(self["scenario"]) if self._asked.text is not None else Path(self["file"]).stem
 
-    def _stamp_now(self) -> Optional[tuple[int, int]]:
+    def _stamp_now(self) -> tuple[int, int] | None:
         """Another one once the file was written."""
         try:
             status = os.stat(os.path.join(self._asked.folder, self["file"]))
@@ -178,7 +175,9 @@ class Runs(list[Run]):
         for key in self[0].harms if self else ():
             by_seed = dict(sorted((run.seed, run.harms[key]) for run in self))
             seed = max(by_seed, key=by_seed.__getitem__)
-            values, kinds = zip(*sorted((run.harms[key], run.harm_kinds[key]) for run in self if "race" not in run))
+            values, kinds = zip(
+                *sorted((run.harms[key], run.harm_kinds[key]) for run in self if "race" not in run), strict=False
+            )
             middle = (len(values) - 1) // 2
             # An exact median could still move if a smaller value is not exact.
             may_move = kinds[middle] == "exact" and set(kinds[: middle + 1]) != {"exact"}
@@ -197,7 +196,7 @@ class Runs(list[Run]):
         return f"<Runs: {len(self) - len(failed)} passed, {len(failed)} failed{first}>"
 
 
-def run(scenario: Optional[Scenario] = None, *, seed: Optional[int] = None, **options: Unpack[Options]) -> Run:
+def run(scenario: Scenario | None = None, *, seed: int | None = None, **options: Unpack[Options]) -> Run:
     """Runs `scenario`: a name of the library, the path of a file, or a dict that holds what such a file does.
 
     The options are those of the command line, such as brokers=6, faults="crash b1 at 10s", settings={"acks": 1} or
@@ -214,8 +213,8 @@ def run(scenario: Optional[Scenario] = None, *, seed: Optional[int] = None, **op
 
 
 def runs(
-    scenario: Optional[Scenario] = None,
-    seeds: Union[str, Iterable[int]] = (),
+    scenario: Scenario | None = None,
+    seeds: str | Iterable[int] = (),
     *,
     jobs: int = 0,
     **options: Unpack[Options],
@@ -239,7 +238,7 @@ def library() -> list[dict[str, Any]]:
     return list(json.loads(require("list", "--format", "json").out)["scenarios"])
 
 
-def _asked(scenario: Optional[Scenario], options: Mapping[str, Any]) -> Asked:
+def _asked(scenario: Scenario | None, options: Mapping[str, Any]) -> Asked:
     changes = arguments_of(options)
     if isinstance(scenario, Mapping):
         # Indented, so that the program can show the line of a mistake.

@@ -1,8 +1,6 @@
 """Tells scenarios from the other JSON files of a repository, without the program and without a complete parse: a
 scenario with a mistake is one as well."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A simulated cluster to which real Kafka clients can connect, as `fencepost serve` runs it."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import operator
@@ -12,9 +10,8 @@ import threading
 import warnings
 from collections.abc import Iterable, Mapping
 from pathlib import Path
-from typing import Any, Optional, Union
+from typing import Any, Unpack
 
-from fencepost._compat import Unpack
 from fencepost.options import Entry, File, Options, arguments_of
 from fencepost.program import (
     BAD_SCENARIO,
@@ -37,7 +34,7 @@ class Session:
 
     def __init__(self, arguments: list[str], out: File, deferred: bool = False) -> None:
         self._out = os.path.abspath(out)
-        self._result: Optional[Run] = None
+        self._result: Run | None = None
         self.has_given_result = False
         given = {argument.partition("=")[0] for argument in arguments}
         self._is_strict = bool(given & {"--strict", "--drill"})
@@ -91,7 +88,7 @@ class Session:
     def __enter__(self) -> Session:
         return self
 
-    def __exit__(self, raised: Optional[type[BaseException]] = None, *_: object) -> None:
+    def __exit__(self, raised: type[BaseException] | None = None, *_: object) -> None:
         __tracebackhide__ = True
         if raised is not None:
             with contextlib.suppress(FencepostError, OSError, ValueError):
@@ -157,23 +154,23 @@ def is_idle(result: Run) -> bool:
     # The result lacks the faults that never began.
     try:
         saved = json.loads(Path(result["file"]).read_bytes())
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return False
     return not saved.get("faults") and not saved.get("exposes")
 
 
 def serve(
-    scenario: Optional[Scenario] = None,
+    scenario: Scenario | None = None,
     *,
-    topic: Union[str, Iterable[str]] = (),
-    port: Optional[int] = None,
-    seed: Optional[int] = None,
+    topic: str | Iterable[str] = (),
+    port: int | None = None,
+    seed: int | None = None,
     out: File = "session.json",
     strict: bool = False,
-    feed: Optional[str] = None,
-    records: Optional[int] = None,
-    drill: Optional[str] = None,
-    fault_duration: Optional[str] = None,
+    feed: str | None = None,
+    records: int | None = None,
+    drill: str | None = None,
+    fault_duration: str | None = None,
     deferred: bool = False,
     **options: Unpack[Options],
 ) -> Session:

@@ -41,4 +41,4 @@ def test_annotations_resolve(name: str) -> None:
 
 def test_the_keyword_arguments_resolve() -> None:
     assert typing.get_args(typing.get_type_hints(fencepost.run)["options"]) == (Options,)
-    assert typing.get_type_hints(Options)["brokers"] == typing.Optional[int]
+    assert typing.get_type_hints(Options)["brokers"] == int | None

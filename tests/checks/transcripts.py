@@ -90,13 +90,13 @@ def outputs_of(commands: list[Command], program: Path) -> list[tuple[str, int]]:
         environment["PATH"] = f"{programs}{os.pathsep}{environment['PATH']}"
         done = subprocess.run(["bash", "-c", script], cwd=folder, env=environment, stdout=subprocess.PIPE, check=False)
     parts = done.stdout.decode(errors="replace").split(END)
-    return [(printed, int(code)) for printed, code in zip(parts[::2], parts[1::2])]
+    return [(printed, int(code)) for printed, code in zip(parts[::2], parts[1::2], strict=False)]
 
 
 def problems_of(page: str, program: Path, has_slow: bool) -> Iterator[str]:
     commands = list(commands_in(page, has_slow))
     outputs = outputs_of(commands, program)
-    for command, (printed, code) in zip(commands, outputs):
+    for command, (printed, code) in zip(commands, outputs, strict=False):
         if (missing := first_missing(command.shown, printed)) is not None:
             yield f"line {command.line}: the command does not print this line here:\n{missing}\nIt prints:\n{printed}"
         elif code not in VERDICTS and not (code == 1 and SLOW.search(command.text) and command.shown):  # as mvn fails

@@ -74,7 +74,7 @@ def test_several_producers() -> None:
     ask(PLACE, f"test {CLUSTER} {PLACE.write('patient.properties', texts[0])} {question}")
     answers = set()
     for names in (("a/p.properties", "b/p.properties"), ("z.properties", "y.properties")):
-        files = [PLACE.write(name, text) for name, text in zip(names, texts)]
+        files = [PLACE.write(name, text) for name, text in zip(names, texts, strict=False)]
         answers |= {answer(f"{CLUSTER} {' '.join(order)} {question}") for order in (files, files[::-1])}
         has(ask(PLACE, f"test {CLUSTER} {' '.join(files)} {question}", FAILED), f"p2 is {names[1]}")
     ask(PLACE, f"new both {CLUSTER} {' '.join(files)} {question}")

@@ -50,7 +50,7 @@ def answers(*lines):
 def test_requested_faults():
     """A requested fault becomes the steps that the same words give at time 0"""
     words = ["crash leader(orders-0) for 20s", "cut application-2 from b1 for 1s", "rolling_restart brokers"]
-    for line, answer in zip(words, answers(*words)):
+    for line, answer in zip(words, answers(*words), strict=False):
         same(answer, {"steps": seen("--until", "10m", "--fault", f"{line} at 0s")["script"]["steps"]})
 
 
@@ -87,7 +87,7 @@ def test_refused_requests():
         "create_topic t": "known from the start",
         "": "fault",
     }
-    for words, answer in zip(wanted.values(), answers(*wanted)):
+    for words, answer in zip(wanted.values(), answers(*wanted), strict=False):
         has(answer["refused"], words)
 
 

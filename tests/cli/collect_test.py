@@ -59,7 +59,7 @@ OUTPUTS = {
         '"isFuture":false}],"error":null,"logDir":"/var/kafka"}]}],"version":1}\n'
     ),
 }
-FILES = dict(zip(OUTPUTS, ["topics.txt", "configs.txt", "features.txt", "quorum.txt", "log-dirs.txt"]))
+FILES = dict(zip(OUTPUTS, ["topics.txt", "configs.txt", "features.txt", "quorum.txt", "log-dirs.txt"], strict=False))
 SAVED = {FILES[tool]: text for tool, text in OUTPUTS.items()}
 # Starts a process, notes both process ids, and never ends by itself.
 HANGS = 'sleep 60 & echo $$ $! > "$NOTES/pids.new"; mv "$NOTES/pids.new" "$NOTES/pids"; wait'

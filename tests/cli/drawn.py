@@ -170,7 +170,7 @@ def with_faults(
     kinds[position:position] = [REPAIRED[turn], turn] if turn in REPAIRED else [turn]
     prepare(scenario, turn)
     scenario["faults"] = []
-    for kind, at in zip(kinds, sorted(draw.sample(range(until // 15, until // 4), len(kinds)))):
+    for kind, at in zip(kinds, sorted(draw.sample(range(until // 15, until // 4), len(kinds))), strict=False):
         if kind not in REPAIRED and draw.random() < 0.5:
             choices = actions(draw, scenario["cluster"], clients)
         lasts = {"for": f"{draw.randint(until // 75, until // 3)}ms"} if table[kind] else {}

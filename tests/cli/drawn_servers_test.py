@@ -79,7 +79,7 @@ def problem_with(key: str, layout: str, write: Any) -> str:
     is_named = any(key in line and any(mark in line for mark in UNUSED) for line in words.splitlines())
     is_named = is_named or "the options are used" in words  # a feature level that --kafka-version lacks
     # A limit that the option leaves open or breaks must not hold only because the setting is in a file.
-    hides = by_files and by_option and any(a[0] and not b[0] for a, b in zip(by_files[1], by_option[1]))
+    hides = by_files and by_option and any(a[0] and not b[0] for a, b in zip(by_files[1], by_option[1], strict=False))
     return (
         "" if is_named and not hides else f"{key}={value} {layout} {version} {write.__name__}: {by_files} {by_option}"
     )

@@ -27,7 +27,9 @@ def serve(*words):
 def check_all(cases):
     tap.need("kcat")
     with ThreadPoolExecutor(len(cases)) as pool:
-        for (words, code, text), (found, output) in zip(cases, pool.map(lambda case: serve(*case[0]), cases)):
+        for (words, code, text), (found, output) in zip(
+            cases, pool.map(lambda case: serve(*case[0]), cases), strict=False
+        ):
             has(output, text)
             same((words, found), (words, code))
 

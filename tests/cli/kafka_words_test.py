@@ -55,7 +55,7 @@ def refused(file, words, *arguments):
 def test_steps():
     """Each new fault reaches the script, and the model refuses it"""
     options = [f"--fault={words} at 5s" for words in STEPS]
-    for (words, members), step in zip(STEPS.items(), script_of(scenario(), *options)["steps"]):
+    for (words, members), step in zip(STEPS.items(), script_of(scenario(), *options)["steps"], strict=False):
         same(step, {"do": words.split()[0], "text": step["text"], "at_ms": 5000, **members})
     for option in options:
         result = PLACE.run("run", changed(cluster={"topics": TOPICS}, clients=[], faults=[], expect=[]), option)

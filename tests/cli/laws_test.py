@@ -87,7 +87,7 @@ def test_generator():
     kinds, victims, overlapping = set(), set(), 0
     for seed in range(1, 101):
         scenario, periods = drawn.with_faults(PLACE, drawn.default_cluster(seed)), collections.defaultdict(list)
-        libraries = dict(zip(["p1", "r"], (client["library"] for client in scenario["clients"])))
+        libraries = dict(zip(["p1", "r"], (client["library"] for client in scenario["clients"]), strict=False))
         for fault in scenario["faults"]:
             (kind,) = fault.keys() & drawn.fault_table(PLACE)
             kinds.add(kind)

@@ -2,7 +2,6 @@
 """--on-kafka with a fake player that returns a saved play: `on_kafka_test.py PROGRAM`; speaks TAP."""
 
 import json
-import os
 import re
 import shlex
 import shutil
@@ -19,14 +18,7 @@ from tap import has, same
 PLACE = Place(sys.argv[1])
 NAME = "leader-fails-over"
 SUITE = Path(ROOT, "scenarios/kafka")
-FAKE_PLAYER = """#!/bin/sh
-for last; do case $last in *.json) lists="$lists${lists:+,}[]" ;; esac; done
-if [ "$3" = check ]; then echo "{\\"refused\\": [$lists]}"; exit; fi
-echo "$@" >>"$PLAY/../calls"
-cp "$last/script.json" "$PLAY/.." && cp "$PLAY"/* "$last" && test ! -e "$PLAY/failure.txt" || exit 12
-"""
-Path(PLACE.path(PLACE.write("player", FAKE_PLAYER))).chmod(0o755)
-PLACE.env.update(FENCEPOST_PYTHON=PLACE.path("player"), PLAY=PLACE.path("play"))
+PLACE.env.update(FENCEPOST_PYTHON=f"{ROOT}/tests/cli/saved_player", PLAY=PLACE.path("play"))
 
 
 def saved_text(file, play=NAME):
@@ -396,7 +388,7 @@ def test_verdict_has_the_longest_stop():
     """The line of the verdict has room for a loss and for the longest stop"""
     unread = history_without("stored", range(3)).splitlines(keepends=True)
     late = [re.sub(r"^\d+", "20000", line) if 3000 <= int(line.split()[0]) < 20000 else line for line in unread]
-    play = {"history": "".join(new if " read " in old else old for old, new in zip(unread, late))}
+    play = {"history": "".join(new if " read " in old else old for old, new in zip(unread, late, strict=False))}
     verdict = " ".join(played(NAME, **play).out.split("also:")[0].split())
     has(verdict, "3 records lost, reads stopped for 17.000 s")
     same(verdict.count(" · "), 3)
@@ -474,26 +466,6 @@ def test_log():
     result = played(NAME, "--log", "kafka.Kafka$=DEBUG", findings=breach("isr-complete"))
     has(result.out.split("again: ")[1], "--log 'kafka.Kafka$=DEBUG'")
     same(("--log kafka.Kafka$=DEBUG" in PLACE.read("calls"), "--keep-disks" in PLACE.read("calls")), (True, False))
-
-
-def test_python():
-    """The Python module returns a false result with the reasons, and raises an error for a refusal"""
-    sys.path.insert(0, f"{ROOT}/python")
-    import fencepost
-
-    played(NAME)
-    os.chdir(PLACE.name)
-    with mock.patch.dict(os.environ, PLACE.env, FENCEPOST_PROGRAM=PLACE.program):
-        assert fencepost.on_kafka(NAME, seeds="1:2", classpath=[Path("play")])
-        result = fencepost.on_kafka(NAME, expect="writes_stopped <= 1s")
-        assert not result
-        has(repr(result), "writes_stopped <= 1 s: 8.614 s", "again:")
-        try:
-            fencepost.on_kafka(NAME, settings={"transaction.version": "7"})
-        except fencepost.ScenarioError as error:
-            has(str(error), "transaction.version")
-        else:
-            raise AssertionError("the feature level was accepted")
 
 
 if __name__ == "__main__":

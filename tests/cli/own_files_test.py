@@ -156,7 +156,7 @@ def test_parallel_audits() -> None:
     same(len(commands), 2)
     with ThreadPoolExecutor(2) as pool:
         results = list(pool.map(lambda words: place.run(*words), commands))
-    for words, result in zip(commands, results):
+    for words, result in zip(commands, results, strict=False):
         has(place.read(patch_in(result.out)), f"--- a/{Path(words[words.index('--from') + 1])}\t")
 
 

@@ -180,7 +180,7 @@ def test_refusals():
 def faults_of(script):
     """The faults of skipped-epoch-wide at the times of its script."""
     faults = library("skipped-epoch-wide")["faults"]
-    for fault, step in zip(faults, script["steps"]):
+    for fault, step in zip(faults, script["steps"], strict=False):
         fault["at"] = f"{step['at_ms']}ms"
         if "for_ms" in step:
             fault["for"] = f"{step['for_ms']}ms"

@@ -282,7 +282,7 @@ def results_of(scenario, recording, table, *options):
     """Plays the scenario with the expectations of the table, and compares their results with the table's."""
     play = played({**scenario, "expect": [expectation for _, expectation in table]}, recording, *options)
     found = [(row["result"], row["text"]) for row in play["expectations"]]
-    same([row for row, (wanted, _) in zip(found, table) if row[0] != wanted], [])
+    same([row for row, (wanted, _) in zip(found, table, strict=False) if row[0] != wanted], [])
     same((len(found), play["exit"]), (len(table), 0))
     return play["expectations"]
 

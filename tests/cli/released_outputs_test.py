@@ -87,7 +87,7 @@ def test_checked_sheets():
 
 def test_blank_sheets():
     """The blank sheet of every lesson accepts the answers that were right"""
-    for blank, checked in zip(sheets("blank"), sheets("checked")):
+    for blank, checked in zip(sheets("blank"), sheets("checked"), strict=False):
         text = PLACE.read(blank)
         for question, answer in re.findall(r'^  ("\d\w+"): (.*),$', PLACE.read(checked), re.M):
             text = text.replace(f"{question}: null", f"{question}: {answer}")

@@ -30,7 +30,7 @@ def run(*settings, clients=CLIENTS, mode="zookeeper"):
 def owners_in(ended, setting):
     """Returns the clients whose part of the header shows the setting, and "settings" for the brokers."""
     parts = re.split(r"(\w+(?= [→←])|(?<=\n)settings)", ended.out.split("\n\n")[0])
-    return " ".join(name for name, text in zip(parts[1::2], parts[2::2]) if f" {setting}" in text)
+    return " ".join(name for name, text in zip(parts[1::2], parts[2::2], strict=False) if f" {setting}" in text)
 
 
 def test_owners():

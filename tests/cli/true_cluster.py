@@ -4,6 +4,7 @@
 Replicas catch up only during `sleep`."""
 
 import copy
+import itertools
 import json
 import sys
 from collections.abc import Callable, Iterable, Sequence
@@ -84,7 +85,7 @@ def reassign(cluster: Json, words: Sequence[str], options: Json) -> None:
 
 
 def apply(cluster: Json, tool: str, words: Sequence[str]) -> None:
-    options = dict(zip(words, words[1:]))
+    options = dict(itertools.pairwise(words))
     since = {"kafka-topics.sh": [2, 2], "kafka-configs.sh": [2, 5], "kafka-reassign-partitions.sh": [2, 6]}
     assert ("--zookeeper" in words) == is_before(cluster, since.get(tool, [0])), "the tool rejects this connection"
     if tool == "sleep":
@@ -126,8 +127,8 @@ def main(tool: str, *words: str) -> None:
     before = json.loads(file.read_text())
     after = copy.deepcopy(before)
     apply(after, tool, words)
-    for old, new in zip(virtues_of(before), virtues_of(after)):
-        is_harmless = old[0] <= new[0] if tool == "sleep" else all(a <= b for a, b in zip(old, new))
+    for old, new in zip(virtues_of(before), virtues_of(after), strict=False):
+        is_harmless = old[0] <= new[0] if tool == "sleep" else all(a <= b for a, b in zip(old, new, strict=False))
         assert is_harmless, f"{tool} {words} changes (writable, minimum, racks) from {old} to {new}"
     file.write_text(json.dumps(after))
 

@@ -79,7 +79,7 @@ def test_log_levels():
     for pair in (("reload4j", "Log4j 2"), ("Logback", "slf4j-simple"), ("java.util.logging", "none")):
         output, *logs = logs_of(*map(chatty, pair), "shop.orders=DEBUG")
         assert "added no line" not in output, output
-        for library, log in zip(pair, logs):
+        for library, log in zip(pair, logs, strict=False):
             lines = [line[line.index(" a ") :] for line in log.splitlines() if " of shop." in line]
             same((library, lines), (library, [] if library == "none" else [" a detail of shop.orders.Cart"]))
     has(logs_of(chatty("none"), chatty("none"), "shop=TRACE")[0], "--log shop=TRACE added no line to application.log")

@@ -87,7 +87,7 @@ def main() -> int:
     options.out.mkdir(parents=True, exist_ok=True)
     seeds = range(options.seed, options.seed + options.plays)
     files = [f"drawn-{seed}.json" for seed in seeds]
-    for seed, file in zip(seeds, files):
+    for seed, file in zip(seeds, files, strict=False):
         (options.out / file).write_text(json.dumps(draw_scenario(seed)) + "\n")
     command = [str(options.program.resolve()), "test", "--on-kafka", "--jobs", "0", *files]
     return int(subprocess.run(command, cwd=options.out, check=False).returncode != 0)

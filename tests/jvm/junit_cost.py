@@ -59,8 +59,10 @@ def main() -> None:
             maven(played, "surefire:test", runs[0][1])
         runs.append((played, "-DskipTests"))
         samples = [[maven(project, "surefire:test", option) for project, option in runs] for _ in range(rounds)]
-    *tests, (own_cpu, own_wall) = ([statistics.median(part) for part in zip(*run)] for run in zip(*samples))
-    for (_, option), (cpu, wall) in zip(runs, tests):
+    *tests, (own_cpu, own_wall) = (
+        [statistics.median(part) for part in zip(*run, strict=False)] for run in zip(*samples, strict=False)
+    )
+    for (_, option), (cpu, wall) in zip(runs, tests, strict=False):
         print(f"{option.partition('=')[2]:24}{cpu - own_cpu:6.1f} s of CPU time{wall - own_wall:7.1f} s of wall time")
     print(f"Maven itself takes {own_cpu:.1f} s of CPU time. The load average is {os.getloadavg()[1]:.1f}.")
 

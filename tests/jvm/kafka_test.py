@@ -126,7 +126,7 @@ def test_repeatable():
     with another_installation() as options:
         crowded = agreeing("repeatable", "--jobs", 6, **options)
     same((len(alone), len(crowded)), (6, 6))
-    for first, second in zip(alone, crowded):
+    for first, second in zip(alone, crowded, strict=False):
         same((first["name"], first["fingerprint"]), (second["name"], second["fingerprint"]))
         same(first["recording"], second["recording"])
     same([play["name"] for play in alone if play["recorded"]["lost"]], ["power-loss"])

@@ -81,7 +81,7 @@ def add_probes(release: str, home: Path) -> None:
 
 def print_table(probes: list[str], hits: bytes) -> None:
     lines, run, missed = Counter[str](), Counter[str](), Counter[tuple[str, str]]()
-    for probe, hit in zip(probes, hits):
+    for probe, hit in zip(probes, hits, strict=False):
         method, source = probe.split("\t")
         if subsystem := subsystem_of(method):
             lines.update([subsystem, "all"])

@@ -51,7 +51,9 @@ def test_failover():
     assert second != first
     assert 5_000 < stall < 15_000
     same(sorted(isr.split()), ["b1", "b2", "b3", "done"])
-    for (_, refusal), words in zip(refusals, ("has changed nothing", "would end the process", "high_watermark")):
+    for (_, refusal), words in zip(
+        refusals, ("has changed nothing", "would end the process", "high_watermark"), strict=False
+    ):
         has(refusal, "refused ", words)
     has(output, f"FAULT crash {first[5:]}", "ACT elect a leader of orders-0")
     assert 20 < recording["end"] < 60

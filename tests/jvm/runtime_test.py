@@ -49,7 +49,7 @@ def test_seed():
     """The seed decides all randomness and the order of threads, but not a seeded Random"""
     first, again, other = (output("Threads chance", seed) for seed in (1, 1, 2**64 - 1))
     same(first, again)
-    same([a == b for a, b in zip(first, other)], [True] + [False] * 7)
+    same([a == b for a, b in zip(first, other, strict=False)], [True] + [False] * 7)
     has(first[0], "-1156638823 ")
 
 
@@ -122,7 +122,7 @@ def test_thread_states():
 def test_seeded_secure_random():
     """A SHA1PRNG follows its own seed, and the play's seed only if it has none"""
     first, again, other = (output("Threads seeded", seed) for seed in (1, 1, 2))
-    same((first == again, [a == b for a, b in zip(first, other)]), (True, [True, False]))
+    same((first == again, [a == b for a, b in zip(first, other, strict=False)]), (True, [True, False]))
 
 
 def test_selections():

@@ -75,7 +75,7 @@ def main() -> int:
     numbers = range(first, first + options.plays * DRAWS_PER_PLAY)
     with ThreadPoolExecutor(options.jobs) as pool:
         shown = pool.map(partial(run_in_model, program, options.out), numbers)
-        candidates = {number: found for number, found in zip(numbers, shown) if found}
+        candidates = {number: found for number, found in zip(numbers, shown, strict=False) if found}
         print(f"{len(candidates)} of {len(numbers)} drawn scenarios can be played", flush=True)
         verdicts = Counter(pool.map(partial(play, program, options.out), select(candidates, options.plays)))
     agreeing = verdicts["agrees"] + verdicts["agrees, but rare"]

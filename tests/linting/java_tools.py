@@ -41,7 +41,7 @@ def compile_into(project: Project, folder: str, files: list[str], *options: str)
         findings = project.findings(
             jdk.tool("javac"), *strictness, "-encoding", "UTF-8", *paths, *options, *sources.values()
         )
-    for path, compiled in zip(files, sources.values()):
+    for path, compiled in zip(files, sources.values(), strict=False):
         findings = findings.replace(str(compiled), path)
     return findings
 

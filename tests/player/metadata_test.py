@@ -97,7 +97,7 @@ def test_directory_ids():
     changes = [each.fact for batch in batches_of(data) for each in decoder.facts_of(batch)]
     ids = {}
     for change in (each for each in changes if each.kind == "voters_changed"):
-        ids.update(zip(change.voters, change.directories))
+        ids.update(zip(change.voters, change.directories, strict=False))
     logs = dict.fromkeys(nodes, data)
     same(len(follow(logs, nodes, ids.get)), len(changes))
     assert len(follow(logs, nodes, (ids | {103: "f" * 32}).get)) < len(changes)

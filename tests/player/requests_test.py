@@ -138,7 +138,7 @@ def test_generations_of_brokers():
     same(seen, [facts.TopicDeleted("t"), facts.TopicCreated("t#2", topic_id=NEW_ID)])
     with tempfile.TemporaryDirectory() as name, chdir(name):
         folders = [data_folder(node) / "t-0" for node in BROKERS]
-        for folder, topic_id in zip(folders, (OLD_ID, NEW_ID, "c" * 22)):
+        for folder, topic_id in zip(folders, (OLD_ID, NEW_ID, "c" * 22), strict=False):
             folder.mkdir(parents=True)
             (folder / "partition.metadata").write_text(f"version: 0\ntopic_id: {topic_id}")
         same([*map(topics.log_in, folders)], ["t-0", "t#2-0", ""])

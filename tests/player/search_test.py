@@ -68,7 +68,7 @@ def test_saved_faults():
         return replace(step, text="", sources={*step.sources}, to={*step.to})
 
     kinds = set()
-    for cluster, directories in zip(CLUSTERS, (2, 1, 3)):
+    for cluster, directories in zip(CLUSTERS, (2, 1, 3), strict=False):
         steps, topics = drawn(script_of(cluster, directories=directories), 10)
         again = script_of(cluster, map(fault_of, steps), topics, directories)
         same([*map(plain, again.steps)], [*map(plain, steps)])

@@ -122,7 +122,7 @@ def finds_nothing(program: str, searches: Mapping[str, tuple[Json | None, list[o
     is_good = True
     with ThreadPoolExecutor(jobs) as pool:
         results = pool.map(lambda search: find(program, search[0], "--all", *search[1]), searches.values())
-        for name, result in zip(searches, results):
+        for name, result in zip(searches, results, strict=False):
             print(f"{name}: {result['runs']:,} runs, {len(result['findings'])} findings", flush=True)
             for found in result["causes"]:
                 print(*found["lines"], sep="\n", flush=True)

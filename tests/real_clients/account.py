@@ -55,7 +55,7 @@ def _covered(periods: list[Period], shortest: int) -> int:
 
 def _stalls(waits: list[Period], successes: list[int]) -> Iterator[Period]:
     """Yields the waits between one partition's acknowledgements. Failures in quick succession are one stall."""
-    for last, following in zip([0, *successes], successes):
+    for last, following in zip([0, *successes], successes, strict=False):
         between = [(max(start, last), min(end, following)) for start, end in waits if start < following and last < end]
         yield from _merged(between, LATE_MS)
 

@@ -81,7 +81,7 @@ def compare(cache: Path) -> int:
             agreed += agrees
             verdict = "agrees" if agrees else "-" if None in (real, served) else "DIFFERS"
             print(f"  {client:16} {verdict:8} real: {harms_text(real)}; serve: {harms_text(served)}")
-        for side, folder in zip(SIDES, folders):
+        for side, folder in zip(SIDES, folders, strict=False):
             for remark in remarks_on(folder):
                 print(f"  {side}: {remark}")
     print(f"{agreed} of {len(SCENARIOS) * len(COMPARED)} agree in kind")

@@ -58,7 +58,7 @@ def run_cases(cache: Path, cases: Cases, at_once: int) -> Iterator[tuple[str, st
         return ""
 
     with ThreadPoolExecutor(at_once) as pool:
-        yield from zip(cases, pool.map(failure_of, cases))
+        yield from zip(cases, pool.map(failure_of, cases), strict=False)
 
 
 def report(count: int, failures: Iterable[tuple[str, str]]) -> int:

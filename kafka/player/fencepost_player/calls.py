@@ -36,7 +36,7 @@ import os
 import struct
 import sys
 from collections.abc import Iterator
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 
 from fencepost_player.application.command import parse_command
@@ -96,11 +96,14 @@ def _check(paths: list[Path], code: Code, is_virtual: bool) -> int:
         return [*of_script, *_refusals_of_code(script, code, own_release)]
 
     refused = [refusals_for(script, can_mount_disks=True) for script in scripts]
-    playable = [script for script, sentences in zip(scripts, refused) if not sentences]
+    playable = [script for script, sentences in zip(scripts, refused, strict=False) if not sentences]
     versions = {version for script in playable for version in code.fetched_versions(script)}
     if playable and is_virtual:
         launch.require_tools(versions)
-        refused = [sentences or [*refusals_of_places(script, code)] for script, sentences in zip(scripts, refused)]
+        refused = [
+            sentences or [*refusals_of_places(script, code)]
+            for script, sentences in zip(scripts, refused, strict=False)
+        ]
     elif playable:
         needed = [] if all(map(distribution.is_cached, versions)) else ["mvn"]
         if any(needs_mounts(script) for script in playable):
@@ -212,7 +215,7 @@ def _inspect(cluster: Cluster, stage: Stage, log_levels: list[LogLevel]) -> tupl
 def _boot(cluster: Cluster, progress: Progress) -> Player:
     cluster.boot()
     player, script = Player(cluster, progress), cluster.script
-    zero = datetime.fromtimestamp(player.zero, timezone.utc).time().isoformat("milliseconds")
+    zero = datetime.fromtimestamp(player.zero, UTC).time().isoformat("milliseconds")
     length = f"{'at least ' if script.aftermath_ms else ''}{script.until_ms / 1000:g} s"
     progress.say(f"playing {script.name} for {length}; 0 s is {zero} in the logs")
     progress.event(0, f"  {cluster.state.controller} is the controller")

@@ -159,7 +159,7 @@ def read_batches(data):
     """Like a client, this ignores a last batch that is cut off."""
     found = []
     while len(data) >= BATCH.size and len(data) >= (end := 12 + struct.unpack_from(">i", data, 8)[0]):
-        one = dict(zip(BATCH_FIELDS.split(), BATCH.unpack_from(data)))
+        one = dict(zip(BATCH_FIELDS.split(), BATCH.unpack_from(data), strict=False))
         one["Crc"] = one["Crc"] == crc32c(data[21:end])
         one["Size"], one["Content"] = (None, None) if one["Attributes"] & 7 else (end, crc32c(data[BATCH.size : end]))
         found.append(one)

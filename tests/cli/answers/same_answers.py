@@ -74,7 +74,9 @@ def answers_of(server, names, options):
         talk.ask("CreateTopics", 4, Topics=[topic])
     talk.new_producer()  # a new broker first has to get a block of ids
     with ThreadPoolExecutor(options.jobs) as pool:
-        return dict(zip(names, pool.map(functools.partial(play, options.jar, server, options.prefix), names)))
+        return dict(
+            zip(names, pool.map(functools.partial(play, options.jar, server, options.prefix), names), strict=False)
+        )
 
 
 def differences(left, right, path):
@@ -83,7 +85,7 @@ def differences(left, right, path):
         for key in left | right if left.get("ErrorCode") == right.get("ErrorCode") else ["ErrorCode"]:
             yield from differences(left.get(key), right.get(key), f"{path}.{key}")
     elif isinstance(left, list) and isinstance(right, list) and len(left) == len(right):
-        for i, pair in enumerate(zip(left, right)):
+        for i, pair in enumerate(zip(left, right, strict=False)):
             yield from differences(*pair, f"{path}[{i}]")
     elif left != right:
         yield path, left, right
@@ -92,7 +94,7 @@ def differences(left, right, path):
 def report(names, reference, other):
     equal = unexpected = 0
     for name in names:
-        pairs = zip(reference[name], other[name])
+        pairs = zip(reference[name], other[name], strict=False)
         found = [one for left, right in pairs for one in differences(left[1], right[1], left[0])]
         found += differences(len(reference[name]), len(other[name]), "answers")
         fields, reason = KNOWN.get(name, ("", ""))

@@ -6,7 +6,7 @@ import math
 import signal
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 
 from fencepost_player.application.diagnosis import whereabouts
@@ -98,7 +98,7 @@ class Application:
     def begin(self, agenda: Agenda) -> None:
         self._agenda = agenda
         if self.instances:
-            zero = datetime.fromtimestamp(agenda.zero, timezone.utc).time().isoformat("milliseconds")
+            zero = datetime.fromtimestamp(agenda.zero, UTC).time().isoformat("milliseconds")
             agenda.tell("logs", f"0 s is {zero} UTC in all logs", 0)
         for host in self.instances:
             self.start(host)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 import json
 import os
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -70,7 +71,7 @@ class _Log:
             self._start, self._end, self._snapshot = segments.start, end, snapshot
             old, new = ([each for batch in batches for each in self._decode(batch)] for batches in (removed, appended))
             # The cleaner has written these into a thinner batch. The checks must see a disorder, though.
-            kept = set(old).intersection(new) if all(a.offset < b.offset for a, b in zip(new, new[1:])) else set()
+            kept = set(old).intersection(new) if all(a.offset < b.offset for a, b in itertools.pairwise(new)) else set()
             offsets = sorted(each.offset for each in old if each not in kept)
             records = [each for each in new if each not in kept]
             extent = segments.active, end, segments.size

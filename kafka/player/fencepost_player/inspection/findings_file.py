@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 
 from fencepost_player.application.hosts import is_program_log
 from fencepost_player.cluster.error_names import error_name
@@ -23,7 +23,7 @@ _OF_EXACT_TIMING = ("late-step", "not-halted")
 
 
 def _clock(t: float) -> str:
-    return datetime.fromtimestamp(t, timezone.utc).time().isoformat("milliseconds").replace(".", ",")
+    return datetime.fromtimestamp(t, UTC).time().isoformat("milliseconds").replace(".", ",")
 
 
 def _place(t: float, zero: float) -> Row:

@@ -6,6 +6,7 @@ copies its leader's gaps. A follower that lags beyond delete.retention.ms can th
 
 from __future__ import annotations
 
+import itertools
 from collections import defaultdict
 from collections.abc import Iterator
 from typing import NamedTuple
@@ -103,7 +104,7 @@ class CompactionCheck:
         return ReplicaView(change.node, change.log, replica, log, self._versions[change.log])
 
     def _check_order(self, view: ReplicaView, appended: list[Record]) -> None:
-        for earlier, later in zip(appended, appended[1:]):
+        for earlier, later in itertools.pairwise(appended):
             if later.offset <= earlier.offset:
                 what = f"{view.node} stores offset {later.offset} of {view.partition} after offset {earlier.offset}"
                 self._findings.breach(_KEEPS, view.node, what, view.partition, later.content, code="out-of-order")

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from enum import Enum
+from enum import StrEnum
 
 from fencepost_player.facts import NodeFact
 
 
-class Cause(str, Enum):
+class Cause(StrEnum):
     FAULT_HANDLER = "fault handler"  # KRaft's handler of fatal faults ends the process
     ID_TAKEN = "id taken"  # in ZooKeeper
     REGISTRATION_TIMEOUT = "registration timeout"

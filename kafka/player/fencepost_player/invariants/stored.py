@@ -250,7 +250,7 @@ class Stored:
             self.assignments[fact.partition] = self.names(fact.replicas)
         elif isinstance(fact, facts.VotersChanged):
             self.voters = self.names(fact.voters)
-            self._voter_directories = dict(zip(self.voters, fact.directories or []))
+            self._voter_directories = dict(zip(self.voters, fact.directories or [], strict=False))
         elif isinstance(fact, facts.LeaderChange):
             self.controller = name_of(fact.leader)
         elif isinstance(fact, (facts.ControllerElected, facts.ControllerVacated)):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from enum import Enum
+from enum import StrEnum
 
 from fencepost_player.facts import NodeFact
 from fencepost_player.kafka_files.transaction_log import Status
@@ -33,7 +33,7 @@ class TransactionStored(NodeFact):
         return self.leader_epoch, self.log_offset
 
 
-class Happening(str, Enum):
+class Happening(StrEnum):
     MARKER_SKIPPED = "marker skipped"  # the coordinator takes the partition for a deleted one
     MARKERS_ABANDONED = "markers abandoned"  # the coordinator gives up a request that may still arrive
     END_ABANDONED = "end abandoned"  # the producer does so with an EndTxn request

@@ -50,7 +50,7 @@ class Entry:
 def entries_of(lines: list[str]) -> Iterator[Entry]:
     times = {number: time_of_line(line) for number, line in enumerate(lines) if line.startswith("[")}
     starts = [number for number, time in times.items() if time is not None]
-    for start, end in zip(starts, [*starts[1:], len(lines)]):
+    for start, end in zip(starts, [*starts[1:], len(lines)], strict=False):
         found = _ENTRY.fullmatch(lines[start])
         level, message = found.groups() if found else ("", "")
         yield Entry(times[start] or 0, level, message, lines[start + 1 : end])

@@ -310,6 +310,6 @@ class MetadataFollower:
             facts += committed
             changes = [each.fact for each in committed if isinstance(each.fact, VotersChanged)]
             if changes:  # the new voters decide about the later batches
-                self._voters = dict(zip(changes[-1].voters, changes[-1].directories or []))
+                self._voters = dict(zip(changes[-1].voters, changes[-1].directories or [], strict=False))
                 return facts + self.poll()
         return facts

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 import os
 from collections.abc import Sequence
 
@@ -90,6 +91,6 @@ class Segments:
             appended += new
         removed += (batch for each in before.values() for batch in each.batches)
         self.start, self.active = (_base_of(files[0]), _base_of(files[-1])) if files else (0, 0)
-        is_ordered = all(a.base_offset < b.base_offset for a, b in zip(appended, appended[1:]))
+        is_ordered = all(a.base_offset < b.base_offset for a, b in itertools.pairwise(appended))
         kept = set(removed).intersection(appended) if removed and is_ordered else set()  # a disorder must show
         return [each for each in removed if each not in kept], [each for each in appended if each not in kept]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import zlib
 from collections.abc import Sequence
-from typing import NamedTuple, Union
+from typing import NamedTuple
 
 from fencepost_player.kafka_files.record_batches import Batch, Header
 from fencepost_player.kafka_files.record_batches import Record as Body
@@ -22,7 +22,7 @@ class Numbered(NamedTuple):
 
 
 # A copier's record has its value, which is unique. Any other record has only a checksum. Neither is ever parsed.
-Content = Union[Numbered, str]
+Content = Numbered | str
 
 
 class Record(NamedTuple):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import re
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 
 _LINE = re.compile(r"\[(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d),(\d{3})\] ")
@@ -34,4 +34,4 @@ def time_of_line(line: str) -> float | None:
     found = _LINE.match(line)
     if found is None:
         return None
-    return datetime.fromisoformat(found[1]).replace(tzinfo=timezone.utc).timestamp() + int(found[2]) / 1000
+    return datetime.fromisoformat(found[1]).replace(tzinfo=UTC).timestamp() + int(found[2]) / 1000

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from enum import Enum
+from enum import StrEnum
 from typing import NamedTuple
 
 from fencepost_player.kafka_files.binary import Reader
@@ -14,7 +14,7 @@ _KEY_VERSION, _FIRST_FLEXIBLE = 0, 1
 _VERSION_TAG = 2  # ClientTransactionVersion
 
 
-class Status(str, Enum):
+class Status(StrEnum):
     """In the order of Kafka's numbers."""
 
     EMPTY = "Empty"

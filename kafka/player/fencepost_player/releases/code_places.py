@@ -72,7 +72,7 @@ def _methods_of(javap: str, entries: tuple[Path, ...], owners: tuple[str, ...]) 
     listings = run(javap, *options, *owners).split("\n}\n") if owners else []
     return [
         _Method(owner, name, descriptor, "static " in before)
-        for owner, listing in zip(owners, listings)
+        for owner, listing in zip(owners, listings, strict=False)
         for before, name, descriptor in _DECLARATION.findall(listing)
         if "." not in name and not {"abstract", "native"} & {*before.split()}
     ]

@@ -95,7 +95,7 @@ class FaultDraw:
         roles = [self._role("leader"), self._role("followers"), [self._state.controller or ""], self._controllers]
         own = self._preferred_clients()
         groups = [[name for name in each if name in fitting] for each in [self._subjects, *roles, fitting, own]]
-        weights = [weight * bool(group) for weight, group in zip([16, 3, 2, 3, 1, 2, 6], groups)]
+        weights = [weight * bool(group) for weight, group in zip([16, 3, 2, 3, 1, 2, 6], groups, strict=False)]
         if not fitting:
             return []
         (group,) = self._rng.choices(groups, weights)

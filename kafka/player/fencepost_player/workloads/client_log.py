@@ -18,6 +18,7 @@ died TEXT                                     the client could not be made
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
@@ -40,7 +41,7 @@ def events_of(lines: Iterable[str], zero: float) -> list[Event]:
 
 
 def silent_windows(times: Sequence[float]) -> list[list[float]]:
-    return [[before, after] for before, after in zip(times, times[1:]) if after - before > _SILENCE]
+    return [[before, after] for before, after in itertools.pairwise(times) if after - before > _SILENCE]
 
 
 Identity = tuple[int, int]  # of a record: the number of its producer, and its value

@@ -77,7 +77,7 @@ class Clients:
         self._starts: dict[str, Callable[[Path], Process]] = {}
         self._outputs = [output_of(logs, client.name) for client in script.clients]
         workloads = workloads_of(script)
-        for client, output in zip(script.clients, self._outputs):
+        for client, output in zip(script.clients, self._outputs, strict=False):
             name = f"client-{client.name}"
             brokers = bootstrap_servers(script, machine.network.addresses, client.config.get("bootstrap.servers", ""))
             settings = {**client.config, "bootstrap.servers": brokers, "client.id": client.name}

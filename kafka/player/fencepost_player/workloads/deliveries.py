@@ -5,6 +5,7 @@ sim/replay/recording.h defines the results. The harms of `--on-kafka` come from 
 
 from __future__ import annotations
 
+import itertools
 from bisect import bisect_left
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
@@ -46,7 +47,7 @@ def _late_periods(partition: str | None, waits: Sequence[_Wait], patience: float
             "from": round(period[0].since, 3),
             "to": end,
             "longest_wait": round(max(wait.until - wait.since for wait in period), 3),
-            "longest_stall": round(max(after - before for before, after in zip(progress, progress[1:])), 3),
+            "longest_stall": round(max(after - before for before, after in itertools.pairwise(progress)), 3),
         }
 
 
