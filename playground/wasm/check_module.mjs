@@ -1,4 +1,4 @@
-// Runs the committed WebAssembly module in Node 18 or later.
+// Runs the committed WebAssembly module in Node.
 //
 //   node playground/wasm/check_module.mjs            compares the module's results with dist/results.json
 //   node playground/wasm/check_module.mjs PROGRAM    compares them with the native program, and prints them as JSON
