@@ -23,7 +23,7 @@ from tap import has, same
 FILES = Path(__file__).resolve().parent / "junit"
 VERSION = re.findall(r"^  version: '(.*)',$", source("meson.build"), re.MULTILINE)[0]
 OLDEST = ["-Djunit.version=5.9.0", "-Dsurefire.version=3.2.5", f"-Dfencepost.version={VERSION}"]
-NEWEST = ["-Djunit.version=6.1.3", "-Dsurefire.version=3.6.1", f"-Dfencepost.version={VERSION}"]
+NEWEST = ["-Djunit.version=6.1.3", "-Dsurefire.version=3.7.0", f"-Dfencepost.version={VERSION}"]
 PLAY = ["inside initializer", "inside extension", "inside beforeAll", "inside constructor", "inside beforeEach"]
 PLAY += ["asks draw faults", "asks show leader(t-0)", "inside method b1", "asks end"]
 PLAY += ["inside afterEach", "inside afterAll"]

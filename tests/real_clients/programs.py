@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import hashlib
 import os
-import re
 import shutil
 import subprocess
 import sys
@@ -14,7 +13,6 @@ from pathlib import Path
 HERE = Path(__file__).resolve().parent
 CLIENTS = ("java", "confluent-kafka", "kcat", "kafka-python", "franz-go", "sarama", "kafkajs")
 KAFKA_RELEASE = "4.4.0"
-GO_MINOR = 26  # as in go/go.mod
 
 
 def codecs_of(client: str) -> tuple[str, ...]:
@@ -43,20 +41,6 @@ def command_of(cache: Path, client: str) -> list[str]:
     return [*python_command(cache, "client.py"), client]
 
 
-def _go_compiler(cache: Path) -> str:
-    """Debian 12 has only Go 1.19, which cannot compile the two libraries."""
-    version = subprocess.check_output(["go", "version"], text=True) if shutil.which("go") else ""
-    if (found := re.search(r"go1\.(\d+)", version)) and int(found[1]) >= GO_MINOR:
-        return "go"
-    folder = cache / "go-compiler"
-    if not (folder / "bin/go").exists():
-        if not shutil.which("micromamba"):
-            sys.exit(f"franz-go and sarama need Go 1.{GO_MINOR}; install Go or micromamba")
-        create = ["micromamba", "create", "-y", "-q", "-p", str(folder), "-c", "conda-forge"]
-        subprocess.run([*create, f"go-nocgo>=1.{GO_MINOR}"], stdout=sys.stderr, check=True)
-    return str(folder / "bin/go")
-
-
 def _build_commands(cache: Path, name: str) -> list[list[str]]:
     if name == "java":
         options = [f"-Dkafka={KAFKA_RELEASE}", f"-DoutputDirectory={cache}/java/{KAFKA_RELEASE}"]
@@ -72,7 +56,7 @@ def _build_commands(cache: Path, name: str) -> list[list[str]]:
     if name == "python":
         return [[sys.executable, "-m", "venv", "."], ["bin/pip", "install", "-q", "-r", "requirements.txt"]]
     if name == "go":  # without optimisation, the libraries compile faster
-        return [[_go_compiler(cache), "build", "-buildvcs=false", "-gcflags=all=-N -l", "-o", "client"]]
+        return [["go", "build", "-buildvcs=false", "-gcflags=all=-N -l", "-o", "client"]]
     return [["npm", "ci", "--ignore-scripts"]]
 
 

@@ -6,22 +6,22 @@
   <version>1</version>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <kafka.version>4.4.0</kafka.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <kotlin.version>2.2.21</kotlin.version>
-    <boot.version>4.2.0</boot.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <kotlin.version>2.5.0</kotlin.version>
+    <boot.version>4.2.1</boot.version>
   </properties>
 
   <build>
     <sourceDirectory>boot</sourceDirectory>
     <pluginManagement>
       <plugins>
-        <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.13.0</version></plugin>
+        <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version></plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
           <configuration><outputDirectory>${project.build.directory}/lib</outputDirectory></configuration>
         </plugin>
       </plugins>
@@ -48,14 +48,14 @@
           <groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>${slf4j.version}</version>
         </dependency>
         <dependency>
-          <groupId>io.vertx</groupId><artifactId>vertx-kafka-client</artifactId><version>5.2.3</version>
+          <groupId>io.vertx</groupId><artifactId>vertx-kafka-client</artifactId><version>5.2.5</version>
         </dependency>
         <dependency>
           <groupId>org.junit.platform</groupId><artifactId>junit-platform-console-standalone</artifactId>
           <version>1.14.5</version>
         </dependency>
         <dependency>
-          <groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>4.3.0</version>
+          <groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>4.4.1</version>
         </dependency>
       </dependencies>
       <build><defaultGoal>dependency:copy-dependencies</defaultGoal></build>
@@ -89,13 +89,13 @@
           <groupId>org.slf4j</groupId><artifactId>slf4j-reload4j</artifactId><version>${slf4j.version}</version>
         </dependency>
         <dependency>
-          <groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>1.5.38</version>
+          <groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>1.6.10</version>
         </dependency>
         <dependency>
-          <groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j2-impl</artifactId><version>2.25.5</version>
+          <groupId>org.apache.logging.log4j</groupId><artifactId>log4j-slf4j2-impl</artifactId><version>2.26.1</version>
         </dependency>
         <dependency>
-          <groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId><version>2.25.5</version>
+          <groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId><version>2.26.1</version>
         </dependency>
       </dependencies>
       <build><defaultGoal>dependency:copy-dependencies</defaultGoal></build>
@@ -111,7 +111,7 @@
           <groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib</artifactId><version>${kotlin.version}</version>
         </dependency>
         <dependency>
-          <groupId>org.jetbrains.kotlinx</groupId><artifactId>kotlinx-coroutines-core-jvm</artifactId><version>1.10.2</version>
+          <groupId>org.jetbrains.kotlinx</groupId><artifactId>kotlinx-coroutines-core-jvm</artifactId><version>1.11.0</version>
         </dependency>
       </dependencies>
       <build>
