@@ -21,9 +21,10 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v6
+      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates
+      - uses: ./.github/actions/toolchain
       - name: Build the site
         run: |
-          apt-get update && apt-get install -y --no-install-recommends ca-certificates nodejs python3 python3-venv
           playground/renew --if-stale
           node playground/wasm/check_module.mjs
           packaging/site/build

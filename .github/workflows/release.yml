@@ -29,6 +29,7 @@ jobs:
             echo "The tag $GITHUB_REF_NAME does not match the version in meson.build." >&2
             exit 1
           fi
+      - uses: ./.github/actions/toolchain
       - name: Build the packages
         run: |
           tests/install-packages packages

@@ -63,10 +63,7 @@ jobs:
         with:
           fetch-depth: 0 # the linters read the history
           persist-credentials: false
-      - uses: mamba-org/setup-micromamba@v2
-        with:
-          micromamba-binary-path: /usr/local/bin/micromamba
-          init-shell: none
+      - uses: ./.github/actions/toolchain
       - run: tests/install-packages ci
       - name: Build the program and the tests
         run: |

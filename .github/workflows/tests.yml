@@ -58,6 +58,7 @@ jobs:
         with:
           fetch-depth: 0 # the linters read the history
           persist-credentials: false
+      - uses: ./.github/actions/toolchain
       - run: .ci/run --no-turn
 
   gate:

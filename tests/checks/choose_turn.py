@@ -21,14 +21,13 @@ COVERED = {
     ),
     "audits": ("tools/audit/", "tools/cluster_files/"),
     "clients": ("tools/wire/", "cli/serve/sockets", "tests/real_clients/"),
-    "current-toolchain": ("meson.build", "meson_options.txt"),
+    "debian-toolchain": ("meson.build", "meson_options.txt"),
     "drills": (
         *("cli/serve/", "cli/process/", "sim/run/application_checks", "sim/run/session_verdict", "reports/run/drill"),
         *(f"tools/wire/{name}" for name in ("activity", "backlog", "drill", "habits", "sequels", "visitor", "writers")),
         *(f"tests/real_clients/{name}" for name in ("account", "drill", "python/reported_twins", "python/twins")),
     ),
     "frameworks": ("examples/orders/", "kafka/junit/", "tests/jvm/frameworks", "tests/jvm/junit"),
-    "jdk-25": (f"{PLAYER}machines/virtual/asm", f"{PLAYER}machines/virtual/jdk", "tests/jvm/jdk_test"),
     OF_CHECKS: (
         *(f"{PLAYER}{name}/" for name in ("inspection", "invariants", "kafka_files", "workloads")),
         *("kafka/history/", "kafka/verdict/", "scenarios/kafka/fixed/", "tests/jvm/scenarios/verdicts/"),
@@ -38,6 +37,7 @@ COVERED = {
     "linters": ("tests/lint",),
     "macos": ("tests/build-for-macos", "subprojects/"),
     "manual": ("tests/checks/transcripts",),
+    "older-jdks": (f"{PLAYER}machines/virtual/asm", f"{PLAYER}machines/virtual/jdk", "tests/jvm/jdk_test"),
     "packages": ("packaging/", "pyproject.toml", "tests/packages"),
     "pages": ("playground/", "reports/page/", "reports/scene/", "scenarios/lessons/", "tests/pages/"),
     "places": (
