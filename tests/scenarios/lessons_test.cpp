@@ -74,8 +74,7 @@ std::vector<Member> key_of(const Lesson& lesson) {
 void set_seed(Lesson& lesson, std::uint64_t seed) { lesson.plan.seed = lesson.switched.seed = seed; }
 
 // A wrong answer stands against the key in everything else.
-const JudgedAnswer& judged_instead(const Lesson& lesson, std::size_t question, const Value& answer,
-                                   Judgement& judgement) {
+JudgedAnswer judged_instead(const Lesson& lesson, std::size_t question, const Value& answer, Judgement& judgement) {
   std::vector<Member> answers = key_of(lesson);
   answers[question].value = answer;
   judgement = judged(lesson, answers);
@@ -149,7 +148,7 @@ TEST_CASE("every wrong answer of every lesson is refuted, whatever the seed" * d
           CAPTURE(question.id);
           CAPTURE(json_of(wrong.answer));
           Judgement judgement;
-          const JudgedAnswer& judged = judged_instead(lesson, i, wrong.answer, judgement);
+          const JudgedAnswer judged = judged_instead(lesson, i, wrong.answer, judgement);
           check_is_refuted(judged, judgement);
           CHECK(judged.known == &wrong);
           CHECK(count_right(judgement) == lesson.questions.size() - 1);
@@ -171,7 +170,7 @@ TEST_CASE("of the choices of a question exactly one is right") {
         word.kind = Value::Kind::string;
         word.text = choice.word;
         Judgement judgement;
-        const JudgedAnswer& judged = judged_instead(lesson, i, word, judgement);
+        const JudgedAnswer judged = judged_instead(lesson, i, word, judgement);
         CHECK((judged.mark == Mark::right) == same_value(word, lesson.questions[i].answer));
       }
     }
@@ -265,7 +264,7 @@ TEST_CASE("a natural wrong answer is judged, and its belief is recognised") {
   Judgement judgement;
   for (const char* text : {"[]", R"("none")", R"(["Nobody"])"}) {
     CAPTURE(text);
-    const JudgedAnswer& empty_isr = judged_instead(five, 5, parsed(text), judgement);
+    const JudgedAnswer empty_isr = judged_instead(five, 5, parsed(text), judgement);
     CHECK(empty_isr.mark == Mark::wrong);
     CHECK(empty_isr.known == &five.questions[5].wrong.back());
   }
@@ -339,7 +338,7 @@ TEST_CASE("a number near a known mistake is the same mistake") {
   for (const char* text : {"20", "21", "22", "{\"at_least\": 18, \"at_most\": 24}"}) {
     CAPTURE(text);
     Judgement judgement;
-    const JudgedAnswer& judged = judged_instead(lesson, 1, parsed(text), judgement);
+    const JudgedAnswer judged = judged_instead(lesson, 1, parsed(text), judgement);
     CHECK(judged.mark == Mark::wrong);
     CHECK(judged.known == &lesson.questions[1].wrong.front());
   }

@@ -147,11 +147,9 @@ TEST_CASE("a story names each fault without which the event does not happen, and
     CAPTURE(event.fact);
     const Explained all = explained(event);
     const std::set<std::size_t> named = rows_of(all.run, all.explanation.story.steps);
-    std::size_t needed = 0;
     for (const std::size_t row : all.rows_before()) {
       if (all.happens_without({row})) continue;
       CAPTURE(all.plan.faults[row].text);
-      ++needed;
       CHECK(named.contains(row));
     }
     const std::string text = all.text();
