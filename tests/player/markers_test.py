@@ -249,6 +249,24 @@ def test_lost_state():
         same(cluster.verdict(), markers.CONTRARY)
 
 
+def test_stuck_coordinator():
+    """A coordinator that a fault puts back to the decision of an older epoch is stuck, until it stores a later state"""
+
+    def after_loss(count, next_epoch=1, takes=Cluster.lose):
+        cluster = Cluster(version=1)
+        cluster.run("abort")
+        cluster.epoch = next_epoch
+        cluster.begin()
+        takes(cluster, STATES, count)
+        return cluster
+
+    cluster = after_loss(2)
+    same([cluster.check.why_stuck(each) for each in ("w", "other")], ["the power loss of b1", None])
+    cluster.state(Status.COMPLETE_ABORT)
+    for free in (cluster, after_loss(1), after_loss(2, next_epoch=0), after_loss(2, takes=Cluster.truncate)):
+        same(free.check.why_stuck("w"), None)
+
+
 def test_loss_without_fault():
     """A marker that vanishes without a fault has no excuse"""
     cluster = after(["commit"])

@@ -102,6 +102,9 @@ class TransactionCheck:
         causes = (why_lost_since(self._stored, each, began - _STAMPING) for each in (state, *partitions))
         return next(filter(None, causes), None)
 
+    def why_stuck(self, client: Producer | Copier) -> str | None:
+        return self._markers.why_stuck(client.config["transactional.id"])
+
     def _note_call(self, fact: Fact) -> None:
         if isinstance(fact, calls.TransactionBegan):
             client = self._clients[fact.node]

@@ -70,7 +70,7 @@ class CopyCheck:
 
     def duties(self, consumers: ConsumerDuties, producers: TransactionDuties) -> Iterator[Duty]:
         for copier in self._copiers.values():
-            is_able = copier.abort_every != 1 and producers.can_commit(copier.destination)
+            is_able = copier.abort_every != 1 and producers.can_commit(copier, copier.destination)
             for read in consumers.last_reads(copier) if is_able else ():
                 is_done = self._has_copied(copier, read) or read.content in self._logs[read.partition].deleted
                 complaint = (

@@ -147,6 +147,21 @@ class Decisions:
                 return cause
         return None
 
+    def why_stuck(self, transactional_id: str) -> str | None:
+        """The fault that has put the coordinator back to a decision of an older epoch than the partitions have seen.
+
+        They refuse its markers, so it never completes that transaction, and never gives the id another epoch."""
+        lost = {state.place: (state, cause) for state, _, cause in self._losses(transactional_id)}
+        if not lost:
+            return None
+        states = self._owners[transactional_id].stored
+        kept = [states[place][0] for place in sorted(states.keys() - lost.keys())[-1:]]
+        for decided in (each for each in kept if each.status in _DECISIONS):
+            for state, cause in lost.values():
+                if state.producer_id == decided.producer_id and state.producer_epoch > decided.producer_epoch:
+                    return cause
+        return None
+
     def _losses(self, client: str | int) -> Iterator[tuple[TransactionStored, float, str]]:
         for state, t, content in self._owners.get(client, _Owner()).stored.values():
             if cause := why_lost(self._stored, state.log, content):

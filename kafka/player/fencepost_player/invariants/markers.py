@@ -123,6 +123,9 @@ class MarkerCheck:
         causes = (why_lost(self._stored, partition, each.content) for each in markers)
         return self._decisions.any_loss(client) or next(filter(None, causes), None)
 
+    def why_stuck(self, transactional_id: str) -> str | None:
+        return self._decisions.why_stuck(transactional_id)
+
     def duties(self) -> Iterator[Duty]:
         """Producers may go on, so the duties concern the transactions that were open when they were first asked for."""
         self._awaited_until = self._awaited_until or self._stored.now

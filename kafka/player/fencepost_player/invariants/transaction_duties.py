@@ -139,8 +139,12 @@ class TransactionDuties:
         """The last value of its latest transaction, or -1."""
         return self._progress[producer.name].last_value if producer.is_transactional else -1
 
-    def can_commit(self, topic: str) -> bool:
+    def can_commit(self, client: Producer | Copier, topic: str) -> bool:
         """Kafka creates the coordinators' topic only while it has a broker for each replica."""
+        if cause := self._transactions.why_stuck(client):
+            what = f"the coordinator of {client.name} has gone back to an old epoch, and cannot end its transaction"
+            self._findings.report(f"{client.name} is stuck", f"{what}, after {cause}")
+            return False
         if TRANSACTIONS_TOPIC in self._stored.topics:
             return self._recovery.is_available(TRANSACTIONS_TOPIC) and self._recovery.is_available(topic)
         brokers = sum(each.is_broker for each in self._script.servers)
@@ -148,7 +152,7 @@ class TransactionDuties:
 
     def duties(self) -> Iterator[Duty]:
         for producer in filter(self._is_at_work, self._producers):
-            if self.can_commit(producer.topic) and not self._stored.may_be_stranded(producer):
+            if self.can_commit(producer, producer.topic) and not self._stored.may_be_stranded(producer):
                 yield from self._duties_of(producer)
 
     def _duties_of(self, producer: Producer) -> Iterator[Duty]:
