@@ -160,6 +160,11 @@ def test_settings_of_deleted_topic():
     has(broken(str(CASES.with_name("known") / "deleted-topic-retention.json")), "log-start-has-cause")
 
 
+def test_late_reversal():
+    """Kafka 4.4 leaves a healthy replica without a leader if it reports a failed move before it takes the move back"""
+    same(broken(str(CASES.with_name("known") / "late-move-reversal.json")), {"partition-led"})
+
+
 def test_group_defects():
     """A coordinator that accepts any member's commit, and loads no commit, breaks the promises about groups"""
     folder = PLACE.path("coordinator")
