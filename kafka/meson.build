@@ -7,6 +7,7 @@ kafka_sources = files(
   'recording/shown_facts.cpp',
   'recording/shown_states.cpp',
   'report/played_run.cpp',
+  'report/played_trace.cpp',
   'report/played_timeline.cpp',
   'script/played_scenario.cpp',
   'script/played_settings.cpp',

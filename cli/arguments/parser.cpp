@@ -26,7 +26,7 @@ namespace {
 constexpr const char* kAbout =
     "Fencepost simulates a Kafka cluster, with KRaft or with ZooKeeper. It injects the faults of a JSON\n"
     "scenario and checks the protocol's invariants. The same scenario and seed always give the same run.\n"
-    "With --on-kafka, run, test and find use Kafka's own code instead of the model.\n";
+    "With --on-kafka, run, test, why and find use Kafka's own code instead of the model.\n";
 constexpr const char* kFirstSteps =
     "\nFirst steps:\n"
     "  fencepost run --fault 'crash b1 for 20s'       see what a failure costs, at any moment\n"

@@ -53,7 +53,7 @@ std::string short_help(std::span<const Command* const> commands) {
          "fencepost find leader-crash --lost\n\n"
          "Fencepost simulates a Kafka cluster: how bad a failure can get, and what helps.\n\n"
          "These use the model, or Kafka's own code with --on-kafka:\n" +
-         rows({"run", "test", "find"}) + "\nAlso:\n" + rows({"why", "audit", "serve", "describe", "rehearse"}) +
+         rows({"run", "test", "why", "find"}) + "\nAlso:\n" + rows({"audit", "serve", "describe", "rehearse"}) +
          "\n\"fencepost COMMAND -h\" shows a command, and --help shows all commands.\n";
 }
 

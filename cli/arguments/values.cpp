@@ -183,7 +183,7 @@ Wrong read_runs(const Texts& texts, RunArguments& run) {
   if (auto wrong = read_mode("--mode", run.mode)) return wrong;
   if (auto wrong = read_version("--kafka-version", run.version)) {
     if (!scenarios::is_later_release(run.version)) return wrong;
-    if (!run.is_on_kafka) return *wrong + "; run, test and find play a later release with --on-kafka";
+    if (!run.is_on_kafka) return *wrong + "; run, test, why and find play a later release with --on-kafka";
   }
   if (auto wrong = read_without("--without", run.without)) return wrong;
   return read_colour(texts, run.colour);

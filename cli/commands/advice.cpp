@@ -6,9 +6,9 @@
 #include "sim/kernel/fault_moment.h"
 
 namespace cli {
-namespace {
 
-std::optional<sim::Plan> plan_with_remedy(RunArguments run, const LoadedPlan& loaded, remedies::Proposal& proposal) {
+std::optional<RunArguments> arguments_with_remedy(RunArguments run, const LoadedPlan& loaded,
+                                                  remedies::Proposal& proposal) {
   constexpr std::string_view kAcks = "acks=";
   scenarios::LoadOptions options = load_options(run);
   add_to_load_options(proposal, options);
@@ -22,7 +22,6 @@ std::optional<sim::Plan> plan_with_remedy(RunArguments run, const LoadedPlan& lo
         options.settings.end());
     options.settings.front() = setting;
   }
-  const std::size_t new_settings = options.settings.size() - run.settings.size();
   const bool is_upgrade = options.version != run.version;
   run.version = options.version;
   run.without = options.without;
@@ -41,15 +40,14 @@ std::optional<sim::Plan> plan_with_remedy(RunArguments run, const LoadedPlan& lo
   run.never.clear();
   // A remedy keeps the window, and with it the moments and the end.
   if (loaded.plan.origins.has_typed_faults) run.edits.period = sim::longest_period(loaded.plan);
-  return reloaded_plan(loaded.path, run, new_settings);
+  return run;
 }
-
-}  // namespace
 
 remedies::Advice advice_for(const RunArguments& arguments, const LoadedPlan& loaded, const sim::Outcome& outcome,
                             remedies::AdviceRequest request) {
   const remedies::Loader load = [&](remedies::Proposal& proposal) {
-    return plan_with_remedy(arguments, loaded, proposal);
+    const std::optional<RunArguments> run = arguments_with_remedy(arguments, loaded, proposal);
+    return run ? reloaded_plan(loaded.path, *run, run->settings.size() - arguments.settings.size()) : std::nullopt;
   };
   const scenarios::Value scenario =
       edited_scenario(base_text(loaded.path, arguments).value.value(), load_options(arguments));

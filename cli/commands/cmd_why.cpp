@@ -1,7 +1,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <filesystem>
 #include <functional>
 #include <optional>
 
@@ -9,7 +8,7 @@
 #include "cli/commands/advice.h"
 #include "cli/commands/commands.h"
 #include "cli/commands/event_name.h"
-#include "cli/known_words.h"
+#include "cli/commands/why_on_kafka.h"
 #include "cli/output.h"
 #include "cli/question.h"
 #include "reports/run/answer.h"
@@ -45,21 +44,6 @@
 
 namespace cli {
 namespace {
-
-struct WhyArguments {
-  RunArguments run;             // has one file
-  std::string event;            // number, fact, "fact:2", invariant, "violation"
-  std::string format = "text";  // of why_formats()
-  bool has_no_remedies = false;
-  std::vector<std::string> repeat_options;
-  std::string preface;                  // says which moment of a window is explained
-  const sim::Summary* range = nullptr;  // of that window
-};
-
-const std::vector<std::string>& why_formats() {
-  static const std::vector<std::string> kWords{"text", "mermaid", "dot", "json"};
-  return kWords;
-}
 
 int refuse_question(const std::string& sentence) {
   std::string text;
@@ -147,11 +131,6 @@ std::string wrapped_lines(const std::vector<std::string>& lines) {
     if (!line.empty()) reports::append_wrapped(text, line, 0, columns());
   }
   return text;
-}
-
-// The fact "record_lost" belongs to the episode "records_lost".
-std::string episode_name_of(std::string event) {
-  return event.starts_with("record_") ? event.replace(0, event.find('_'), "records") : event;
 }
 
 // Tries remedies if the question is about a harm.
@@ -417,6 +396,7 @@ int explain_run(const WhyArguments& arguments, const LoadedPlan& loaded) {
 }
 
 int why_command(const WhyArguments& asked) {
+  if (asked.run.is_on_kafka) return why_on_kafka(asked);
   LoadedPlans plans = load_plans(asked.run, Notes::left_to_caller);
   if (plans.exit != kGood) return plans.exit;
   WhyArguments arguments = asked;
@@ -447,44 +427,19 @@ no time, the command explains the worst moment, unless --seed chooses one.
 For a harm, the command then tries an operator's actions, designs, timeouts and a newer release.
 It lists up to three changes that remove at least a quarter of the harm, each with its price.
 
+--on-kafka plays the scenario on Kafka's own code, and EVENT is then an invariant or a harm. For a
+broken invariant, the command prints the faults, and the 60 most relevant requests, log lines and
+changes of the partitions, servers and clients concerned; -v prints all. A request appears when it
+is answered, without its default values. "stored" marks committed metadata. For a harm, the model
+chooses up to three remedies, and each gets one play.
+
 Examples:
   fencepost why --fault 'cut b2 from b1 at 20s for 60s'
   fencepost why zombie-controller controller_elected
   fencepost why zombie-controller 'leader(t-1) at 20s'
   fencepost why zombie-controller truncates --format mermaid
-  fencepost why unclean-by-hand record_lost:1 --format dot)";
-
-void add_why_options(Options& options, WhyArguments& why) {
-  why.run.replays = true;
-  add_one_run(options, why.run);
-  options.add({"EVENT", &why.event, "", "what to explain: an event number, a fact, an invariant or a state"}).choices =
-      event_names();
-  add_format(options, why_formats(), "text for people, mermaid or dot for a diagram, json for programs");
-  options.add({"--no-remedies", &why.has_no_remedies, "", "do not try what helps"});
-  add_jobs(options, "try remedies on N threads (default: one per core)");
-  options.add({"--verbose,-v", &why.run.verbose, "", "list all remedies, and the changes that did not help"});
-  add_quiet(options, why.run);
-  add_colour(options);
-  add_expectations(options, why.run);
-  add_invariants(options, why.run);
-  add_budget(options, why.run);
-}
-
-Wrong read_why(const Texts& texts, WhyArguments& why) {
-  if (auto wrong = read_runs(texts, why.run)) return wrong;
-  // Without a scenario, the parser has taken the event for a file.
-  std::vector<std::string>& names = why.run.files.empty() && why.run.from.size() > 1 ? why.run.from : why.run.files;
-  const std::string last = names.empty() ? "-" : names.back();
-  std::error_code error;
-  const bool is_file = last == "-" || last.ends_with(".json") || std::filesystem::exists(last, error);
-  if (why.event.empty() && !is_file && (why.run.describes_scenario() || model::is_among(event_names(), last))) {
-    why.event = last;
-    names.pop_back();
-  }
-  if (auto wrong = choose_scenario(why.run)) return wrong;
-  why.format = texts.format;
-  return choose("--format", why.format, why_formats());
-}
+  fencepost why unclean-by-hand record_lost:1 --format dot
+  fencepost why bug-skipped-epoch --on-kafka)";
 
 }  // namespace
 

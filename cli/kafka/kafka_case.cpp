@@ -211,6 +211,10 @@ void conclude_case(KafkaCase& one, const RehearseArguments& arguments, std::stri
     one.summary.caveats.insert("worst play: " + reports::moment_text(one.summary.worst_moment));
   one.tested.kafka = one.kafka;
   one.tested.repeat = kafka_command(one, arguments, command);
+  const auto is_breach = [](const sim::Check& check) {
+    return check.subject == sim::Check::Subject::invariant && check.state == sim::CheckState::broken;
+  };
+  if (model::has_any(one.summary.worst.checks, is_breach)) one.tested.why_lost = kafka_command(one, arguments, "why");
   add_summary(one.tested, one.plan, one.summary, places_of(one.path, text_of_file(one.path)));
 }
 

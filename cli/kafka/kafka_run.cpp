@@ -17,28 +17,10 @@
 namespace cli {
 namespace {
 
-// As in a run of the model, one bad scenario prevents all plays.
-bool are_all_playable(const std::vector<KafkaCase>& cases) {
-  for (const KafkaCase& one : cases) {
-    for (const reports::FileProblem& problem : one.tested.problems) {
-      const bool lacks_file = problem.code == "not-playable";
-      print_error((lacks_file ? reports::one_line(one.tested.file) + ": " : "") + text_of(problem, 0));
-    }
-  }
-  return std::ranges::count(cases, 0U, &KafkaCase::plays) == 0;
-}
-
 class PlayedRuns {
  public:
   explicit PlayedRuns(const RehearseArguments& arguments)
-      : arguments_(arguments),
-        run_(arguments.run),
-        options_{.colour = is_coloured(run_.colour),
-                 .path = "",
-                 .repeat = "",
-                 .columns = columns(),
-                 .is_verbose = run_.verbose,
-                 .is_quiet = run_.quiet} {}
+      : arguments_(arguments), run_(arguments.run), options_(text_options_of(run_)) {}
 
   // Each play gets a report of its own, and also counts for the summary of its scenario.
   void add_play(KafkaCase& one, const scenarios::PlayEvidence& evidence, const std::string& folder) {
@@ -51,10 +33,8 @@ class PlayedRuns {
     alone.kafka.folders.clear();
     add_kafka_play(alone, play, evidence, folder);
     conclude_case(alone, arguments_, "run");
-    reports::PlayedRun& run = runs_.emplace_back(reports::PlayedRun{std::move(alone.tested), folder});
-    if (evidence.recording) run.clock = evidence.recording->virtual_clock.value_or(sim::VirtualClock{});
-    if (evidence.recording && evidence.impact) add_evidence(*evidence.recording, *evidence.impact, run_.verbose, run);
-    if (evidence.findings) add_story(evidence.findings->story, run);
+    const reports::PlayedRun& run =
+        runs_.emplace_back(played_run_of(std::move(alone.tested), evidence, folder, run_.verbose));
     add_kafka_play(one, play, evidence, folder);
     exit_ = worse_of(exit_, exit_of(run.tested));
     if (run_.format == Format::jsonl) show(json_of_played_run(run, true));
@@ -99,6 +79,34 @@ class PlayedRuns {
 };
 
 }  // namespace
+
+bool are_all_playable(const std::vector<KafkaCase>& cases) {
+  for (const KafkaCase& one : cases) {
+    for (const reports::FileProblem& problem : one.tested.problems) {
+      const bool lacks_file = problem.code == "not-playable";
+      print_error((lacks_file ? reports::one_line(one.tested.file) + ": " : "") + text_of(problem, 0));
+    }
+  }
+  return std::ranges::count(cases, 0U, &KafkaCase::plays) == 0;
+}
+
+reports::TextOptions text_options_of(const RunArguments& run) {
+  return {.colour = is_coloured(run.colour),
+          .path = "",
+          .repeat = "",
+          .columns = columns(),
+          .is_verbose = run.verbose,
+          .is_quiet = run.quiet};
+}
+
+reports::PlayedRun played_run_of(reports::TestedScenario tested, const scenarios::PlayEvidence& evidence,
+                                 const std::string& folder, bool is_verbose) {
+  reports::PlayedRun run{std::move(tested), folder};
+  if (evidence.recording) run.clock = evidence.recording->virtual_clock.value_or(sim::VirtualClock{});
+  if (evidence.recording && evidence.impact) add_evidence(*evidence.recording, *evidence.impact, is_verbose, run);
+  if (evidence.findings) add_story(evidence.findings->story, run);
+  return run;
+}
 
 int run_on_kafka(const RehearseArguments& arguments) {
   KafkaCases cases = load_kafka_cases(arguments, arguments.run.files);

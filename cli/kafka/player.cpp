@@ -222,6 +222,14 @@ std::unique_ptr<Process> start_play(const Player& player, ProcessOptions call) {
   return idle;
 }
 
+std::string explain_play(const Player& player, const std::string& folder, const std::string& invariant) {
+  const ProcessResult result = run_process(
+      python_call(player, {"-m", "fencepost_player", "explain", "--invariant", invariant, absolute_path(folder)},
+                  ProcessOutput::captured, ProcessOutput::to_error));
+  if (result.end == ProcessEnd::interrupted) std::raise(result.interruption);
+  return result.out;
+}
+
 int exit_of(const Player& player, const ProcessResult& result) {
   if (result.end == ProcessEnd::interrupted) return kInterrupted;
   if (result.start_error == 0) return result.exit_code;

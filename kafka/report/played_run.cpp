@@ -110,6 +110,7 @@ std::string text_of_played_run(const sim::Plan& plan, const PlayedRun& run, Text
   text += "Kafka's logs and disks: " + one_line(run.folder) + "\n";
   if (options.is_quiet) return text;
   if (run.clock) text += virtual_clock_text(*run.clock) + "\n";
+  if (!tested.why_lost.empty()) text += "why: " + one_line(tested.why_lost) + "\n";
   return text + "again: " + one_line(tested.repeat) + "\n";
 }
 

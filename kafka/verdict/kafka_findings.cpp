@@ -111,9 +111,14 @@ std::optional<KafkaFindings> read_kafka_findings(const std::string& text, const 
   const std::optional<Value> root = parse_json(problems);
   if (!root || part_or_null(*root, "invariants").items.empty()) return std::nullopt;
   KafkaFindings findings;
+  sim::Time first_at{};
   for (const Value& row : part_or_null(*root, "invariants").items) {
     if (const auto id = invariant_named(part_or_null(row, "name").text)) {
-      findings.invariants.push_back(found_invariant(*id, row, logs));
+      const sim::Check& check = findings.invariants.emplace_back(found_invariant(*id, row, logs));
+      if (check.state != sim::CheckState::broken || (!findings.first_broken.empty() && first_at <= found_time(row)))
+        continue;
+      findings.first_broken = check.name;
+      first_at = found_time(row);
     } else {
       findings.undecided.push_back(doubt_of_unknown(row));
     }

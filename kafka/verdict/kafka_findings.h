@@ -47,6 +47,7 @@ struct KafkaFindings {
   std::optional<sim::Time> until{};       // that the player has chosen for an open end
   std::string release{};                  // with which the servers have started, such as "3.9.1"
   std::vector<std::string> unchecked{};   // for each lasting fault, a sentence about the recovery that it prevents
+  std::string first_broken{};             // the invariant that broke first, if any
 };
 
 // Knows the invariants of the model, and those that only a play checks.

@@ -79,7 +79,7 @@ std::string details(const TestedScenario& scenario, std::size_t columns) {
   }
   if (scenario.kafka && !scenario.kafka->folders.empty())
     text += fmt::format("  Kafka's logs: {}\n", one_line(joined(scenario.kafka->folders, ", ")));
-  if (word_of(scenario) == "LOST" && !scenario.why_lost.empty())
+  if ((word_of(scenario) == "LOST" || (scenario.kafka && !is_good(scenario))) && !scenario.why_lost.empty())
     text += fmt::format("  why: {}\n", one_line(scenario.why_lost));
   if (!is_good(scenario) && !scenario.repeat.empty()) text += fmt::format("  again: {}\n", one_line(scenario.repeat));
   return text + indented(scenario.race_command);

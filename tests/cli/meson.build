@@ -18,6 +18,7 @@ called += ['first_moves', 'last_replica', 'last_setting', 'operator_cures']
 called += ['questions', 'rehearse_virtual', 'remedies', 'small_cases', 'timeouts', 'translations', 'words']
 called += ['assumptions', 'expert_remedies', 'explanations', 'fair_lessons', 'kafka_only', 'kafka_races', 'kafka_search']
 called += ['client_files', 'file_settings', 'input_effects', 'kafka_words', 'own_files', 'typed_secrets']
+called += ['why_on_kafka']
 called += ['disagreements', 'drawn_servers', 'quiet_end']
 called += ['low_rate', 'shortcuts']
 installing = ['docs_commands', 'installed']
@@ -53,7 +54,7 @@ endforeach
 player_areas = ['excuses', 'invariants', 'metadata', 'overlaps', 'parts', 'releases', 'saved_logs', 'search']
 player_areas += ['commits', 'exceptions', 'history', 'programs', 'diagnosis', 'service', 'signatures', 'start_errors', 'virtual']
 player_areas += ['bounded_log', 'bytecode', 'permissions', 'internal_topics', 'kafka_home', 'needed_lines']
-player_areas += ['obstacles', 'hints', 'program_commits', 'snapshots', 'history_file']
+player_areas += ['obstacles', 'hints', 'program_commits', 'snapshots', 'history_file', 'explanation']
 foreach area : player_areas + ['client_transactions', 'compaction', 'directories', 'markers', 'requests', 'story_end', 'verdicts']
   test(
     'player_' + area,

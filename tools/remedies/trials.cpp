@@ -20,7 +20,6 @@ namespace {
 using Result = Trial::Result;
 using Runs = std::span<const sim::RunResult>;
 
-constexpr std::int64_t kLeastGainPercent = 25;
 constexpr std::int64_t kEqualPercent = 10;  // two effects are equal if they differ by this share of the harm
 constexpr std::size_t kMostPartners = 3;
 

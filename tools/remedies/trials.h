@@ -10,6 +10,7 @@
 namespace remedies {
 
 inline constexpr std::size_t kMostRecommended = 3;
+inline constexpr std::int64_t kLeastGainPercent = 25;
 
 struct Trial {
   enum class Result : std::uint8_t {

@@ -6,6 +6,7 @@ play FOLDER      plays FOLDER/script.json, and writes FOLDER/recording.json and 
                  (FOLDER/result.json instead of the recording, if the script has an application,
                  FOLDER/searched.json if it is a part of a search,
                  and FOLDER/failure.txt if the play has failed)
+explain FOLDER   prints the trace of the --invariant that the play in FOLDER has broken
 
 If FENCEPOST_GOES_ON is set, `check` says "goes_on" in its answer, and then reads another call from standard
 input: a line of words, and a line of NAME=VALUE for the environment. Each word is hexadecimal, and ends with a space.
@@ -47,6 +48,7 @@ from fencepost_player.cluster import bounded_log
 from fencepost_player.cluster.cluster import Cluster, hosts_of
 from fencepost_player.cluster.settings import data_folders
 from fencepost_player.errors import RehearsalError, WrongArgumentError
+from fencepost_player.explanation.trace import trace_of
 from fencepost_player.faults.table import needs_mounts
 from fencepost_player.inspection.inspection import Inspection
 from fencepost_player.inspection.retry_loops import doubts_about, spins_of
@@ -244,6 +246,9 @@ def _call(arguments: argparse.Namespace) -> int:
     if arguments.call == "release":
         print(from_home(folder, arguments.kafka_version).release)
         return 0
+    if arguments.call == "explain":
+        print(json.dumps(trace_of(read_played_script(folder / "script.json", code), folder, arguments.invariant)))
+        return 0
     if arguments.call == "check":
         return _check(arguments.paths, code, arguments.virtual)
     if arguments.virtual:
@@ -263,10 +268,11 @@ def _call(arguments: argparse.Namespace) -> int:
 
 def _arguments_in(words: list[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m fencepost_player", description="Use `fencepost rehearse`.")
-    parser.add_argument("call", choices=["release", "check", "play", "play-inside"])
+    parser.add_argument("call", choices=["release", "check", "play", "play-inside", "explain"])
     parser.add_argument("--virtual", action="store_true")
     parser.add_argument("--inspect", action="store_true")
     parser.add_argument("--log", action="append", default=[], metavar="LOGGER=LEVEL")
+    parser.add_argument("--invariant", default="")
     parser.add_argument("--keep-disks", action="store_true")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--kafka-home", type=lambda text: Path(text).absolute())

@@ -98,7 +98,7 @@ def _of_coordinators(script: Script, step: Step) -> Iterator[str]:
 def refusals_of_played_step(script: Script, step: Step) -> Iterator[str]:
     named = {target.node for target in step.who}
     if step.do not in KINDS:
-        hint = '; "pause" stops a consumer on Kafka\'s code too' if step.do == "stall" else ""
+        hint = '; "pause" stops a consumer too, but with its heartbeats' if step.do == "stall" else ""
         yield f'"{step.do}": only the model has this fault{hint}'
         return
     yield from refusals_of_step(script, step)

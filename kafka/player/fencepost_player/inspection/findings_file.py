@@ -46,7 +46,9 @@ def _breach_row(breach: Breach, zero: float, hosts: Mapping[str, str]) -> Row:
         row["clock"] = _clock(breach.error.t)
     elif breach.since is not None:
         row["clock"] = _clock(breach.since)
-    return row
+    times = {"since_ms": breach.since, "cause_ms": breach.error.t if breach.error else None}
+    row |= {key: round((t - zero) * 1000) for key, t in times.items() if t is not None}
+    return row | {"node": breach.node, "partition": breach.partition, "content": breach.content}
 
 
 def _strike_row(strike: Strike | None, hidden: set[str]) -> Row | None:
@@ -116,6 +118,7 @@ def findings_of(
     ]
     return {
         "invariants": invariants,
+        "zero": zero,
         "reports": [{**_place(t, zero), "what": what} for t, what in [*refusals, *found.reports.values()]],
         "undecided": [*map(vars, _doubts(judge, player))] if player else [],
         "strikes": [_strike_row(each, hidden) for each in player.strikes()] if player else [],

@@ -202,6 +202,7 @@ class Inspection:
         cut_off = self._story if self._story and self._story.is_cut_off else None
         return findings_of(self._judge, self._player, zero, self._cluster.hosts, cut_off) | {
             **({"until_ms": self.played_script.until_ms} if self._story else {}),
+            "hosts": {address: host for host, address in self._cluster.network.addresses.items()},
             "appends": self._appends.by_partition,
             "requested_faults": self._of_program.faults if self._of_program else [],
         }

@@ -18,6 +18,11 @@ _CASCADE = 1.0  # seconds; an error that follows another one this closely is tak
 _ECHO = 0.02  # seconds; Kafka may report an injected error again at once, without quoting it
 
 
+def is_explained(exception: str) -> bool:
+    """A fault has injected it, or it stands for an error code."""
+    return bool(_INJECTED.search(exception) or _ROUTINE.match(exception))
+
+
 class Hints:
     def __init__(self) -> None:
         self._unexplained: dict[str, ErrorLogged] = {}  # by node: the beginning of the last cascade of exceptions
@@ -75,8 +80,8 @@ class Hints:
             self._doomed.add(node)
         if _INJECTED.search(error.exception):
             self._injected_at[node] = error.t
-        is_explained = error.t - self._injected_at.get(node, -math.inf) <= _ECHO or _ROUTINE.match(error.exception)
-        if error.exception and (error.is_fatal or not is_explained):
+        is_echo = error.t - self._injected_at.get(node, -math.inf) <= _ECHO
+        if error.exception and (error.is_fatal or not (is_echo or is_explained(error.exception))):
             if node not in self._unexplained or error.t - self._cascade_ends[node] > _CASCADE:
                 self._unexplained[node] = error
             self._cascade_ends[node] = error.t

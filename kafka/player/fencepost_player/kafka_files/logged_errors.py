@@ -9,7 +9,7 @@ from itertools import takewhile
 
 from fencepost_player.kafka_files.text_log import time_of_line
 
-_ENTRY = re.compile(r"\[[^]]*\] (\w+) (.*?)(?: \([\w.$]+\))?")
+_ENTRY = re.compile(r"\[[^]]*\] (\w+) (.*?)(?: \(([\w.$]+)\))?")
 _UNCAUGHT = "Exception in thread "
 _EXCEPTION = re.compile(r'(?:Exception in thread "[^"]*" |Caused by: )?((?:\w+\.)+[\w$]*(?:Exception|Error)\b.*)')
 # Kafka's Scala code logs a fatal error at the level ERROR, so only the words tell it apart.
@@ -37,6 +37,7 @@ class Entry:
     level: str
     message: str
     rest: list[str]  # the lines before the next entry, such as a stack trace
+    logger: str = ""
 
     @property
     def is_error(self) -> bool:
@@ -52,8 +53,8 @@ def entries_of(lines: list[str]) -> Iterator[Entry]:
     starts = [number for number, time in times.items() if time is not None]
     for start, end in zip(starts, [*starts[1:], len(lines)], strict=False):
         found = _ENTRY.fullmatch(lines[start])
-        level, message = found.groups() if found else ("", "")
-        yield Entry(times[start] or 0, level, message, lines[start + 1 : end])
+        level, message, logger = found.groups("") if found else ("", "", "")
+        yield Entry(times[start] or 0, level, message, lines[start + 1 : end], logger)
 
 
 def _uncaught_in(lines: list[str]) -> str:
