@@ -200,6 +200,35 @@ def test_deletion_between_looks():
         same("log-start-has-cause" not in judge.findings.breaches, is_legal)
 
 
+def test_deleted_retry():
+    """Retention may delete the second copy of a deleted record, but only if that copy has expired"""
+    script = with_servers(APPLICATION, {"log.retention.ms": "1000"})
+    log = judge_after(KRAFT).stored.logs["b1", "t-0"]
+    for stamp_ms, is_legal in ((0, True), (2**62, False)):
+        retried = Record(log.end, 1000, log.entries[0].content, timestamp_ms=stamp_ms)
+        edits = [60, trimmed("b1", log.end), looks.LogChanged("b1", "t-0", log.end, [], [retried])]
+        judge = judge_after(KRAFT, *edits, looks.LogChanged("b1", "t-0", log.end + 1, [log.end], []), script=script)
+        same("log-start-has-cause" not in judge.findings.breaches, is_legal)
+
+
+def test_fork_below_log_start():
+    """A follower may keep a record of its own below the leader's log start offset, even within a segment"""
+    judge = judge_after(KRAFT)
+    end, leader = judge.stored.logs["b1", "t-0"].end, judge.stored.leader_of("t-0")
+    follower = "b1" if leader == "b3" else "b3"
+    common = Record(end + 1, 1001, "common")
+    own = looks.LogChanged(follower, "t-0", 0, [], [Record(end, 1000, "own")])
+    led = looks.LogChanged(leader, "t-0", 0, [], [Record(end, 1001, "led"), common])
+    for start, is_legal in ((end + 1, True), (end, False)):
+        edits = [
+            own,
+            led,
+            LogStartMoved(leader, "t-0", start, True),
+            looks.LogChanged(follower, "t-0", 0, [], [common]),
+        ]
+        same("log-matching" not in judge_after(KRAFT, *edits, script=APPLICATION).findings.breaches, is_legal)
+
+
 def test_snapshot():
     """The metadata log starts no later than its snapshot ends"""
     change = looks.LogChanged("b2", METADATA_LOG, 9, list(range(9)), [])

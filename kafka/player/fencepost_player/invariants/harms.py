@@ -91,8 +91,11 @@ class HarmCheck:
     def _retries(self, node: str, partition: str) -> Iterator[_Harm]:
         firsts: dict[Content, Record] = {}
         greatest: dict[str, tuple[int, Record]] = {}  # the value, by producer
-        for record in self._stored.logs[node, partition].entries.values():
-            if not isinstance(record.content, Numbered):
+        log, committed = self._stored.logs[node, partition], self._history.logs[partition].committed
+        for record in log.entries.values():
+            # A former leader keeps its uncommitted records below the log start offset, where nobody can read them.
+            is_left_over = log.has_deleted(record.offset) and committed.get(record.offset) != record
+            if is_left_over or not isinstance(record.content, Numbered):
                 continue
             name, value = record.content
             if (earlier := firsts.setdefault(record.content, record)) is not record:

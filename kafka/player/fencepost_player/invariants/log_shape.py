@@ -48,7 +48,7 @@ class LogShapeCheck:
     def _is_deleted(self, name: str, offset: int) -> bool:
         """A leader forgets the epochs below its log start. A follower truncates no further, and adopts that start."""
         stored = self._stored
-        return name in stored.partitions and offset < stored.logs[stored.leader_of(name), name].start
+        return name in stored.partitions and stored.logs[stored.leader_of(name), name].has_deleted(offset)
 
     def _check_match(self, node: str, name: str, offset: int, entry: Record) -> None:
         """If each pair of equal epochs has equal predecessors, then the logs are equal up to there."""

@@ -55,7 +55,9 @@ class LogStartCheck:
         leader = self._stored.logs[self._stored.leader_of(move.log), move.log]
         fetched = {at: each for at, each in leader.entries.items() if at < move.start and at not in replica.cleaned}
         held = {**fetched, **replica.removed, **replica.entries}.values()
-        below = [each for each in held if each.offset < move.start and each.content not in log.deleted]
+        # A retry can store a record again whose first copy is deleted already.
+        remaining = (each for each in held if each.content not in log.deleted or each.offset >= log.start)
+        below = [each for each in remaining if each.offset < move.start]
         kept_bytes = sum(each.size for each in held if each.offset >= move.start)
         if replica.cleaned:  # the sizes of the records do not cover a batch that has lost its last record
             kept_bytes += max(replica.size - sum(each.size for each in replica.entries.values()), 0)

@@ -83,7 +83,7 @@ def why_forgotten(stored: Stored, partition: str, earlier: Record, later: Record
         not cause and stored.logs[leader, partition].entries.get(earlier.offset) != earlier
     ):  # the logs have forked there
         # A follower that has fallen below its leader's log start begins a new log, without any producer's state.
-        if earlier.offset < stored.logs[leader, partition].start:
+        if stored.logs[leader, partition].has_deleted(earlier.offset):
             return "the deletion of the earlier record"
         cause = why_hole(stored, [leader], partition, earlier.offset, since=0)
     return cause or _expiration(stored, partition, earlier, later)

@@ -24,6 +24,7 @@ from fencepost_player.invariants.looks import (
 )
 from fencepost_player.invariants.permissions import Allowed, Permissions, Scope
 from fencepost_player.invariants.settings import Settings
+from fencepost_player.kafka_files.logged_starts import LogStartMoved
 from fencepost_player.kafka_files.metadata_log import ANY_DIRECTORY, METADATA_LOG
 from fencepost_player.kafka_files.stored_records import Content, Record
 from fencepost_player.releases.distribution import numbers_of
@@ -41,7 +42,8 @@ def settings_in(request: facts.Row) -> Mapping[str, str | None]:
 
 @dataclass
 class Log:
-    start: int = 0
+    start: int = 0  # of the first segment
+    logged_start: int = 0  # the log start offset, which a deletion of records can put inside a segment
     entries: dict[int, Record] = field(default_factory=dict)  # by offset, ascending
     contents: Counter[Content] = field(default_factory=Counter)
     removed: dict[int, Record] = field(default_factory=dict)  # by the last change
@@ -65,12 +67,16 @@ class Log:
         if is_within:  # a replica that has moved to another directory may be less compacted than before
             self.entries = dict(sorted(self.entries.items()))
         self.rolled_back = range(self.end, old_end)
+        self.logged_start = min(self.logged_start, self.end)
         if self.cleaned and self.rolled_back:
             self.cleaned = {at: record for at, record in self.cleaned.items() if at < self.rolled_back.start}
 
     @property
     def end(self) -> int:
         return max(next(reversed(self.entries), self.start - 1) + 1, self._last_batch_end)
+
+    def has_deleted(self, offset: int) -> bool:
+        return offset < max(self.start, self.logged_start)
 
     def last_before(self, epoch: int) -> tuple[int, int] | None:
         """The epoch and offset of the last record of an earlier epoch. A snapshot may have replaced that record."""
@@ -202,7 +208,9 @@ class Stored:
             self.broker_lists.add(frozenset(self.active))
 
     def apply(self, fact: facts.Fact) -> None:
-        if isinstance(fact, LogChanged):
+        if isinstance(fact, LogStartMoved):
+            self.logs[fact.node, fact.log].logged_start = fact.start
+        elif isinstance(fact, LogChanged):
             self.logs[fact.node, fact.log].apply(fact)
             for record in fact.appended if fact.log != METADATA_LOG else ():
                 self.written[fact.log].setdefault(record, self.now)
