@@ -39,8 +39,8 @@ def is_refused(script: dict[str, Any]) -> bool:
 
 def main() -> int:
     if sys.argv[3] == "check":
-        scripts = [json.loads(Path(each).read_text()) for each in sys.argv if each.endswith(".json")]
-        print(json.dumps({"refused": [["no"] if is_refused(each) else [] for each in scripts]}))
+        checked = [json.loads(Path(each).read_text()) for each in sys.argv if each.endswith(".json")]
+        print(json.dumps({"refused": [["no"] if is_refused(each) else [] for each in checked]}))
         return 0
     folder, endings = Path(sys.argv[-1]), json.loads(os.environ["FAKE_ENDINGS"])
     script = json.loads((folder / "script.json").read_text())

@@ -5,23 +5,20 @@ The JSON members come from docs/reference/results.schema.json, which json_docs_t
 `released_names_test.py PROGRAM --list` prints the list for a new release.
 """
 
-import inspect
 import json
 import re
+import subprocess
 import sys
 from collections.abc import Iterator
 from pathlib import Path
 
 import tap
-from place import ROOT, Place, commands_in, source
+from place import Place, commands_in, source
 from results_schema import nodes_of
 from tap import same
 
-sys.path.insert(0, str(Path(ROOT, "python")))
-import fencepost
-from fencepost.options import Options
-
 PLACE = Place(sys.argv[1])
+PYTHON = "python" + source(".python-version").strip()
 Names = Iterator[tuple[str, list[str]]]  # an owner, such as "command run", and its names
 
 SIDE = "json compare.comparisons[].modes[]"
@@ -56,15 +53,8 @@ def json_members() -> Names:
 
 
 def python_names() -> Names:
-    yield "python fencepost", fencepost.__all__
-    for name in fencepost.__all__:
-        value = getattr(fencepost, name)
-        if inspect.isfunction(value):
-            parameters = inspect.signature(value).parameters.values()
-            yield "python " + name, [one.name for one in parameters if one.kind != one.VAR_KEYWORD]
-        else:
-            yield "python " + name, [member for member in vars(value) if not member.startswith("_")]
-    yield "python options", list(Options.__annotations__)
+    tap.need(PYTHON)
+    yield from json.loads(subprocess.check_output([PYTHON, "-B", Path(__file__).with_name("python_names.py")])).items()
 
 
 def todays_names() -> Names:

@@ -132,7 +132,9 @@ def test_loader():
 def test_examples():
     """The page's faults, expectations and states load as printed"""
     blocks = re.findall(r"```jsonl\n(.*?)```", PAGE, re.S)
-    faults, expectations = ([json.loads(line) for line in block.splitlines()] for block in blocks)
+    faults, places, expectations = ([json.loads(line) for line in block.splitlines()] for block in blocks)
+    result = PLACE.run("validate", PLACE.write("places.json", json.dumps({"cluster": {}, "faults": places})))
+    same((result.returncode, result.err), (0, ""))
     values = {"list": ["b1"], "holder": "b1", "count": ">= 1", "leader": "leader", "boolean": True}
     states = re.findall(r"(?m)^\| `(.*?)` \| \W*(\w+)", PAGE.split("## States")[1].split("\n#")[0])
     same(len(states), len(STATES))

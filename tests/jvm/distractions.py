@@ -57,7 +57,7 @@ def after_earlier_events(scenario: Any, rng: random.Random) -> Any:
         {"at": "3s", "alter_config": "t", "config": {**WEAK_SETTINGS, **CONTRADICTION}},
     ]
     in_turn = [{"power_loss": name, "for": f"{outage + 2 * (name != 'b1')}s"} for name in brokers]
-    faults = rng.choice(
+    faults: list[dict[str, Any]] = rng.choice(
         [
             in_turn,
             in_turn[-1:],
@@ -85,7 +85,7 @@ def beside_lasting_fault(scenario: Any, rng: random.Random) -> Any:
         if words in text or "copier" in text:
             cluster["topics"].setdefault(topic, placed)
     cluster["brokers"], spare = count + 1, f"b{count + 1}"
-    faults = [
+    faults: list[dict[str, Any]] = [
         {"fail_directory": spare, "directory": 2},
         {"slow_disk": spare, "by": "200ms"},
         {"cut": [[spare], ["b1"]]},

@@ -74,7 +74,7 @@ def test_saved_faults():
         same([*map(plain, again.steps)], [*map(plain, steps)])
         same(refusals_of(again, "3.9.1", can_mount_disks=True, is_virtual=True), [])
         kinds |= {step.do for step in steps}
-    same(kinds, {*KINDS} - {"upgrade"})
+    same(kinds, {*KINDS} - {"upgrade", "hold_thread", "fail_io"})
 
 
 def test_wide_workloads():
