@@ -14,7 +14,9 @@
 #include "reports/text/escape.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
+#include "scenarios/json/json_edits.h"
 #include "scenarios/plan/harm_expectations.h"
+#include "scenarios/plan/kafka_only.h"
 #include "sim/kernel/fault_moment.h"
 #include "sim/run/record_guards.h"
 #include "tools/remedies/explained_harms.h"
@@ -61,8 +63,8 @@ const sim::Check* breach_for(const std::string& event, const scenarios::PlayEvid
 
 int explain_breach(const Player& player, const reports::PlayedRun& run, const sim::Check& breach,
                    const reports::TextOptions& options) {
-  const std::optional<reports::PlayedTrace> trace =
-      reports::read_played_trace(explain_play(player, run.folder, breach.name));
+  const std::optional<scenarios::BreachTrace> trace =
+      scenarios::read_breach_trace(explain_play(player, run.folder, breach.name));
   if (!trace) {
     print_error("fencepost why: the player cannot explain the play in " + reports::one_line(run.folder) + "\n");
     return kVacuous;
@@ -96,7 +98,9 @@ int why_on_kafka(const WhyArguments& arguments) {
   if (cases.exit != kGood) return cases.exit;
   if (!are_all_playable(cases.all)) return kBadScenario;
   cases.player.keeps_disks = true;
-  cases.player.logs.emplace_back("kafka.request.logger=DEBUG");
+  // Kafka takes locks while it logs a request, and each lock is a draw of such a play.
+  if (!part_or_null(part_or_null(cases.all.front().origin, scenarios::kOnKafka), "delayed_threads").boolean)
+    cases.player.logs.emplace_back("kafka.request.logger=DEBUG");
   ExplainedPlay worst;
   if (const int exit = play_worst(cases, arguments.kafka, worst); exit != kGood) return exit;
   KafkaCase& one = cases.all.front();

@@ -6,6 +6,7 @@
 
 #include "cli/arguments/shared_options.h"
 #include "cli/kafka/rehearsed_file.h"
+#include "sim/run/experiment/summary.h"
 
 namespace cli {
 

@@ -63,7 +63,7 @@ int play_script(const Player& player, const std::string& folder);
 ProcessOptions play_call(const Player& player, const std::string& folder, std::optional<std::uint64_t> seed);
 // Starts a call of play_call(). If the idle player takes it, both output streams are captured.
 std::unique_ptr<Process> start_play(const Player& player, ProcessOptions call);
-// Returns the trace of an invariant that the play in the folder has broken, for reports::read_played_trace().
+// Returns the trace of an invariant that the play in the folder has broken, for scenarios::read_breach_trace().
 std::string explain_play(const Player& player, const std::string& folder, const std::string& invariant);
 // Returns the exit code of a player that has ended. If it did not start, standard error says what to do.
 int exit_of(const Player& player, const ProcessResult& result);

@@ -42,7 +42,13 @@ COVERED = {
     "pages": ("playground/", "reports/page/", "reports/scene/", "scenarios/lessons/", "tests/pages/"),
     "places": (
         *("scenarios/plan/code_places", f"{PLAYER}faults/places", f"{PLAYER}releases/code_places"),
-        *(f"{PLAYER}explanation/", "kafka/report/played_trace", "tests/jvm/places_test", "tests/jvm/why_test"),
+        *(
+            f"{PLAYER}explanation/",
+            "kafka/report/played_trace",
+            "kafka/verdict/breach_trace",
+            "tests/jvm/places_test",
+            "tests/jvm/why_test",
+        ),
     ),
     "properties": ("sim/run/", "tools/remedies/"),
     "real-kafka": ("cli/collect/", "tests/real_kafka/live_audit"),

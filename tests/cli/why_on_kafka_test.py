@@ -5,7 +5,7 @@ import json
 import sys
 
 import tap
-from on_kafka_test import NAME, PLACE, breach, played
+from on_kafka_test import NAME, PLACE, breach, changed, played
 from tap import has, same
 
 TRACE = {
@@ -46,8 +46,20 @@ def test_trace():
 def test_choices():
     """A name chooses the invariant, -v adds the other rows, and an old release's lack of requests is named"""
     result = why("acked-record-not-lost", "-v", findings=BOTH, trace={**TRACE, "has_requests": False})
-    has(result.text, "acked-record-not-lost is broken", "1.000 b2 a routine row", "only Kafka 2.8 and later")
+    has(result.text, "acked-record-not-lost is broken", "1.000 b2 a routine row", "need Kafka 2.8 or later")
     has(PLACE.read("calls"), "--invariant acked-record-not-lost")
+
+
+def test_recovery():
+    """The wait for a recovery is not called a wrong state"""
+    text = why(findings=breach("partition-led")).text
+    same(("6.000 DUE nothing hinders the recovery" in text, "WRONG" in text), (True, False))
+
+
+def test_delayed_threads():
+    """The request log would change a play with delayed threads, so that play has none"""
+    played(changed(on_kafka={"delayed_threads": True}), "--no-remedies", command="why")
+    same(("--keep-disks" in PLACE.read("calls"), "--log" in PLACE.read("calls")), (True, False))
 
 
 def test_refusals():

@@ -71,7 +71,7 @@ def test_requests_of_server():
 
 def test_lines():
     """A line counts if it names the partition, and has no path of the machine"""
-    messages = ["Truncating t-1 in /tmp/fencepost-x1y2/b1/data", "Truncating t-10", "Truncating u-0"]
+    messages = ["Truncating t-1 in /scratch/fencepost-x1y2/b1/data", "Truncating t-10", "Truncating u-0"]
     logs = {"b1": [Entry(5, "INFO", each, [], "kafka.log.LogManager") for each in messages]}
     same([row.what for row in line_rows(logs, IDS, subject(), 0)], ["LogManager: Truncating t-1 in b1/data"])
 
@@ -103,9 +103,9 @@ def test_exception():
         error(4, "org.apache.kafka.common.errors.XException"),
     ]
     logs, hosts = {"b1": [first, second, *explained], "b3": [error(5, "java.lang.AssertionError")]}, frozenset({"b1"})
-    same(last_exception(logs, hosts, None), ("b1", 2, ["failed", second.rest[0], "  at kafka.Log.b(L)"]))
-    same(last_exception(logs, hosts, 1)[1], 1)
-    same(last_exception({"b1": explained}, hosts, None), None)
+    same(last_exception(logs, hosts, None, 9), ("b1", 2, ["failed", second.rest[0], "  at kafka.Log.b(L)"]))
+    same([last_exception(logs, hosts, 1, breach_at)[1] for breach_at in (9, 2)], [1, 2])
+    same(last_exception({"b1": explained}, hosts, None, 9), None)
 
 
 if __name__ == "__main__":

@@ -60,7 +60,7 @@ def line_rows(logs: Mapping[str, Sequence[Entry]], ids: Mapping[str, int], subje
             is_named |= not is_own and "ontrol" in entry.logger and bool(names_suspect.search(entry.message))
             if entry.level in ("DEBUG", "TRACE") or entry.logger.endswith(_OF_JMX) or not (is_named or is_own):
                 continue
-            if entry.is_error:
+            if entry.is_error or _has_programming_error(entry):
                 weight = Weight.DECISIVE
             elif is_warning and (is_named or not subject.partitions):
                 weight = Weight.NOTABLE
@@ -74,9 +74,13 @@ def line_rows(logs: Mapping[str, Sequence[Entry]], ids: Mapping[str, int], subje
     return rows
 
 
+def _has_programming_error(entry: Entry) -> bool:
+    return PROGRAMMING_ERROR.search(exception_in(entry.rest)) is not None
+
+
 def _is_unexplained(entry: Entry) -> bool:
     exception = exception_in(entry.rest)
-    is_serious = entry.is_error or PROGRAMMING_ERROR.search(exception) is not None
+    is_serious = entry.is_error or _has_programming_error(entry)
     return bool(exception) and is_serious and (entry.is_fatal or not is_explained(exception))
 
 
@@ -92,11 +96,14 @@ def _stack_of(entry: Entry) -> Iterator[str]:
 
 
 def last_exception(
-    logs: Mapping[str, Sequence[Entry]], hosts: frozenset[str], cause_at: float | None
+    logs: Mapping[str, Sequence[Entry]], hosts: frozenset[str], cause_at: float | None, breach_at: float
 ) -> tuple[str, float, list[str]] | None:
-    """Returns its host, its time and its lines. `cause_at` is the time of the one that the checks have blamed."""
+    """Returns its host, its time and its lines. `cause_at` is the time of the one that the checks have blamed.
+
+    A programming error at the time of the breach comes before that one."""
     found = [(host, each) for host in sorted(hosts & logs.keys()) for each in logs[host] if _is_unexplained(each)]
     blamed = [each for each in found if cause_at is not None and abs(each[1].time - cause_at) < 0.002]
+    blamed = [each for each in found if _has_programming_error(each[1]) and each[1].time >= breach_at] or blamed
     if not found:
         return None
     host, entry = blamed[0] if blamed else max(found, key=lambda each: each[1].time)

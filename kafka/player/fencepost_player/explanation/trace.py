@@ -1,4 +1,4 @@
-"""Makes the trace of a broken invariant. kafka/report/played_trace.h describes the result."""
+"""Makes the trace of a broken invariant. kafka/verdict/breach_trace.h describes the result."""
 
 from __future__ import annotations
 
@@ -70,7 +70,8 @@ def trace_of(script: Script, folder: Path, invariant: str) -> facts.Row:
     rows = condensed([*of_boot, *(each for each in rows if each.t >= zero)], wrong_at + _LOOK)
     shown = most_relevant(rows, wrong_at, _SHOWN)
     cause_at = zero + breach["cause_ms"] / 1000 if "cause_ms" in breach else None
-    exception = last_exception(logs, frozenset({breach["node"], *subject.servers, *subject.clients}), cause_at)
+    concerned = frozenset({breach["node"], *subject.servers, *subject.clients})
+    exception = last_exception(logs, concerned, cause_at, end - _LOOK)
 
     def micros(t: float) -> int:
         return round((t - float(zero)) * 1e6)
