@@ -12,7 +12,9 @@ from fencepost_player.explanation.logged_lines import last_exception, line_rows
 from fencepost_player.explanation.requests import PREFIX, request_row
 from fencepost_player.explanation.rows import Row, Weight, condensed, most_relevant
 from fencepost_player.explanation.subject import subject_of
+from fencepost_player.invariants.transaction_facts import TransactionStored
 from fencepost_player.kafka_files.logged_errors import Entry
+from fencepost_player.kafka_files.transaction_log import Status
 from tap import same
 
 HISTORY = [
@@ -74,6 +76,19 @@ def test_lines():
     messages = ["Truncating t-1 in /scratch/fencepost-x1y2/b1/data", "Truncating t-10", "Truncating u-0"]
     logs = {"b1": [Entry(5, "INFO", each, [], "kafka.log.LogManager") for each in messages]}
     same([row.what for row in line_rows(logs, IDS, subject(), 0)], ["LogManager: Truncating t-1 in b1/data"])
+
+
+def test_coordinator():
+    """A client's trace has the lines about its coordinator's partition, and that partition's replicas"""
+    script, states = saved("copier-copies")[0], "__transaction_state-0"
+    key = script.producers[0].config["transactional.id"]
+    history = [
+        facts.PartitionState(states, 1, 0, 0, [1], [1]),
+        TransactionStored("b1", states, 0, 0, key, Status.EMPTY),
+    ]
+    about = subject_of(script, "p1 has not ended its transaction", history)
+    logs = {"b1": [Entry(5, "ERROR", f"Cannot load {states}", [])]}
+    same((about.servers, [row.weight for row in line_rows(logs, IDS, about, 0)]), ({"b1"}, [Weight.DECISIVE]))
 
 
 def test_runs():

@@ -27,11 +27,14 @@ def _template(entry: Entry) -> str:
 
 
 def _any_of(names: Iterable[str]) -> re.Pattern[str]:
-    return re.compile("|".join(rf"(?<![\w.-]){each}(?![\w-])" for each in names) or "(?!)")
+    return re.compile("|".join(rf"(?<![\w.]){each}(?![\w-])" for each in names) or "(?!)")
 
 
 def _pattern_of(subject: Subject) -> re.Pattern[str]:
-    names = [*map(re.escape, subject.partitions), *(rf"{re.escape(each)}(-\d+)?" for each in subject.topics)]
+    names = [
+        *map(re.escape, subject.partitions | subject.coordinators),
+        *(rf"{re.escape(each)}(-\d+)?" for each in subject.topics),
+    ]
     names += [rf"(?i:group|transactional)(?i:[ _]?id)?[ =]'?{re.escape(each)}" for each in subject.keys]
     names += [re.escape(key) for key, topic in subject.topic_names.items() if subject.has_topic(topic)]
     return _any_of(names)

@@ -23,7 +23,7 @@ class Subject:
     coordinators: frozenset[str]  # the partitions whose leaders coordinate the clients
     topics: frozenset[str]  # of which the whole topic is meant
     suspects: frozenset[str]  # the servers that the breach names
-    servers: frozenset[str]  # the suspects, and the replicas of the partitions
+    servers: frozenset[str]  # the suspects, and the replicas of both kinds of partitions
     clients: frozenset[str]
     keys: frozenset[str]  # their groups and transactional ids
     topic_names: dict[str, str]  # by topic id
@@ -64,12 +64,13 @@ def subject_of(script: Script, text: str, history: Sequence[facts.Fact]) -> Subj
     named_topics = {*(ids[each] for each in words & ids.keys()), *(words & {each.topic for each in created})}
     topics = set() if partitions else named_topics
     clients, keys = _clients_with_rivals(script, words)
-    own = [each for each in states if name_in_kafka(each.partition) in partitions]
+    coordinators = _coordinators(keys, history)
+    own = [each for each in states if name_in_kafka(each.partition) in partitions | coordinators]
     replicas = {number for each in own for number in [*each.isr, *(each.replicas or [])]}
     suspects = words & {*script.processes}
     return Subject(
         partitions=frozenset(partitions),
-        coordinators=frozenset(_coordinators(keys, history)),
+        coordinators=frozenset(coordinators),
         topics=frozenset(topics),
         suspects=frozenset(suspects),
         servers=frozenset({*suspects, *(each.name for each in script.servers if each.id in replicas)}),
