@@ -124,6 +124,7 @@ def test_newer_methods():
     if feature < 21:
         raise tap.Skip("needs JDK 21")
     same(output("Platform newer"), ["false 10", "true 100", *(["150"] if feature >= 25 else [])])
+    same(output("Platform unused-virtual"), ["true"])
     for way, cause in [("virtual", "asked for a virtual thread"), ("foreign", "asked for a linker of native code")]:
         try:
             output(f"Platform {way}")

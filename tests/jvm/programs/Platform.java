@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Timer;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.ScheduledExecutorService;
@@ -42,10 +43,15 @@ public final class Platform {
       case "references" -> references();
       case "abandoned" -> abandoned();
       case "newer" -> newer();
-      case "virtual" -> Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
+      case "virtual" -> virtualExecutor().execute(() -> {});
+      case "unused-virtual" -> System.out.println(virtualExecutor() != null);
       case "foreign" -> Class.forName("java.lang.foreign.Linker").getMethod("nativeLinker").invoke(null);
       default -> throw new IllegalArgumentException(arguments[0]);
     }
+  }
+
+  private static Executor virtualExecutor() throws Exception {
+    return (Executor) Executors.class.getMethod("newVirtualThreadPerTaskExecutor").invoke(null);
   }
 
   private static void modules() throws Exception {

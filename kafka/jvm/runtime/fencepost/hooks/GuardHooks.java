@@ -13,6 +13,7 @@ import java.net.DatagramSocket;
 import java.net.ProtocolFamily;
 import java.net.SocketException;
 import java.util.List;
+import java.util.concurrent.Executor;
 
 /** Ends the play when a program would leave the simulation, or when the real machine would change the outcome. */
 public final class GuardHooks {
@@ -53,14 +54,10 @@ public final class GuardHooks {
     throw Failure.ofCaller("started the real process " + builder.command());
   }
 
-  @Hook(at = BEFORE, of = "java.lang.Thread.ofVirtual", since = 21)
-  public static void virtualThread() {
+  /** Jetty and Vert.x make a factory of virtual threads even if they never use it, so only a thread is refused. */
+  @Hook(at = BEFORE, of = "java.lang.ThreadBuilders.newVirtualThread", since = 21)
+  public static void virtualThread(Executor scheduler, String name, int characteristics, Runnable task) {
     throw Failure.ofCaller("asked for a virtual thread, which would run outside the scheduler");
-  }
-
-  @Hook(at = BEFORE, of = "java.lang.Thread.startVirtualThread", since = 21)
-  public static void virtualThread(Runnable task) {
-    virtualThread();
   }
 
   @Hook(at = BEFORE, of = "java.lang.foreign.Linker.nativeLinker", since = 21)
