@@ -364,12 +364,9 @@ Wrong read_run(const Texts& texts, RunCommandArguments& arguments) {
   RunArguments& run = arguments.run;
   if (run.is_on_kafka) {
     if (!run.trace.empty()) return "--trace records the events of the model; with --on-kafka, use --log";
-    if (arguments.kafka.out.empty()) return "--out takes a folder";
     run.jobs = 0;
-    run.replays = false;  // a saved session belongs to the model
-  } else if (arguments.kafka.out != kPlaysFolder) {
-    return "--out needs --on-kafka";
   }
+  if (auto wrong = read_plays_folder(run, arguments.kafka)) return wrong;
   if (auto wrong = read_runs(texts, run)) return wrong;
   if (auto wrong = read_on_kafka(run, arguments.kafka)) return wrong;
   if (auto wrong = choose_scenario(run)) return wrong;

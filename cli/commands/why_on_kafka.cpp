@@ -72,8 +72,9 @@ int explain_breach(const Player& player, const reports::PlayedRun& run, const si
   return print(text_of_trace(run, breach, *trace, options)) ? kGood : kUsage;
 }
 
-std::vector<std::size_t> played_harms(const std::string& event, const KafkaCase& one,
-                                      const scenarios::PlayedImpact& played) {
+// Each change costs a play, so only one harm gets remedies.
+std::optional<std::size_t> played_harm(const std::string& event, const KafkaCase& one,
+                                       const scenarios::PlayedImpact& played) {
   std::vector<std::size_t> harms;
   if (const std::optional<std::size_t> named = scenarios::find_harm(episode_name_of(event))) {
     harms = {*named};
@@ -83,9 +84,9 @@ std::vector<std::size_t> played_harms(const std::string& event, const KafkaCase&
     for (const sim::Episode& episode : remedies::explained_episodes(played.plan, played.outcome, ""))
       harms.push_back(static_cast<std::size_t>(episode.kind));
   }
-  std::erase_if(harms, [&](std::size_t harm) { return played.outcome.impact.harms[harm].value == 0; });
-  harms.resize(std::min<std::size_t>(harms.size(), 1));  // each change costs a play
-  return harms;
+  const auto found =
+      std::ranges::find_if(harms, [&](std::size_t harm) { return played.outcome.impact.harms[harm].value != 0; });
+  return found == harms.end() ? std::nullopt : std::optional(*found);
 }
 
 }  // namespace
@@ -116,8 +117,8 @@ int why_on_kafka(const WhyArguments& arguments) {
   }
   if (!print(text_of_played_run(one.plan, run, options))) return kUsage;
   if (arguments.has_no_remedies || !worst.evidence.impact) return kGood;
-  const std::vector<std::size_t> harms = played_harms(event, one, *worst.evidence.impact);
-  return harms.empty() ? kGood : play_remedies(arguments.kafka, one, harms.front());
+  const std::optional<std::size_t> harm = played_harm(event, one, *worst.evidence.impact);
+  return harm ? play_remedies(arguments.kafka, one, *harm) : kGood;
 }
 
 }  // namespace cli

@@ -35,13 +35,9 @@ void add_why_options(Options& options, WhyArguments& why) {
 }
 
 Wrong read_why(const Texts& texts, WhyArguments& why) {
-  if (why.run.is_on_kafka) {
-    if (why.kafka.out.empty()) return "--out takes a folder";
-    if (texts.format != "text") return "--on-kafka prints only text; \"fencepost run --on-kafka\" has --format json";
-    why.run.replays = false;  // a saved session belongs to the model
-  } else if (why.kafka.out != kPlaysFolder) {
-    return "--out needs --on-kafka";
-  }
+  if (auto wrong = read_plays_folder(why.run, why.kafka)) return wrong;
+  if (why.run.is_on_kafka && texts.format != "text")
+    return "--on-kafka prints only text; \"fencepost run --on-kafka\" has --format json";
   if (auto wrong = read_runs(texts, why.run)) return wrong;
   // Without a scenario, the parser has taken the event for a file.
   std::vector<std::string>& names = why.run.files.empty() && why.run.from.size() > 1 ? why.run.from : why.run.files;

@@ -157,6 +157,12 @@ void add_on_kafka(Options& options, RunArguments& run, RehearseArguments& kafka,
       .needs_equals = true;
 }
 
+Wrong read_plays_folder(RunArguments& run, const RehearseArguments& kafka) {
+  if (!run.is_on_kafka) return kafka.out == kPlaysFolder ? Wrong() : "--out needs --on-kafka";
+  run.replays = false;
+  return kafka.out.empty() ? "--out takes a folder" : Wrong();
+}
+
 Wrong read_on_kafka(RunArguments& run, RehearseArguments& kafka) {
   if (const std::string option = option_of_program(run); !option.empty() && run.programs.client.empty())
     return option + " is for your own program; add --on-kafka --client 'java ...', or use fencepost serve";
