@@ -48,7 +48,6 @@ from fencepost_player.cluster import bounded_log
 from fencepost_player.cluster.cluster import Cluster, hosts_of
 from fencepost_player.cluster.settings import data_folders
 from fencepost_player.errors import RehearsalError, WrongArgumentError
-from fencepost_player.explanation.trace import trace_of
 from fencepost_player.faults.table import needs_mounts
 from fencepost_player.inspection.inspection import Inspection
 from fencepost_player.inspection.retry_loops import doubts_about, spins_of
@@ -247,6 +246,8 @@ def _call(arguments: argparse.Namespace) -> int:
         print(from_home(folder, arguments.kafka_version).release)
         return 0
     if arguments.call == "explain":
+        from fencepost_player.explanation.trace import trace_of  # every play would otherwise load these modules
+
         print(json.dumps(trace_of(read_played_script(folder / "script.json", code), folder, arguments.invariant)))
         return 0
     if arguments.call == "check":

@@ -11,10 +11,10 @@ from fencepost_player.explanation.subject import Subject
 from fencepost_player.facts import name_in_kafka
 from fencepost_player.invariants import directory_facts, group_facts, looks, transaction_calls
 from fencepost_player.invariants.transaction_facts import TransactionStored
+from fencepost_player.kafka_files.metadata_log import METADATA_LOG
 from fencepost_player.kafka_files.stored_records import Numbered, Record
 
 STORED = "stored"  # stands for a node in a row about the committed metadata
-_METADATA_LOG = "__cluster_metadata-0"
 _OF_CONTROLLERS = (facts.LeaderChange, facts.VotersChanged, facts.ControllerElected, facts.ControllerVacated)
 _OF_BROKERS = (facts.BrokerRegistered, facts.BrokerUnregistered, facts.BrokerChanged)
 _OF_TOPICS = (facts.TopicCreated, facts.TopicDeleted, facts.ConfigChanged, facts.ConfigDeleted)
@@ -98,7 +98,7 @@ class Changes:
 
     def _of_log(self, t: float, change: looks.LogChanged) -> Iterator[Row]:
         subject, node, log = self._subject, change.node, change.log
-        is_metadata = log == _METADATA_LOG and node in subject.suspects and not subject.partitions
+        is_metadata = log == METADATA_LOG and node in subject.suspects and not subject.partitions
         if not (is_metadata or subject.has_partition(log)):
             return
         start, self._starts[node, log] = self._starts.get((node, log), 0), change.start

@@ -58,11 +58,11 @@ def line_rows(logs: Mapping[str, Sequence[Entry]], ids: Mapping[str, int], subje
     for host, entries in logs.items():
         is_own = host in subject.suspects or host in subject.clients
         for entry in (each for each in entries if each.time >= zero):
-            template, is_warning = _template(entry), entry.level in ("WARN", "ERROR", "FATAL")
             is_named = bool(names_subject.search(entry.message)) and (host in ids or is_own)
             is_named |= not is_own and "ontrol" in entry.logger and bool(names_suspect.search(entry.message))
             if entry.level in ("DEBUG", "TRACE") or entry.logger.endswith(_OF_JMX) or not (is_named or is_own):
                 continue
+            template, is_warning = _template(entry), entry.level in ("WARN", "ERROR", "FATAL")
             if entry.is_error or _has_programming_error(entry):
                 weight = Weight.DECISIVE
             elif is_warning and (is_named or not subject.partitions):

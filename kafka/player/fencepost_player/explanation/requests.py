@@ -42,12 +42,13 @@ class _Fields:
 
     def __init__(self, subject: Subject, keeps_all: bool, message: Any) -> None:
         self._subject, self._keeps_all = subject, keeps_all
+        self._topic_names = {**subject.topic_names, _METADATA_ID: _METADATA_TOPIC}
         self.names_subject = self.names_partitions = False
         self.all = [*self._of(message, "")]
 
     def _topic_in(self, entry: Mapping[str, Any]) -> str:
         """A topic's entry has partitions, or an id. Any other entry with a name, such as a feature's, has neither."""
-        names = {**self._subject.topic_names, _METADATA_ID: _METADATA_TOPIC}
+        names = self._topic_names
         texts = [entry[key] for key in _OF_TOPIC if isinstance(entry.get(key), str) and entry[key]]
         known = [names.get(each, each) for each in texts if each in names or each in names.values()]
         has_partitions = any("artition" in key for key in entry)

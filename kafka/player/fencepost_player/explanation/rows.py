@@ -42,10 +42,10 @@ def _runs(rows: Iterable[Row]) -> Iterator[list[Row]]:
 
 def condensed(rows: Iterable[Row], wrong_at: float) -> list[Row]:
     """Keeps the first and the last row of each run, in the order of time. The wrong state ends every run."""
-    numbered = sorted(enumerate(rows), key=lambda each: each[1].t)
-    order = {id(row): (row.t, number) for number, row in numbered}
-    before = [row for _, row in numbered if row.t <= wrong_at]
-    after = [row for _, row in numbered if row.t > wrong_at]
+    by_time = sorted(rows, key=lambda row: row.t)
+    order = {id(row): place for place, row in enumerate(by_time)}
+    before = [row for row in by_time if row.t <= wrong_at]
+    after = by_time[len(before) :]
     kept = []
     for first, *others in [*_runs(before), *_runs(after)]:
         kept.append((order[id(first)], first))

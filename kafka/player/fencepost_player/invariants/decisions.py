@@ -152,14 +152,13 @@ class Decisions:
 
         They refuse its markers, so it never completes that transaction, and never gives the id another epoch."""
         lost = {state.place: (state, cause) for state, _, cause in self._losses(transactional_id)}
-        if not lost:
+        states = self._owners[transactional_id].stored if lost else {}
+        if not (kept := states.keys() - lost.keys()):
             return None
-        states = self._owners[transactional_id].stored
-        kept = [states[place][0] for place in sorted(states.keys() - lost.keys())[-1:]]
-        for decided in (each for each in kept if each.status in _DECISIONS):
-            for state, cause in lost.values():
-                if state.producer_id == decided.producer_id and state.producer_epoch > decided.producer_epoch:
-                    return cause
+        newest = states[max(kept)][0]
+        for state, cause in lost.values() if newest.status in _DECISIONS else ():
+            if state.producer_id == newest.producer_id and state.producer_epoch > newest.producer_epoch:
+                return cause
         return None
 
     def _losses(self, client: str | int) -> Iterator[tuple[TransactionStored, float, str]]:
