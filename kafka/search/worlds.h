@@ -12,7 +12,7 @@
 namespace scenarios {
 
 // Raise this number when a seed gives another world or other faults, so that no search resumes across the change.
-inline constexpr std::int64_t kWorldGenerator = 3;
+inline constexpr std::int64_t kWorldGenerator = 4;
 
 // Returns a scenario with servers, topics and clients, but without faults. The release must have that mode.
 // A world for an application has no clients, keeps every acks=all record, and has room for three replicas.

@@ -60,6 +60,7 @@ class Player:
         self._facts_seen = 0
         self._strikes: dict[int, list[Strike]] = {}  # by id of the step
         self.after_look: Callable[[], float] = lambda: math.inf  # returns the latest time of the next look
+        self.after_triggers: Callable[[], None] = lambda: None  # may plan steps for this instant, as a trigger does
         self._looks_paid = 0.0  # the time at which the looks so far would have been due
 
     def end_steps_at(self, until: float) -> None:
@@ -153,6 +154,7 @@ class Player:
                 self.agenda.deviate("late-trigger", f'"{trigger.step.text}" became due only after "until"')
             for due in (each for each in firings if each <= self._last_step):
                 self.plan(trigger.step, due)
+        self.after_triggers()
         self.faults.processes.plan_postponed_starts()
         for disk in self._servers.disks.values():
             disk.write_back(self.agenda.now())

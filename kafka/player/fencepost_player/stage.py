@@ -17,15 +17,15 @@ from fencepost_player.application.kafka_entries import kafka_entries
 from fencepost_player.application.processes import Application
 from fencepost_player.application.programs import Program, prepare, program_of
 from fencepost_player.cluster.cluster import Cluster
+from fencepost_player.cluster.probes import Probes, index_of
 from fencepost_player.cluster.settings import bootstrap_servers
 from fencepost_player.kafka_files.needed_lines import require_lines
-from fencepost_player.machines.contract import Machine, Probe
+from fencepost_player.machines.contract import Machine
 from fencepost_player.machines.virtual.jdk import find_jdk, installed_homes
 from fencepost_player.machines.virtual.machine import VirtualMachine
 from fencepost_player.machines.virtual.runtime import runtime_for
 from fencepost_player.progress import Progress
 from fencepost_player.releases import distribution
-from fencepost_player.releases.code_places import find_place
 from fencepost_player.releases.distribution import Kafka
 from fencepost_player.releases.home import from_home
 from fencepost_player.releases.own_classes import replaced_classes
@@ -83,26 +83,13 @@ def refusals_of_places(script: Script, code: Code) -> Iterator[str]:
     """Fetches the servers' releases. One of an upgrade's releases must have each place."""
     if not script.places:
         return
-    javap = find_jdk(installed_homes()).tool("javap")
-    kafkas = [releases_of(script, code)[None], *_targets_of(script, code).values()]
-    for place in dict.fromkeys(script.places):
-        problems = [find_place(javap, kafka, place).problem for kafka in kafkas]
-        if all(problems):
-            yield f'"{place.kind}": Kafka {kafkas[0].release} {problems[0]}'
-
-
-def _install_places(script: Script, kafkas: list[Kafka], machine: VirtualMachine) -> dict[tuple[str, str], list[int]]:
-    """Returns Cluster.probes. A method has one number, so that all faults at its entry strike at one stop."""
-    javap, numbers = find_jdk(installed_homes()).tool("javap"), dict[Probe, int]()
-    by_place: dict[tuple[str, str], list[int]] = {(each.kind, each.text): [] for each in script.places}
-    for kafka in (each for n, each in enumerate(kafkas) if each not in kafkas[:n]):
-        own: dict[Probe, int] = {}
-        for place in script.places:
-            for probe in find_place(javap, kafka, place).probes:
-                own[probe] = numbers.setdefault(probe, len(numbers))
-                by_place[place.kind, place.text].append(own[probe])
-        machine.install_probes(kafka, own)
-    return by_place
+    kafkas, places = (
+        [releases_of(script, code)[None], *_targets_of(script, code).values()],
+        [*dict.fromkeys(script.places)],
+    )
+    for place, *lookups in zip(places, *(index_of(each).find(places) for each in kafkas), strict=True):
+        if all(each.problem for each in lookups):
+            yield f'"{place.kind}": Kafka {kafkas[0].release} {lookups[0].problem}'
 
 
 @dataclass(frozen=True)
@@ -131,9 +118,8 @@ class Stage:
         self.progress.say(f"starting Kafka {self.kafka.release}{how}: {' '.join(script.processes)}")
         cluster = Cluster(script, self.releases, machine, self.logs, self.log_limit)
         cluster.targets = self.targets
-        if script.places:
-            assert isinstance(machine, VirtualMachine)
-            cluster.probes = _install_places(script, [self.kafka, *self.targets.values()], machine)
+        cluster.probes = Probes(machine, [self.kafka, *self.targets.values()])
+        cluster.probes.install(script.places)
         if self.programs:
             assert isinstance(machine, VirtualMachine)
             servers = bootstrap_servers(script, machine.network.addresses)

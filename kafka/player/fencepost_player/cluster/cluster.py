@@ -13,6 +13,7 @@ from fencepost_player.cluster import wire
 from fencepost_player.cluster.bounded_log import USUAL_LIMIT
 from fencepost_player.cluster.error_names import error_name
 from fencepost_player.cluster.observer import Observer
+from fencepost_player.cluster.probes import Probes
 from fencepost_player.cluster.servers import Servers
 from fencepost_player.cluster.settings import BROKER_PORT, CONTROLLER_PORT, ZOOKEEPER_PORT
 from fencepost_player.cluster.storage import default_levels
@@ -75,7 +76,7 @@ class Cluster:
         # The caller provides these three, if the script needs them.
         self.application = Application(script, logs, {})
         self.targets: Mapping[str, Kafka] = {}  # by the release that an upgrade names
-        self.probes: Mapping[tuple[str, str], list[int]] = {}  # their numbers, by the kind and the text of a place
+        self.probes = Probes(machine, [releases[None]])
 
     def set_delays(self, of_faults: list[Latency]) -> None:
         """They add to the latencies of the script."""

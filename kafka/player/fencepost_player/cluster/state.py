@@ -126,12 +126,15 @@ class State:
         self.controllers = {name: epoch for name, epoch in self.controllers.items() if name in running}
         self.roles = {key: role for key, role in self.roles.items() if key[0] in running}
 
+    def partition_of_key(self, topic: str, key: str) -> str:
+        """Its leader is the coordinator of that group or transactional.id."""
+        return partition_of_key(topic, max(len(self._partitions_of(topic)), 1), key)
+
     def _nodes_of(self, target: Target) -> list[str | None]:
         partition = self.partitions.get(target.partition, Partition(None, []))
         replicas = self.assignments.get(target.partition, [])
         if target.role in COORDINATED_TOPICS:
-            topic = COORDINATED_TOPICS[target.role]
-            own = partition_of_key(topic, max(len(self._partitions_of(topic)), 1), target.key)
+            own = self.partition_of_key(COORDINATED_TOPICS[target.role], target.key)
             return self._nodes_of(Target(role="leader", partition=own))
         if target.role == "controller":
             return [self.controller]

@@ -55,6 +55,13 @@ class PlaceFaults:
             self._tell_arrival(each, step.place)
         return len(arrivals)
 
+    def adopt(self, step: Step, arrival: Arrival) -> None:
+        """For a step that a search has drawn after the arrival. It must be planned for this instant."""
+        assert step.place is not None
+        self._stops[arrival.stop] = None
+        self._unused[id(step)].append(arrival)
+        self._tell_arrival(arrival, step.place)
+
     def held_servers(self) -> list[str]:
         return [*dict.fromkeys(each.process[0] for each in self._holds if self._is_alive(each))]
 
@@ -112,8 +119,8 @@ class PlaceFaults:
 
     def _watch(self, place: Place, since: float, times: int) -> str:
         words = [each.strip() for each in place.text.split("...") if each.strip()] if place.kind == "logs" else []
-        probes = self._cluster.probes[place.kind, place.text]
-        watch = Watch(place.node, place.thread, probes, words, self._agenda.zero + since, place.nth, times)
+        probes = self._cluster.probes.numbers_of(place)
+        watch = Watch([place.node], place.thread, probes, words, self._agenda.zero + since, place.nth, times)
         return self._machine.watch_place(watch)
 
     def _take_arrivals(self, watch: str) -> list[Arrival]:

@@ -115,7 +115,7 @@ class Probe(NamedTuple):
 class Watch(NamedTuple):
     """fencepost.machine.Places.Order describes the members."""
 
-    host: str
+    hosts: Sequence[str]
     thread: str
     probes: Sequence[int]
     words: Sequence[str]
@@ -128,7 +128,18 @@ class Arrival(NamedTuple):
     """A thread has stopped at a place."""
 
     stop: int  # several watches can share one
+    host: str
+    probe: int
     thread: str  # its name, without the path of the working directory
+
+
+class Sighting(NamedTuple):
+    """A method was on the stack of a thread that logged or changed its disk."""
+
+    thread: str
+    owner: str
+    method: str
+    changes_disk: bool
 
 
 class Machine(ABC):
@@ -181,8 +192,15 @@ class Machine(ABC):
         """From now on, threads lose the processor at locks."""
         raise NotImplementedError
 
+    def install_probes(self, kafka: Kafka, numbers: Mapping[Probe, int]) -> None:
+        """Replaces all probes of the classes that `numbers` names. A method that is running keeps its old code."""
+        raise NotImplementedError
+
     def watch_place(self, watch: Watch) -> str:
         """Returns the name of the watch."""
+        raise NotImplementedError
+
+    def cancel_watch(self, watch: str) -> None:
         raise NotImplementedError
 
     def take_arrivals(self, watch: str) -> list[Arrival]:

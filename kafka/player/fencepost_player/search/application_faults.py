@@ -32,9 +32,6 @@ class ApplicationDraw(FaultDraw):
         topics = [each for each in topics if each == facts.name_in_kafka(each)]  # a step cannot name a recreated topic
         self._partition = self._rng.choice(self._stored.partitions_of(self._rng.choice(topics))) if topics else ""
 
-    def aim_at(self, partition: str) -> None:
-        self._partition = partition
-
     def _preferred_clients(self) -> list[str]:
         return self._script.instances
 
@@ -74,6 +71,7 @@ class ApplicationDraw(FaultDraw):
 
 class ApplicationEpisodes(Episodes):
     _draw_class = ApplicationDraw
+    _percent_with_failovers = 0
     _follows_writes = _opens_with_instance = False
     _share = 0.0  # of the feed, which precedes the first fault
     draw: ApplicationDraw

@@ -28,6 +28,7 @@ from fencepost_player.search.drawn_operations import OperationDraw, has_wide_wor
 
 _NEW_TOPICS = 4  # of one play, at most
 _LONGEST_FAULT_MS = 90_000
+_AT_PLACES = {"hold_thread": 9, "crash": 3, "power_loss": 3, "fail_io": 5, "cut": 2}  # with their weights
 
 
 def targets_of(names: list[str]) -> list[Target]:
@@ -59,6 +60,9 @@ class FaultDraw:
             weights = [4 if each.name in used else 1 for each in self._topics]
             (topic,) = self._rng.choices(self._topics, weights)
             self._partition = f"{topic.name}-{self._rng.randrange(len(topic.assignment))}"
+
+    def aim_at(self, partition: str) -> None:
+        self._partition = partition
 
     def _is_in_scenario(self) -> bool:
         """An operator's request can name only a partition that the saved scenario has."""
@@ -145,6 +149,46 @@ class FaultDraw:
         if kind in ("crash", "stop") and len(who) == 1 and self._can_stay_down(who[0]) and self._chance(25):
             return [replace(steps[0], for_ms=None)]
         return steps
+
+    def at_place(self, node: str, can_fail_io: bool, may_kill: bool) -> Step:
+        """The caller adds the place. A thread has stopped there, so there must be a step."""
+        is_alive = self._is_free(node) or self._servers.is_stopping(node)
+        fits = {
+            "crash": may_kill and is_alive and self._can_hit("crash", node),
+            "power_loss": may_kill and self._is_free(node) and self._can_hit("power_loss", node),
+            "fail_io": can_fail_io and is_alive and self._can_hit("fail_disk", node),
+        }
+        (kind,) = self._rng.choices([*_AT_PLACES], [weight * fits.get(k, True) for k, weight in _AT_PLACES.items()])
+        others = [name for name in self._script.processes if name != node]
+        if kind == "cut" and (side := [name for name in self._other_side(others) if name != node]):
+            return Step(kind, "", sources=[Target(node)], to=targets_of(side), for_ms=self._length_ms())
+        if kind == "fail_io":
+            return Step(kind, "", who=[Target(node)])
+        if kind in ("crash", "power_loss"):
+            return Step(kind, "", who=[Target(node)], for_ms=self._length_ms())
+        # A short hold lets only the server's other threads pass, and a long one the cluster's reaction too.
+        length_ms = self._rng.randint(1, self._rng.choice([10, 500])) if self._chance(35) else self._length_ms()
+        return Step("hold_thread", "", who=[Target(node)], for_ms=length_ms)
+
+    def fail_over(self) -> list[Step]:
+        """Takes the leader of the episode's partition away, until the cluster has given it up."""
+        kind = self._rng.choice(["crash", "crash", "stop", "stop", "power_loss", "pause"])
+        leaders = [name for name in self._role("leader") if self._is_free(name) and self._can_hit(kind, name)]
+        percent = self._rng.randint(10, 60) if kind == "stop" else self._rng.randint(120, 170)
+        length_ms = min(round(deadlines.of_session(self._script) * 10 * percent), _LONGEST_FAULT_MS)
+        return [Step(kind, "", who=[Target(name)], for_ms=max(length_ms, 1)) for name in leaders]
+
+    def lose_answers(self, length_ms: int) -> list[Step]:
+        """The leader of the episode's partition still gets the clients' requests."""
+        sources, to = targets_of(self._role("leader")), targets_of(self._all_clients())
+        return [Step("cut", "", sources=sources, to=to, one_way=True, for_ms=length_ms)] if sources and to else []
+
+    def restart_readers(self) -> list[Step]:
+        readers = [each.name for each in self._script.consumers if self._is_free(each.name)]
+        kind, length_ms = self._rng.choice(["crash", "stop"]), self._rng.randint(100, 2000)
+        return [
+            Step(kind, "", who=[Target(name)], for_ms=length_ms) for name in self._rng.sample(readers, len(readers))
+        ]
 
     def _directory(self, kind: str, server: str) -> int:
         """A broker exits with its first directory, so the others are more likely. 0 fills all directories."""

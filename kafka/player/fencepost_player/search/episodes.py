@@ -1,7 +1,7 @@
 """Decides when the faults of a play strike, and restarts what a supervisor would restart.
 
-This module affects the play only by adding steps for a later, whole millisecond. It must not even make the player look,
-or the saved scenario would not repeat the play.
+This module affects the play only by adding steps for a later, whole millisecond, or for the place at which a thread has
+just stopped. It must not even make the player look, or the saved scenario would not repeat the play.
 """
 
 from __future__ import annotations
@@ -19,6 +19,8 @@ from fencepost_player.invariants.transaction_facts import TransactionStored
 from fencepost_player.player import Player
 from fencepost_player.script import Search, Step, Target
 from fencepost_player.search.drawn_faults import DRAWN, FaultDraw
+from fencepost_player.search.failovers import Failovers
+from fencepost_player.search.rare_places import RarePlaces
 from fencepost_player.search.saved_faults import fault_of, note_of_episode
 
 # A fault may wait for an election, a change of an ISR or of the replicas, or a restart. With a wide workload, it
@@ -34,13 +36,17 @@ _EVENTS: list[tuple[type[facts.Fact], ...]] = [
 _OF_TRANSACTIONS: list[tuple[type[facts.Fact], ...]] = [(CommitCalled,), (TransactionStored,)]
 _DRAWS = 20  # for a fault that has something to change
 _RETRY_MS = 2_000
+_NOTICE_MS = 3_000  # by then, a server has shown whether it ignores an I/O error
 _SHUTDOWN_GRACE_MS = 30_000  # as in Kubernetes; SIGKILL follows
 
 
 class Episodes:
     _draw_class = FaultDraw
+    _percent_with_failovers = 50  # of the plays
 
-    def __init__(self, cluster: Cluster, player: Player, stored: Stored, search: Search, seed: int) -> None:
+    def __init__(
+        self, cluster: Cluster, player: Player, stored: Stored, search: Search, seed: int, places: RarePlaces | None
+    ) -> None:
         self.count = 0  # that have begun
         self.faults: list[facts.Row] = []  # of the scenario
         self._cluster, self._player, self._stored, self._search = cluster, player, stored, search
@@ -57,17 +63,24 @@ class Episodes:
         self._awaited: tuple[type[facts.Fact], ...] = ()
         self._note: facts.Row = {}
         self._returns_ms: dict[str, int] = {}  # of the nodes that have stayed down
+        self._restarts_ms: dict[str, int] = {}  # of the servers that have given a directory up after one error
         self._stopping_since_ms: dict[str, int] = {}
         self._creations_ms: dict[str, int] = {}  # of the deleted topics
         self._failed_clients: list[str] = []
+        self._failovers = (
+            Failovers(cluster, self.draw, rng) if rng.randrange(100) < self._percent_with_failovers else None
+        )
+        self._places, self._remaining_at_places = places, 0
+        player.after_triggers = self._strike_at_place
 
     def _permits(self, _kind: str) -> bool:
         return True
 
     @property
     def is_under_way(self) -> bool:
-        is_repairing = bool(self._returns_ms or self.draw.operations.absent_topics())
-        return self._remaining > 0 or is_repairing or self._player.planned_steps > 0
+        is_repairing = bool(self._returns_ms or self._restarts_ms or self.draw.operations.absent_topics())
+        has_step = self._player.planned_steps > 0 or self._cluster.machine.has_arrivals()
+        return self._remaining > 0 or is_repairing or has_step
 
     def end_own_faults(self) -> None:
         """Ends the cuts and pauses that the scenario's own faults have left. The first episode starts its nodes."""
@@ -86,13 +99,27 @@ class Episodes:
         for name in self._cluster.script.processes:
             if not self._cluster.servers.is_running(name) and self._rng.randrange(3) > 0:
                 self._returns_ms[name] = self._now_ms() + self._pause_ms()
+        most = self._search.failures
+        if opening := self._failovers.opening(most) if self._failovers else []:
+            for delay_ms, step in opening:
+                self._add([step], delay_ms)
+            most -= len(opening)
+            self._remaining = min(self._rng.choice([0, 0, 1, 2]), most)
+            self._next_ms = self._now_ms() + self._pause_ms()
+        elif self._places and most > 1:
+            self._remaining = self._rng.randint(1, (most + 1) // 2)
+        if self._places:
+            self._places.begin_episode()
+            self._remaining_at_places = most - self._remaining
+            self._await_place()
 
     def _time_of_first_fault(self) -> int:
         return 0
 
     def end(self) -> None:
         """Draws no further fault, and starts the servers that have stayed down."""
-        self._remaining = 0
+        self._remaining = self._remaining_at_places = 0
+        self._await_place()
         for name in (each for each in self._cluster.script.processes if not self._cluster.servers.is_running(each)):
             if self._player.faults.processes.holds.kinds_on(name) and not self._player.is_busy():
                 self._returns_ms.setdefault(name, self._now_ms())
@@ -148,6 +175,28 @@ class Episodes:
             self._events_to_skip = self._rng.choice([0, 0, 0, 1, 2, 3])
             self._next_ms += max((step.for_ms or 0 for step in steps), default=0) + self.draw.timeout_ms()
 
+    def _await_place(self) -> None:
+        if self._places and self._remaining_at_places > 0:
+            self._places.await_some(self._player.zero, self._now_ms() + 1)
+        elif self._places:
+            self._places.stop_waiting()
+
+    def _strike_at_place(self) -> None:
+        if not (stop := self._places.take_stop() if self._places else None):
+            return
+        # A planned fault was drawn for the servers that ran then.
+        step = self.draw.at_place(stop.place.node, stop.precedes_disk_change, self._player.planned_steps == 0)
+        step = replace(step, text=step.do, place=stop.place, waits_from_ms=stop.since_ms)
+        self.faults.append(fault_of(step))
+        self._player.faults.places.adopt(step, stop.arrival)
+        self._player.plan(step, self._player.agenda.now())
+        self._remaining_at_places -= 1
+        if step.do == "hold_thread":  # a race needs something else to happen meanwhile
+            if self._remaining == 0 and self._remaining_at_places > 0:
+                self._remaining, self._remaining_at_places = 1, self._remaining_at_places - 1
+            self._next_ms, self._awaited = self._now_ms() + self._rng.randint(0, (step.for_ms or 0) // 3), ()
+        self._await_place()
+
     def _supervise(self) -> bool:
         """Returns whether it has added a step."""
         servers, processes, now_ms = self._cluster.servers, self._player.faults.processes, self._now_ms()
@@ -165,9 +214,21 @@ class Episodes:
         self._returns_ms = {n: due for n, due in self._returns_ms.items() if due > now_ms and not servers.is_running(n)}
         steps += [Step("crash", "", who=[Target(name)], for_ms=1000) for name in self._failed_clients]
         self._failed_clients.clear()
-        steps += self._creations()
+        steps += self._restarts() + self._creations()
         self._add(steps)
         return bool(steps)
+
+    def _restarts(self) -> list[Step]:
+        """Only a new process uses a directory again that has given it an error."""
+        servers, now_ms = self._cluster.servers, self._now_ms()
+        names = (each.server for each in servers.directories.impairments if each.is_one_error)
+        self._restarts_ms = {
+            name: self._restarts_ms.get(name) or now_ms + _NOTICE_MS + self._pause_ms()
+            for name in names
+            if servers.is_awake(name) and not servers.is_stopping(name)
+        }
+        due = [name for name, ms in self._restarts_ms.items() if ms <= now_ms]
+        return [Step("stop", "", who=[Target(name)], for_ms=1000) for name in due]
 
     def _creations(self) -> list[Step]:
         """Creates each deleted topic again, and repeats a request that has failed."""

@@ -14,6 +14,8 @@ def _names(targets: list[Target]) -> list[str | None]:
 
 
 def _subject_of(step: Step) -> object:
+    if step.do in ("hold_thread", "fail_io"):  # the place names the server
+        return True
     if step.who and not step.partition:
         (name,) = _names(step.who)  # the program would sort several nodes
         return name
@@ -25,6 +27,13 @@ def _subject_of(step: Step) -> object:
 def _typed(setting: str | None) -> object:
     is_literal = setting is not None and (setting in ("true", "false") or setting.lstrip("-").isdecimal())
     return json.loads(setting or "") if is_literal else setting
+
+
+def _time_of(step: Step) -> Row:
+    if step.place is None:
+        return {"at": f"{(step.at_ms or 0) / 1000}s"}
+    place = {step.place.kind: step.place.text, "node": step.place.node}
+    return {"when": place, "since": f"{(step.waits_from_ms or 0) / 1000}s"}
 
 
 def fault_of(step: Step) -> Row:
@@ -39,7 +48,7 @@ def fault_of(step: Step) -> Row:
         "config": {key: _typed(value) for key, value in step.config.items()},
         "for": step.for_ms and f"{step.for_ms / 1000}s",
     }
-    return {"at": f"{(step.at_ms or 0) / 1000}s", step.do: _subject_of(step), **{k: v for k, v in options.items() if v}}
+    return {**_time_of(step), step.do: _subject_of(step), **{k: v for k, v in options.items() if v}}
 
 
 def note_of_episode(number: int, stored: Stored, upgraded: list[str]) -> Row:

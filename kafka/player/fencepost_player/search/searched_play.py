@@ -26,6 +26,7 @@ from fencepost_player.script import Script, Search
 from fencepost_player.search.application_faults import ApplicationEpisodes
 from fencepost_player.search.episodes import Episodes
 from fencepost_player.search.known_bugs import SIGNATURES, KnownBugs
+from fencepost_player.search.rare_places import RarePlaces, draws_places
 from fencepost_player.search.signature import OF_DEATH
 
 # The budgets count thread switches, so that a play ends alike on every machine.
@@ -59,10 +60,12 @@ class SearchedPlay:
 
     def run(self, cluster: Cluster, machine: VirtualMachine, logs: Path) -> None:
         inspection = Inspection(cluster, logs, self._judge, self._after_look)
+        places = self._places_of(cluster, machine)
         cluster.boot()
         player = Player(cluster, Progress(math.inf))
         self._zero = player.zero
-        self._episodes = episodes = self._episodes_class(cluster, player, self._judge.stored, self._search, self._seed)
+        episodes = self._episodes_class(cluster, player, self._judge.stored, self._search, self._seed, places)
+        self._episodes = episodes
 
         def is_over() -> bool:
             self._now = max(player.agenda.now(), 0)
@@ -77,6 +80,11 @@ class SearchedPlay:
             raise RehearsalError("the cluster did not come to rest")
         if names := self._judge.producers.unacknowledged():
             raise RehearsalError(f"no record of {names[0]} was acknowledged, so the play has not tested its writes")
+
+    def _places_of(self, cluster: Cluster, machine: VirtualMachine) -> RarePlaces | None:
+        """The search of a user's program looks for that program's mistakes."""
+        may_have = self._search.draws_for_ms and self._search.failures > 1 and not self._script.needs_application
+        return RarePlaces(cluster, machine, self._seed) if may_have and draws_places(self._seed) else None
 
     def _conclude(self, player: Player, inspection: Inspection, is_over: Callable[[], bool]) -> None:
         """Follows the last episode. Each recovery has been judged by then."""
@@ -103,7 +111,8 @@ class SearchedPlay:
         }
 
     def _until_after(self, end: float) -> int:
-        """A producer closes after its last record, which must not happen before `end`."""
+        """A producer closes after its last record, which must not happen before `end`. Each client must start."""
+        end = max([end, *(each.start_ms / 1000 for each in self._script.clients)])
         return math.ceil(end + max((each.interval_us for each in self._script.producers), default=0) / 1e6 + 1) * 1000
 
     def _time_of_last_look(self) -> float:

@@ -46,7 +46,7 @@ final class Commands {
     this.machine = machine;
     this.notices = notices;
     network = machine.network();
-    places = new PlaceCommands(machine.places(), notices);
+    places = new PlaceCommands(machine.places(), machine.census(), notices);
     machine.requests().setListener((id, line) ->
         notices.add("request", id, HexFormat.of().formatHex(line.getBytes(StandardCharsets.UTF_8))));
     loaders.put("", ClassLoader.getSystemClassLoader());

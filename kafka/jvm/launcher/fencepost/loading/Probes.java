@@ -36,17 +36,29 @@ public final class Probes {
 
   private Probes() {}
 
-  /** Call this once for a loader, before its classes run. A running method would keep its old code. */
+  /**
+   * Replaces all probes of the classes that `probes` names. A method that is running keeps its old code until it
+   * returns.
+   */
   public static void install(ClassLoader loader, List<Probe> probes) {
     Map<String, List<Probe>> byOwner = new LinkedHashMap<>();
     for (Probe probe : probes) byOwner.computeIfAbsent(probe.owner, owner -> new ArrayList<>()).add(probe);
     JvmAgent.instrumentation();
     Baton.withoutHooks(() -> {
-      for (Map.Entry<String, List<Probe>> each : byOwner.entrySet()) redefine(loader, each.getKey(), each.getValue());
+      try {
+        List<ClassDefinition> definitions = new ArrayList<>();
+        for (Map.Entry<String, List<Probe>> each : byOwner.entrySet()) {
+          byte[] code = withProbes(loader, each.getKey(), each.getValue());
+          definitions.add(new ClassDefinition(Class.forName(each.getKey(), false, loader), code));
+        }
+        JvmAgent.instrumentation().redefineClasses(definitions.toArray(new ClassDefinition[0]));
+      } catch (ClassNotFoundException | UnmodifiableClassException error) {
+        throw new IllegalArgumentException("one of " + byOwner.keySet() + " cannot have a place", error);
+      }
     });
   }
 
-  private static void redefine(ClassLoader loader, String owner, List<Probe> probes) throws IOException {
+  private static byte[] withProbes(ClassLoader loader, String owner, List<Probe> probes) throws IOException {
     ClassNode type = new ClassNode();
     try (InputStream file = loader.getResourceAsStream(owner.replace('.', '/') + ".class")) {
       new ClassReader(file).accept(type, 0);
@@ -59,12 +71,7 @@ public final class Probes {
     }
     ClassWriter writer = new ClassWriter(0);
     type.accept(writer);
-    try {
-      ClassDefinition definition = new ClassDefinition(Class.forName(owner, false, loader), writer.toByteArray());
-      JvmAgent.instrumentation().redefineClasses(definition);
-    } catch (ClassNotFoundException | UnmodifiableClassException error) {
-      throw new IllegalArgumentException(owner + " cannot have a place", error);
-    }
+    return writer.toByteArray();
   }
 
   private static void insert(Probe probe, MethodNode method) {

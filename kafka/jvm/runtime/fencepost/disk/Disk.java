@@ -46,6 +46,7 @@ public final class Disk {
   private final Scheduler scheduler;
   private final Path folder;
   private final Runnable onWrite;
+  private final Runnable onChange;
   private final SplittableRandom random;
   // Descriptors and inodes differ between plays, so their values must decide nothing.
   private final Map<Integer, OpenFile> openFiles = new HashMap<>(); // by descriptor
@@ -58,10 +59,12 @@ public final class Disk {
   private long writeDelay;
   private long writeJitter;
 
-  public Disk(Scheduler scheduler, Path folder, Runnable onWrite) {
+  /** `onChange` runs before each write, and also before a file is created, synced, renamed or deleted. */
+  public Disk(Scheduler scheduler, Path folder, Runnable onWrite, Runnable onChange) {
     this.scheduler = scheduler;
     this.folder = folder.toAbsolutePath().normalize();
     this.onWrite = onWrite;
+    this.onChange = onChange;
     random = scheduler.newRandom();
     scheduler.after(random.nextLong(WRITEBACK_INTERVAL), this::writeBack);
   }
@@ -73,6 +76,7 @@ public final class Disk {
   /** Notes that the process is about to write, create, rename or delete this file or folder. */
   public void noteChange(Path path) {
     changedPaths.add(path);
+    onChange.run();
   }
 
   /** Later writes to the open files of a renamed folder are changes of their new paths. */
@@ -220,6 +224,7 @@ public final class Disk {
   /** The data is durable before the thread waits, so an observer who sees a synced write can rely on it. */
   void sync(Path path, Object inode) throws IOException {
     awaitResponse(path);
+    onChange.run();
     if (cachedFiles.containsKey(inode)) cachedFiles.get(inode).makeDurable();
     Baton.task().delay(SYNC_TIME);
   }

@@ -3,7 +3,7 @@ package fencepost.hooks;
 import fencepost.machine.VirtualProcess;
 import fencepost.scheduler.Baton;
 
-/** The calls that fencepost.loading.Probes puts into the methods that a scenario names. */
+/** The calls that fencepost.loading.Probes puts into the methods that have a place. */
 public final class PlaceHooks {
   private PlaceHooks() {}
 

@@ -31,6 +31,7 @@ public final class Machine {
   private final LogLevels logLevels = new LogLevels();
   private final Requests requests = new Requests();
   private final Places places = new Places();
+  private final Census census = new Census();
   private final ReferenceWaits referenceWaits = new ReferenceWaits();
   private final FileTimes fileTimes;
   private final VirtualProcess system;
@@ -69,6 +70,10 @@ public final class Machine {
     return places;
   }
 
+  public Census census() {
+    return census;
+  }
+
   public SelectorProvider selectorProvider() {
     return selectorProvider;
   }
@@ -94,10 +99,11 @@ public final class Machine {
   public void mount(InetAddress address, Path folder) {
     Host host = network.host(address);
     host.noteDisk();
-    disks.put(address, new Disk(scheduler, folder, () -> {
+    Runnable onWrite = () -> {
       host.noteDiskWrite();
       onServerWrite.run();
-    }));
+    };
+    disks.put(address, new Disk(scheduler, folder, onWrite, () -> census.noteStack(true)));
   }
 
   public FileTimes fileTimes() {

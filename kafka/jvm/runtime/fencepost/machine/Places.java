@@ -6,6 +6,7 @@ import fencepost.scheduler.Task;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,7 @@ import java.util.function.Consumer;
 public final class Places {
   /** Learns that a thread has stopped. Several watches can share one stop. */
   public interface Listener {
-    void stopped(String watch, long stop, String thread);
+    void stopped(String watch, long stop, String process, int probe, String thread);
   }
 
   /**
@@ -34,8 +35,8 @@ public final class Places {
    * @param nth the first arrival that stops its thread
    * @param times how many threads stop
    */
-  public record Order(
-      String process, String thread, Set<Integer> probes, List<String> words, long since, long nth, long times) {}
+  public record Order(Set<String> processes, String thread, Set<Integer> probes, List<String> words, long since,
+      long nth, long times) {}
 
   private static final class Watch {
     private final String id;
@@ -50,7 +51,7 @@ public final class Places {
     }
 
     boolean concerns(Task task) {
-      return task.group().name().equals(order.process) && task.scheduler().now() >= order.since
+      return order.processes.contains(task.group().name()) && task.scheduler().now() >= order.since
           && Thread.currentThread().getName().contains(order.thread);
     }
 
@@ -72,6 +73,7 @@ public final class Places {
 
   private final List<Watch> watches = new ArrayList<>();
   private final Map<Long, Task> stopped = new HashMap<>(); // by the number of the stop
+  private long[] visits = new long[0]; // by probe
   private Listener listener;
   private long count;
 
@@ -81,6 +83,16 @@ public final class Places {
 
   public void watch(String id, Order order) {
     watches.add(new Watch(id, order));
+  }
+
+  /** A watch that has ended already is no error. */
+  public void cancel(String id) {
+    watches.removeIf(watch -> watch.id.equals(id));
+  }
+
+  /** Returns how often threads have passed each probe. Probes beyond the array's end have had no visit. */
+  public long[] visits() {
+    return visits.clone();
   }
 
   /** The thread's next operation on its process's disk fails. `onError` then gets the path of that file. */
@@ -96,6 +108,8 @@ public final class Places {
   /** A thread that may not stop here leaves its turn to the next arrival. */
   public void reach(int probe) {
     Task task = Baton.task();
+    if (probe >= visits.length) visits = Arrays.copyOf(visits, 2 * probe + 1);
+    visits[probe]++;
     List<Watch> due = new ArrayList<>(0);
     for (Watch watch : watches) {
       if (watch.isDue(task, probe)) due.add(watch);
@@ -105,7 +119,7 @@ public final class Places {
     stopped.put(stop, task);
     for (Watch watch : due) {
       if (++watch.stops == watch.order.times) watches.remove(watch);
-      listener.stopped(watch.id, stop, Thread.currentThread().getName());
+      listener.stopped(watch.id, stop, task.group().name(), probe, Thread.currentThread().getName());
     }
     task.await(Nanos.FOREVER, () -> !stopped.containsKey(stop));
   }

@@ -156,6 +156,7 @@ public final class VirtualProcess extends TaskGroup implements ChannelOwner {
     }
     if (!isWatched || disk == null) return;
     machine.places().noteOutput(bytes, offset, length);
+    machine.census().noteStack(false);
     machine.onServerWrite.run();
   }
 

@@ -5,13 +5,14 @@ from __future__ import annotations
 import math
 import random
 import signal
+from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import astuple, dataclass, field
 from functools import partial
 from pathlib import Path
 
 from fencepost_player.errors import RehearsalError, ToolError
-from fencepost_player.machines.contract import Address, Arrival, Machine, Probe, RetryLoop, Watch
+from fencepost_player.machines.contract import Address, Arrival, Machine, Probe, RetryLoop, Sighting, Watch
 from fencepost_player.machines.real.delay_line import Delays
 from fencepost_player.machines.real.network import Direction, addresses_of
 from fencepost_player.machines.virtual.clock import VirtualClock
@@ -164,6 +165,15 @@ class VirtualNetwork:
         self._driver.send("link", *(self.addresses[host] for host in direction), *words)
 
 
+def _counted(*lists: Sequence[object]) -> list[object]:
+    """The words that fencepost.driver.Words reads as these lists."""
+    return [word for each in lists for word in (len(each), *each)]
+
+
+def _thread_name(digits: str) -> str:
+    return bytes.fromhex(digits).decode(errors="replace").replace(f"{Path.cwd()}/", "")
+
+
 def _has_refused(driver: Driver, address: str, folder: Path) -> bool:
     driver.send("disk", address, "has-refused", folder)
     return driver.notices.pop(("refused", "")) == "true"
@@ -235,7 +245,7 @@ class VirtualMachine(Machine):
         """The process has its own classes, properties and environment, and an empty standard input."""
         where = host, self.network.addresses[host], log, self.random.randrange(*_START_NS)
         pairs = ([f"{key}={value}" for key, value in each.items()] for each in (call.properties, call.variables))
-        lists = [word for each in (_OF_SERVERS, *pairs, *astuple(call.options)) for word in (len(each), *each)]
+        lists = _counted(_OF_SERVERS, *pairs, *astuple(call.options))
         start = "start-application", *where, call.class_path, *lists, call.main, *call.arguments
         process = VirtualProcess(self._driver, self.clock, *start)
         process.give_input(b"")
@@ -281,10 +291,9 @@ class VirtualMachine(Machine):
     def slowed_loops(self) -> list[RetryLoop]:
         self._driver.send("loops")
         hosts = {address: host for host, address in self.network.addresses.items()}
-        rows = (row.split(",") for row in self._driver.notices.pop(("loops", ""), "").split(";")[:-1])
         return [
             RetryLoop(hosts[client], hosts[server], int(start) / 1e9, int(end) / 1e9, bytes.fromhex(request))
-            for client, server, start, end, request in rows
+            for client, server, start, end, request in self._take_rows("loops")
             if client in hosts  # the player's own connections have none
         ]
 
@@ -309,23 +318,44 @@ class VirtualMachine(Machine):
         self._driver.send("locks", "delay")
 
     def install_probes(self, kafka: Kafka, numbers: Mapping[Probe, int]) -> None:
-        """Must precede the release's first server, and can be called once for each release."""
         words = (word for probe, number in numbers.items() for word in (number, *probe))
         self._driver.send("probes", self._class_path_of(kafka), *words)
 
     def watch_place(self, watch: Watch) -> str:
         name, since_ns = self._driver.new_id(), math.floor(watch.since * 1000) * 1_000_000
-        lists = (word for each in (watch.probes, watch.words) for word in (len(each), *each))
-        self._driver.send("place", "watch", name, watch.host, watch.thread, *lists, since_ns, watch.nth, watch.times)
+        hosts, lists = _counted(watch.hosts), _counted(watch.probes, watch.words)
+        self._driver.send("place", "watch", name, *hosts, watch.thread, *lists, since_ns, watch.nth, watch.times)
         return name
+
+    def cancel_watch(self, watch: str) -> None:
+        self._driver.send("place", "cancel", watch)
 
     def has_arrivals(self) -> bool:
         return any(kind == "arrival" for kind, _ in self._driver.notices)
 
     def take_arrivals(self, watch: str) -> list[Arrival]:
-        rows = (row.split(",") for row in self._driver.notices.pop(("arrival", watch), "").split(";")[:-1])
-        names = ((stop, bytes.fromhex(thread).decode(errors="replace")) for stop, thread in rows)
-        return [Arrival(int(stop), name.replace(f"{Path.cwd()}/", "")) for stop, name in names]
+        rows = self._take_rows("arrival", watch)
+        return [Arrival(int(stop), host, int(probe), _thread_name(thread)) for stop, host, probe, thread in rows]
+
+    def begin_census(self, hosts: Sequence[str], packages: Sequence[str]) -> None:
+        """Makes sightings of the classes that have one of these prefixes. The play does not change."""
+        self._driver.send("place", "census", *_counted(hosts, packages))
+
+    def take_sightings(self) -> list[Sighting]:
+        """Each is returned once."""
+        self._driver.send("place", "sightings")
+        rows = self._take_rows("sightings")
+        return [Sighting(_thread_name(thread), owner, method, flag == "true") for thread, owner, method, flag in rows]
+
+    def running_methods(self) -> set[str]:
+        """CLASS.METHOD for each method of the census's packages that is on a thread's stack."""
+        self._driver.send("place", "running")
+        return {name for (name,) in self._take_rows("running")}
+
+    def probe_visits(self) -> Counter[int]:
+        """By the number of the probe, since its installation."""
+        self._driver.send("place", "visits")
+        return Counter({number: int(count) for number, (count,) in enumerate(self._take_rows("visits"))})
 
     def release_thread(self, stop: int) -> None:
         self._driver.send("place", "release", stop)
@@ -349,3 +379,6 @@ class VirtualMachine(Machine):
             "fingerprint": notices.pop(("fingerprint", "")),
             "slowness_us": int(notices.pop(("slowness", ""))) // 1000,
         }
+
+    def _take_rows(self, kind: str, key: str = "") -> list[list[str]]:
+        return [row.split(",") for row in self._driver.notices.pop((kind, key), "").split(";")[:-1]]
