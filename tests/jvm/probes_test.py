@@ -2,6 +2,7 @@
 """Stops the threads of a small program at places, without Kafka: `probes_test.py [TEST...]`. Speaks TAP."""
 
 import contextlib
+import itertools
 import signal
 import sys
 from pathlib import Path
@@ -9,7 +10,7 @@ from pathlib import Path
 from small_programs import new_machine, start
 
 import tap
-from fencepost_player.machines.contract import Probe, Watch
+from fencepost_player.machines.contract import Probe, Sighting, Watch
 from tap import same
 
 ENTRY, EXIT = 0, 1
@@ -21,7 +22,7 @@ WHOLE = [f"wrote {thread}{number}" for number in (1, 2, 3) for thread in ("early
 def watched(side, host="a", thread="", words=(), since=0, nth=1, times=1):
     with new_machine() as machine:
         machine.install_probes(None, PROBES)
-        watch = machine.watch_place(Watch(host, thread, [side], words, machine.clock.time() + since, nth, times))
+        watch = machine.watch_place(Watch([host], thread, [side], words, machine.clock.time() + since, nth, times))
         process = start(machine, "Steps")
 
         def arrivals():
@@ -91,9 +92,40 @@ def test_failed_operation():
         same((machine.take_failed_file(first.stop), Path("a/early2").exists()), (Path("a/early2"), False))
 
 
+def test_several_places():
+    """A watch of several hosts and probes stops only the first thread, and a cancelled watch stops none"""
+    with new_machine() as machine:
+        machine.install_probes(None, PROBES)
+        first, second = (machine.watch_place(Watch(["b", "a"], "", [EXIT, ENTRY], [], 0)) for _ in range(2))
+        machine.cancel_watch(second)
+        process = start(machine, "Steps")
+        machine.clock.wait(20, machine.has_arrivals)
+        (arrival,) = machine.take_arrivals(first)
+        same((arrival[1:], machine.has_arrivals()), (("a", ENTRY, "early"), False))
+        machine.release_thread(arrival.stop)
+        same((process.wait(), machine.has_arrivals()), (0, False))
+
+
+def test_census():
+    """The census names the methods that log or write, and probes that come later count the remaining calls"""
+    with new_machine() as machine:
+        machine.begin_census(["a"], ["programs."])
+        process = start(machine, "Steps")
+        while len(process.lines()) < 2:
+            machine.clock.sleep(0.1)
+        sightings = {each for each in machine.take_sightings() if "$" not in each.method}
+        sides = itertools.product(("early", "late"), ["programs.Steps"], ("step", "walk"), (False, True))
+        same(sightings, {Sighting(*each) for each in sides})
+        same({each for each in machine.running_methods() if "$" not in each}, {"programs.Steps.walk"})
+        machine.install_probes(None, PROBES)
+        process.wait()
+        same((+machine.probe_visits(), machine.take_sightings()), ({ENTRY: 4, EXIT: 4}, []))
+
+
 def test_fingerprint():
-    """A probe at which no thread stops does not change the play"""
+    """Neither the census nor a probe at which no thread stops changes the play"""
     with watched(ENTRY, nth=7) as (machine, process, _):
+        machine.begin_census(["a"], ["programs."])
         process.wait()
         probed = machine.identity()
     with new_machine() as machine:

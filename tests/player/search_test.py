@@ -4,6 +4,7 @@
 import json
 import random
 import sys
+from collections import Counter
 from dataclasses import replace
 from pathlib import Path
 from unittest import mock
@@ -16,14 +17,18 @@ from fencepost_player.faults.holds import Hold, Holds
 from fencepost_player.faults.table import KINDS
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.stored import Stored
+from fencepost_player.machines.contract import Sighting
 from fencepost_player.refusals import refusals_of
-from fencepost_player.script import read_script
+from fencepost_player.script import Place, read_script
 from fencepost_player.search.drawn_faults import DRAWN, FaultDraw
 from fencepost_player.search.drawn_operations import has_wide_workload
+from fencepost_player.search.failovers import Failovers
+from fencepost_player.search.rare_places import RarePlaces
 from fencepost_player.search.saved_faults import fault_of
 from kafka_search_test import PLACE, find
 from tap import has, same
 
+OFFSETS = "__consumer_offsets-0"
 CLUSTERS = [
     {"mode": "zookeeper"},
     {"mode": "kraft", "controllers": ["b1", "b2", "b3"], "config": {"kraft.version": 1}},
@@ -58,7 +63,10 @@ def drawn(script, rounds):
     for _ in range(rounds):
         draw.begin_episode()
         steps += [step for kind in DRAWN for step in draw.draw(kind, [])]
-    return [replace(step, at_ms=100_001 * number) for number, step in enumerate(steps)], draw.new_topics
+        steps += [*draw.fail_over(), *draw.lose_answers(1500), *draw.restart_readers()]
+        steps.append(replace(draw.at_place("b1", True, True), place=Place("leaves", "kafka.A.b", "b1")))
+    timed = (replace(s, **{"waits_from_ms" if s.place else "at_ms": 80_001 * n}) for n, s in enumerate(steps))
+    return [*timed], draw.new_topics
 
 
 def test_saved_faults():
@@ -74,7 +82,55 @@ def test_saved_faults():
         same([*map(plain, again.steps)], [*map(plain, steps)])
         same(refusals_of(again, "3.9.1", can_mount_disks=True, is_virtual=True), [])
         kinds |= {step.do for step in steps}
-    same(kinds, {*KINDS} - {"upgrade", "hold_thread", "fail_io"})
+    same(kinds, {*KINDS} - {"upgrade"})
+
+
+def test_failovers():
+    """A series takes the leader of one used partition away twice, and then restarts the readers"""
+    script = script_of(CLUSTERS[0])
+    script = replace(script, consumers=[replace(script.consumers[0], config={"group.id": "g"})])
+    state = State(script)
+    state.partitions = {"t-0": Partition("b1", []), "idle-0": Partition("b3", []), OFFSETS: Partition("b2", [])}
+    cluster, faults = mock.Mock(script=script, state=state), mock.Mock(processes=mock.Mock(holds=Holds()))
+    cluster.servers.is_stopping = cluster.servers.has_failed_disk = lambda _: False
+    rng = random.Random(1)
+    series = Failovers(cluster, FaultDraw(cluster, faults, Stored(script), script.search, rng), rng)
+    openings = [each for each in (series.opening(5) for _ in range(200)) if each]
+    victims = [opening[-1][1].who[0].node for opening in openings]
+    same({*zip(victims[::3], victims[1::3], victims[2::3], strict=False)}, {("b1", "b1", "r1"), ("b2", "b2", "r1")})
+    pairs = [each for each in openings if len(each) == 2]
+    assert pairs
+    for (cut_ms, cut), (failover_ms, failover) in pairs:
+        assert cut.one_way
+        assert cut.sources == failover.who
+        assert cut_ms < failover_ms < cut_ms + cut.for_ms
+
+
+def test_rare_places():
+    """Rare places are awaited most, a server's start does not outweigh other threads, and each place can be saved"""
+    methods = {"kafka.A.often": "handler-1", "kafka.A$.rare": "handler-2", "kafka.A.loop": "fetcher"}
+    methods |= {f"kafka.Start.step{number}": "main" for number in range(300)}
+    methods |= dict.fromkeys(["kafka.A.info", "kafka.A.$anonfun$b$1", "kafka.A$1.run", "kafka.A.<init>"], "other")
+    machine, cluster, numbers = mock.Mock(), mock.Mock(script=script_of(CLUSTERS[0])), {}
+    machine.take_sightings.return_value = [Sighting(job, *name.rsplit(".", 1), False) for name, job in methods.items()]
+    machine.running_methods.return_value = {"kafka.A.loop"}
+    cluster.probes.numbers_of = lambda place: [numbers.setdefault(place.words(), len(numbers))]
+    places = RarePlaces(cluster, machine, 1)
+    places.begin_episode()
+    places.await_some(0, 1)
+    machine.watch_place.assert_not_called()  # no call has been counted yet
+    others = {each for each in numbers if "Start" not in each}
+    same(
+        others, {f"{k} kafka.A.{m}" for k in ("enters", "leaves") for m in ("often", "rare")} | {"enters kafka.A.loop"}
+    )
+    machine.probe_visits.return_value = Counter({numbers["enters kafka.A.often"]: 100})
+    places.begin_episode()
+    for _ in range(100):
+        places.await_some(0, 1)
+    counts = Counter(number for call in machine.watch_place.call_args_list for number in call.args[0].probes)
+    rare, often = (counts[numbers[f"enters kafka.A.{name}"]] for name in ("rare", "often"))
+    assert often * 50 < rare
+    assert rare * 20 > counts.total()
 
 
 def test_wide_workloads():
