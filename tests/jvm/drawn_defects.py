@@ -38,8 +38,8 @@ SCENARIOS = [
 ]
 STORAGE, GROUP = "org.apache.kafka.storage.internals", "org.apache.kafka.coordinator.group"
 COMMIT_VALIDATION = r"(lambda\$)?validate(OffsetCommit|Member).*"
-# Each class has a regular expression for its methods.
-SUBJECTS = {
+Subjects = dict[str, dict[str, str]]  # each class has a regular expression for its methods
+SUBJECTS: Subjects = {
     "producer state": {
         f"{STORAGE}.log.{name}": ".*" for name in ("ProducerStateManager", "ProducerAppendInfo", "ProducerStateEntry")
     },
@@ -88,16 +88,16 @@ class Play:
     reached: list[int]  # the numbers of the sites
 
 
-def prepared_sites(folder: Path) -> list[Site]:
+def prepared_sites(folder: Path, subjects: Subjects) -> list[Site]:
     """Writes one class path for all defects, because the player prepares and archives each new class path."""
     table, classes = folder / "sites.tsv", folder / "classes"
     if not table.exists():
         java = java_with_asm(VERSION)
         javac = Path(java[0]).with_name("javac")
         subprocess.run([javac, "-d", classes, HERE / "bytecode/DefectSwitch.java"], check=True)
-        pairs = [word for owners in SUBJECTS.values() for pair in owners.items() for word in pair]
+        pairs = [word for owners in subjects.values() for pair in owners.items() for word in pair]
         table.write_bytes(subprocess.check_output([*java, HERE / "bytecode/AddSwitches.java", classes, *pairs]))
-    subject_of = {owner: subject for subject, owners in SUBJECTS.items() for owner in owners}
+    subject_of = {owner: subject for subject, owners in subjects.items() for owner in owners}
     rows = enumerate(line.split("\t") for line in table.read_text().splitlines())
     return [Site(number, subject_of[row[0]], row[0], row[1], int(row[2]), row[3]) for number, row in rows]
 
@@ -168,15 +168,15 @@ class Round:
         return play
 
 
-def drawn(sites: list[Site]) -> list[Site]:
+def drawn(sites: list[Site], seed: int, lines_per_subject: int) -> list[Site]:
     """Each line is equally likely, however many edits it has."""
-    generator, chosen = random.Random(SEED), []
-    for subject in SUBJECTS:
+    generator, chosen = random.Random(seed), []
+    for subject in dict.fromkeys(each.subject for each in sites):
         lines: dict[tuple[str, int], list[Site]] = {}
         for site in sites:
             if site.subject == subject:
                 lines.setdefault((site.owner, site.line), []).append(site)
-        for line in sorted(generator.sample(sorted(lines), LINES_PER_SUBJECT)):
+        for line in sorted(generator.sample(sorted(lines), lines_per_subject)):
             chosen.append(generator.choice(lines[line]))
     return chosen
 
@@ -200,7 +200,8 @@ def stored_draw(folder: Path, sites: list[Site], first_round: Round) -> dict[Sit
     if not stored.exists():
         plays = {scenario: first_round.play_without_defect(scenario) for scenario in SCENARIOS}
         reached = [site for site in sites if any(site.number in play.reached for play in plays.values())]
-        stored.write_text(json.dumps([(each.number, fitting_scenarios(each, sites, plays)) for each in drawn(reached)]))
+        defects = drawn(reached, SEED, LINES_PER_SUBJECT)
+        stored.write_text(json.dumps([(each.number, fitting_scenarios(each, sites, plays)) for each in defects]))
     return {sites[number]: scenarios for number, scenarios in json.loads(stored.read_text())}
 
 
@@ -233,7 +234,7 @@ def main() -> None:
     arguments = parsed_arguments()
     folder: Path = arguments.folder
     folder.mkdir(parents=True, exist_ok=True)
-    sites = prepared_sites(folder)
+    sites = prepared_sites(folder, SUBJECTS)
     current = Round(arguments.program, folder / arguments.round, folder / "classes", len(sites), arguments.cpu_seconds)
     draw = stored_draw(folder, sites, current)
     defects = [each for each in draw if not arguments.only or each.number in arguments.only]
