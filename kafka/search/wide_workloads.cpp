@@ -96,9 +96,14 @@ class WorkloadDraw {
            "config": {{"transactional.id": "tx", "transaction.timeout.ms": {}}})",
         name, start_seconds, timeout_ms));
     Value& plan = member_in(producer, "transactions");
-    put(plan, fmt::format(R"("records": {})", one_of({1, 2, 4})));
+    const int records = one_of({1, 2, 4});
+    put(plan, fmt::format(R"("records": {})", records));
     if (chance(80)) put(plan, fmt::format(R"("abort_every": {})", one_of({2, 3, 5})));
-    if (chance(50)) put(plan, fmt::format(R"("open_for": "{}")", one_of({"300ms", "3s"})));
+    if (!chance(50)) return;
+    const bool is_long = one_of({false, true});
+    put(plan, is_long ? R"("open_for": "3s")" : R"("open_for": "300ms")");
+    // A test of the saved play waits for every record that was due, so the producer must keep up with its rate.
+    if (is_long) put(producer, fmt::format(R"("rate": "{}.{:02}/s")", records / 4, records % 4 * 25));
   }
 
   void add_copiers(int timeout_ms) {

@@ -41,8 +41,9 @@ def changed(node, removed=(), appended=(), start=0):
     return looks.LogChanged(node, "c-0", start, list(removed), list(appended), active=99)
 
 
-def judge_of(*edits, isr=(1, 2, 3), policy="compact"):
+def judge_of(*edits, isr=(1, 2, 3), policy="compact", retention_ms=None):
     settings = {"cleanup.policy": policy, "delete.retention.ms": str(RETENTION * 1000)}
+    settings |= {"retention.ms": str(retention_ms)} if retention_ms else {}
     created = [facts.TopicCreated("c"), *(facts.ConfigChanged("c", *each) for each in settings.items())]
     state = facts.PartitionState("c-0", 1, 0, 0, list(isr), [1, 2, 3])
     return judge_after(KRAFT, [*created, state], *edits, script=SCRIPT)
@@ -164,6 +165,25 @@ def test_expired_tombstone():
     later = facts.PartitionState("c-0", 2, 1, 1, [2], [1, 2, 3]), looks.Checkpoint("b2", "c-0", 3), 1
     for seconds, broken in ((RETENTION, {}), (1, {KEEPS: "lost-successor"})):
         same(codes_of(judge_of(forked, seconds, changed("b1", [0]), *later, isr=[1, 2])), broken)
+
+
+def test_retention_of_deposed_leader():
+    """Retention needs no successor, so it does not matter that the one on a deposed leader is never committed"""
+    old, new = log_of("a z a"), log_of("a z b", epoch=1)
+    forked = [changed("b1", appended=old), changed("b2", appended=[*old[:2], new[2]])]
+    later = facts.PartitionState("c-0", 2, 1, 1, [2], [1, 2, 3]), looks.Checkpoint("b2", "c-0", 3), 1
+    edits = forked, 6, changed("b1", [0], start=1), *later
+    same(codes_of(judge_of(*edits, isr=[1, 2], policy="compact,delete", retention_ms=5000)), {})
+
+
+def test_retention_after_cleaning():
+    """A young record does not keep its segment if the cleaner may have dropped it since the last look"""
+    for text, broken in (("a b+ abort", {}), ("a b+ commit", {"log-start-has-cause": "no-cause"})):
+        old, *young = log_of(text)
+        records = [old, *(each._replace(timestamp_ms=each.timestamp_ms + 4000) for each in young)]
+        written = [*(changed(node, appended=records) for node in BROKERS), looks.Checkpoint("b1", "c-0", 3)]
+        judge = judge_of(written, 6, changed("b2", [0, 1], start=2), policy="compact,delete", retention_ms=5000)
+        same({name: code for name, code in codes_of(judge).items() if name != "isr-complete"}, broken)
 
 
 def lagging(text, copied, removed):

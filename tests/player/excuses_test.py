@@ -74,6 +74,17 @@ def test_leader_without_records():
     same(lost(*abandoned, *retry), set())
 
 
+def test_lost_second_copy():
+    """Another record may take the offset of a duplicate that a leader has lost, but only after a fault"""
+    copy, later = (OFFSET + 1, EPOCH, CONTENT), (OFFSET + 1, LEADER_EPOCH + 1, p1(999))
+    removals = [log(name, removed=[OFFSET + 1]) for name in BROKERS]
+    leads = [state(leader=1), facts.BecameLeader("b1", "t-0", LEADER_EPOCH + 1)]
+    before = written(copy), read(OFFSET + 1, CONTENT.value)
+    after = leads, removals[1:], written(later), read(OFFSET + 1, 999)
+    assert "repeatable-reads" not in lost(*before, power_loss("b1", removals[0]), *after)
+    assert "repeatable-reads" in lost(*before, removals[0], *after)
+
+
 def test_unclean_election():
     """An unclean election excuses what its winner lacks, also if the deposed leader writes it afterwards"""
     script = saved(KRAFT)[0]

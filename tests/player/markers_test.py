@@ -265,6 +265,12 @@ def test_stuck_coordinator():
     cluster.state(Status.COMPLETE_ABORT)
     for free in (cluster, after_loss(1), after_loss(2, next_epoch=0), after_loss(2, takes=Cluster.truncate)):
         same(free.check.why_stuck("w"), None)
+    same(after_loss(1).check.why_behind("w"), "the power loss of b1")
+    for level in (after_loss(2, next_epoch=0), after_loss(2, takes=Cluster.truncate)):
+        same(level.check.why_behind("w"), None)
+    cluster.epoch = 1
+    cluster.begin()
+    same(cluster.check.why_behind("w"), None)
 
 
 def test_loss_without_fault():

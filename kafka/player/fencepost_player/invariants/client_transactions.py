@@ -105,6 +105,9 @@ class TransactionCheck:
     def why_stuck(self, client: Producer | Copier) -> str | None:
         return self._markers.why_stuck(client.config["transactional.id"])
 
+    def why_behind(self, client: Producer | Copier) -> str | None:
+        return self._markers.why_behind(client.config["transactional.id"])
+
     def _note_call(self, fact: Fact) -> None:
         if isinstance(fact, calls.TransactionBegan):
             client = self._clients[fact.node]

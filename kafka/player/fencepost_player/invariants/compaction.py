@@ -129,6 +129,8 @@ class CompactionCheck:
                 replica.cleaned[at] = record
             if objection is None and at >= min(replica.start, view.log.start):
                 view.log.deleted.add(record.content)
+            if objection is None and view.log.start <= at < replica.start:
+                view.log.cleanable.add(record)
 
     def _objection(self, view: ReplicaView, record: Record) -> _Objection | None:
         """Says why the cleaner must keep the record. It drops a record without a key."""
@@ -143,7 +145,9 @@ class CompactionCheck:
         if successor := view.successor_of(record):
             if successor.is_tombstone:
                 self._findings.observe(_STAYS_DELETED)
-            if successor.offset >= view.log.end and self._objection_to_last(view, record):
+            # Below the replica's start, retention has removed the record, and needs no successor.
+            is_unproven = record.offset >= view.replica.start and successor.offset >= view.log.end
+            if is_unproven and self._objection_to_last(view, record):
                 self._replacements.append(_Replacement(view.node, view.partition, record, successor))
             return None
         return self._objection_to_last(view, record)

@@ -151,15 +151,21 @@ class Decisions:
         """The fault that has put the coordinator back to a decision of an older epoch than the partitions have seen.
 
         They refuse its markers, so it never completes that transaction, and never gives the id another epoch."""
+        return next((cause for newest, cause in self._lags(transactional_id) if newest.status in _DECISIONS), None)
+
+    def why_behind(self, transactional_id: str) -> str | None:
+        """The fault that has made the coordinator forget a later epoch. Its partitions fence each epoch before that."""
+        return next((cause for _, cause in self._lags(transactional_id)), None)
+
+    def _lags(self, transactional_id: str) -> Iterator[tuple[TransactionStored, str]]:
+        """Yields the newest state that is kept, with the cause of each lost state that has a later epoch."""
         lost = {state.place: (state, cause) for state, _, cause in self._losses(transactional_id)}
         states = self._owners[transactional_id].stored if lost else {}
-        if not (kept := states.keys() - lost.keys()):
-            return None
-        newest = states[max(kept)][0]
-        for state, cause in lost.values() if newest.status in _DECISIONS else ():
-            if state.producer_id == newest.producer_id and state.producer_epoch > newest.producer_epoch:
-                return cause
-        return None
+        if kept := states.keys() - lost.keys():
+            newest = states[max(kept)][0]
+            for state, cause in lost.values():
+                if state.producer_id == newest.producer_id and state.producer_epoch > newest.producer_epoch:
+                    yield newest, cause
 
     def _losses(self, client: str | int) -> Iterator[tuple[TransactionStored, float, str]]:
         for state, t, content in self._owners.get(client, _Owner()).stored.values():

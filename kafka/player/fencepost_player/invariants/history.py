@@ -60,6 +60,7 @@ class PartitionLog:
     end: int = 0  # after the last committed record
     acknowledged: set[Content] = field(default_factory=set)  # with acks=all
     deleted: set[Content] = field(default_factory=set)  # by a request, by retention or by compaction, on any replica
+    cleanable: set[Record] = field(default_factory=set)  # that a replica has removed, and that its cleaner may drop
     is_deleted: bool = False  # with its topic, so `deleted` has all records
     start: int = 0  # the greatest log start that has a cause
     trimmed: dict[int, Record] = field(default_factory=dict)  # the records below that start, by offset

@@ -58,10 +58,12 @@ class LogStartCheck:
         # A retry can store a record again whose first copy is deleted already.
         remaining = (each for each in held if each.content not in log.deleted or each.offset >= log.start)
         below = [each for each in remaining if each.offset < move.start]
+        # The cleaner can drop a segment's newest record, and retention the rest, between two looks.
+        aged = [each for each in below if each not in log.cleanable]
         kept_bytes = sum(each.size for each in held if each.offset >= move.start)
         if replica.cleaned:  # the sizes of the records do not cover a batch that has lost its last record
             kept_bytes += max(replica.size - sum(each.size for each in replica.entries.values()), 0)
-        is_expired = self._is_past_retention(move, below, kept_bytes) if below else self._is_emptied(move)
+        is_expired = self._is_past_retention(move, aged, kept_bytes) if below else self._is_emptied(move)
         if is_expired or self._is_requested(move):
             log.deleted.update(each.content for each in below)
             log.trimmed.update((each.offset, each) for each in held if each.offset < move.start)
@@ -87,6 +89,6 @@ class LogStartCheck:
         values = partial(self._stored.settings.values, move.node, move.log)
         if not any("delete" in each for each in values("cleanup.policy")):
             return False
-        age_ms = round(self._stored.now * 1000) + 1 - max(each.timestamp_ms for each in records)
+        age_ms = round(self._stored.now * 1000) + 1 - max((each.timestamp_ms for each in records), default=0)
         sizes, ages = map(int, values("retention.bytes")), map(int, values("retention.ms"))
         return any(0 <= size <= kept_bytes for size in sizes) or any(0 <= age < age_ms for age in ages)

@@ -37,6 +37,11 @@ def why_lost(stored: Stored, partition: str, *contents: Content) -> str | None:
     return next(filter(None, (stored.permissions.cause(Scope(Allowed.LOSS, partition), c) for c in contents)), None)
 
 
+def why_replaced(stored: Stored, partition: str, record: Record) -> str | None:
+    """The fault after which another record may take this one's offset. An earlier copy of it may have survived."""
+    return stored.permissions.cause(Scope(Allowed.REPLACEMENT, partition), (record.offset, record.epoch))
+
+
 def why_lost_since(stored: Stored, partition: str, t: float) -> str | None:
     """Likewise, for any record with that timestamp or a later one."""
     losses = stored.permissions.all(Scope(Allowed.LOSS, partition))
@@ -67,7 +72,7 @@ def why_lacking(stored: Stored, node: str, partition: str, record: Record) -> st
     if cause := own or why_lost(stored, partition, record.content):
         return cause
     # A follower removes whole batches of abandoned records, but goes on at the offset that its leader has named.
-    replaced = permissions.cause(Scope(Allowed.REPLACEMENT, partition), (offset, record.epoch))
+    replaced = why_replaced(stored, partition, record)
     if replaced and offset not in log.entries:
         if log.start <= offset < log.end:
             return replaced
@@ -141,9 +146,7 @@ class LostRecords:
                 self._note_removal(fact, causes.get(fact.node) or self._directories.cause_of_loss(fact.node, fact.log))
                 self._note_appends(fact)
             elif isinstance(fact, BecameLeader):
-                for lack in self._permissions.all(Scope(Allowed.LACK, fact.partition, fact.node)):
-                    if lack.record and not self._stored.logs[fact.node, fact.partition].contents[lack.item]:
-                        self.abandon(fact.partition, lack.record, lack.cause)
+                self._note_leader(fact.node, fact.partition)
             elif isinstance(fact, Read) and self._partitions[fact.partition].has_losses:
                 self._note_read(fact)
             elif isinstance(fact, CommitStored) and self._partitions[fact.log].has_losses:
@@ -173,6 +176,14 @@ class LostRecords:
         writers = [each for each in self._readers.values() if partition_of_group(script, each) == name]
         for writer in [record.content.producer] if isinstance(record.content, Numbered) else writers:
             self._permissions.grant(cause, Scope(Allowed.AMNESIA, name, writer))
+
+    def _note_leader(self, node: str, name: str) -> None:
+        for lack in self._permissions.all(Scope(Allowed.LACK, name, node)):
+            log = self._stored.logs[node, name]
+            if lack.record and not log.contents[lack.item]:
+                self.abandon(name, lack.record, lack.cause)
+            elif lack.record and lack.record.offset >= log.end:  # the leader has an earlier copy
+                self._free_place(name, lack.record, lack.cause)
 
     def _free_place(self, name: str, record: Record, cause: str) -> None:
         partition = self._partitions[name]

@@ -126,6 +126,9 @@ class MarkerCheck:
     def why_stuck(self, transactional_id: str) -> str | None:
         return self._decisions.why_stuck(transactional_id)
 
+    def why_behind(self, transactional_id: str) -> str | None:
+        return self._decisions.why_behind(transactional_id)
+
     def duties(self) -> Iterator[Duty]:
         """Producers may go on, so the duties concern the transactions that were open when they were first asked for."""
         self._awaited_until = self._awaited_until or self._stored.now

@@ -9,7 +9,7 @@ from fencepost_player.facts import Fact
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.history import History, Reads, words_for
 from fencepost_player.invariants.looks import Owns, PositionReset, ProcessStarted, Read
-from fencepost_player.invariants.lost_records import reader_of, stale_positions, why_hole, why_lost
+from fencepost_player.invariants.lost_records import reader_of, stale_positions, why_hole, why_lost, why_replaced
 from fencepost_player.invariants.permissions import Allowed, Scope
 from fencepost_player.invariants.records import RecordCheck
 from fencepost_player.invariants.stored import Stored
@@ -80,6 +80,8 @@ class ReadCheck:
         if name == "reads-match-log" and is_stored and partition in self._findings.broken_logs:
             return  # the replicas differ since an earlier breach
         excuse = why_lost(self._stored, partition, *filter(None, (wanted, read.content))) if is_stored else None
+        if is_stored and not excuse and wanted and (earlier := log.copies[wanted].get(read.offset)):
+            excuse = why_replaced(self._stored, partition, earlier)
         what = f"{read.node} reads another record at offset {read.offset} of {partition} {comparison}"
         node = next(iter(self._records.holders_of(partition, read.content)), read.node)
         code = "other-replica" if is_stored else "never-at-offset"

@@ -109,6 +109,8 @@ class TransactionDuties:
             return f"{rivals[0].name} has used its transactional.id"
         if exception.startswith(_OF_FENCING) and now - progress.unsettled_since >= _timeout(client):
             return "a transaction has outlasted transaction.timeout.ms"
+        if exception.startswith(_OF_FENCING) and (cause := self._transactions.why_behind(client)):
+            return cause
         topic = client.destination if isinstance(client, Copier) else client.topic
         loss = self._transactions.loss_since(client, progress.created, *self._stored.partitions_of(topic))
         return loss if exception.startswith(_OF_LOSS) else None
