@@ -24,7 +24,8 @@ class WorkloadDraw {
 
   void add_some() {
     using enum Workload;
-    if (chance(50)) return;
+    // Only these workloads run the code of transactions and of the cleaner (tests/jvm/search_mix.md).
+    if (chance(25)) return;
     const Workload first = one_of({transactions, transactions, transactions, groups, cleaning, cleaning, directories});
     const auto has = [&](Workload workload) { return workload == first || chance(20); };
     // KIP-858 brought several directories to KRaft.
