@@ -9,7 +9,7 @@
 
 namespace scenarios {
 
-// Leaves half of the scenarios unchanged, because elections remain the first subject of a search. Each other one gets
+// Leaves a quarter of the scenarios unchanged, because those have time for the most elections. Each other one gets
 // at least one of the workloads that its release has. The scenario has its servers, the topic "t" and its clients.
 void add_wide_workloads(std::uint64_t seed, bool is_kraft, model::Release release, Value& scenario);
 

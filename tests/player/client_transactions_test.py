@@ -6,6 +6,7 @@ In that play, transaction k of p1 has the values 2k and 2k + 1 at the offsets 3k
 
 import sys
 from dataclasses import replace
+from unittest import mock
 
 from saved_looks import p1, saved
 
@@ -14,6 +15,7 @@ from fencepost_player.facts import BecameLeader, PartitionState
 from fencepost_player.invariants import looks
 from fencepost_player.invariants import transaction_calls as calls
 from fencepost_player.invariants.judge import Judge
+from fencepost_player.invariants.markers import MarkerCheck
 from fencepost_player.kafka_files.stored_records import Record
 from tap import same
 
@@ -157,11 +159,13 @@ def test_progress():
 
 
 def test_blocked_copier():
-    """A copier must read to the end, unless its destination takes no writes"""
+    """A copier must read to the end, unless its destination takes no writes or its coordinator is stuck"""
     state = [each for each in FACTS if isinstance(each, PartitionState) and each.partition == "u-0"][-1]
     leaderless, unread = replace(state, leader=-1, leader_epoch=1, isr=[]), without_reads("x1", 21, 22)
     same(codes(unread, among=["reads-progress"]), {"reads-progress": "end-unread"})
     same(codes(unread, then=[leaderless], among=["reads-progress"]), {})
+    with mock.patch.object(MarkerCheck, "why_stuck", return_value="the power loss of b1"):
+        same(codes(unread, among=["reads-progress"]), {})
 
 
 if __name__ == "__main__":

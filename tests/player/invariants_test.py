@@ -277,6 +277,14 @@ def test_stray_replica():
         same(broken(ZOOKEEPER, *edits, well, answers), set() if is_legal else {"only-assigned-replicas"})
 
 
+def test_amended_registration():
+    """The late repetition of an old process's registration keeps its epoch, but that of the new process must not"""
+    old, known = last(KRAFT, facts.BrokerRegistered, broker=2), facts.IncarnationChanged(2, "broker", "old")
+    restart = [known], looks.ProcessStarted("b2"), [old, known]
+    assert "broker-epochs-grow" not in judged(KRAFT, *restart).breaches
+    assert "broker-epochs-grow" in judged(KRAFT, *restart, [old, replace(known, incarnation="new")]).breaches
+
+
 def test_group():
     """Two owners and endless rebalances are no settled group, and the coordinator is the one that Kafka chooses"""
     both = [conditions(GROUP), looks.Conditions([*conditions(GROUP).awake, "r1"]), looks.Owns("r1", ["t-0"]), 60]

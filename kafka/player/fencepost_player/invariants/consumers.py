@@ -96,8 +96,13 @@ class ConsumerDuties:
             is_running
             and has_coordinator
             and not self._stored.may_be_stranded(consumer)
+            and not self._is_stuck(consumer)
             and all(map(self._recovery.is_available, needed))
         )
+
+    def _is_stuck(self, consumer: Consumer) -> bool:
+        """Such a copier waits for its transaction coordinator, and does not poll meanwhile."""
+        return isinstance(consumer, Copier) and bool(self._markers.why_stuck(consumer.config["transactional.id"]))
 
     def of_groups(self) -> Iterator[Duty]:
         groups: defaultdict[str, list[Consumer]] = defaultdict(list)
@@ -114,7 +119,7 @@ class ConsumerDuties:
         names, late_topics = {each.name for each in members}, {t.name for t in self._script.topics if not t.at_boot}
         late_topics.update(each.topic for each in members if self._stored.has_new_partitions(each.topic))
         deadline = deadlines.for_group(self._script, members, has_lost_member=bool(names & self._interrupted))
-        deadline += deadlines.of_poll(members) if names & self._failed else 0
+        deadline += deadlines.of_poll(members) if names & self._failed or any(map(self._is_stuck, members)) else 0
         return deadline + max(
             (deadlines.for_reads(self._script, m, True) for m in members if m.topic in late_topics), default=0
         )

@@ -15,6 +15,7 @@ from fencepost_player.facts import (
     ConfigDeleted,
     ControllerElected,
     Fact,
+    IncarnationChanged,
     LeaderChange,
     PartitionState,
     Role,
@@ -44,6 +45,7 @@ class LeaderCheck:
         self._claims: list[tuple[float, BecameLeader]] = []
         self._acted_in: defaultdict[str, dict[str, int]] = defaultdict(dict)  # of each process, by partition
         self._registrations: dict[str, int] = {}
+        self._incarnations: dict[int, str] = {}  # of the committed registrations, by broker id
         self._restarted: set[str] = set()  # since their last registration
         self._settings = Settings(stored.script, Permissions())  # at the record that is being checked
         self._controller = ""
@@ -57,6 +59,7 @@ class LeaderCheck:
         replaced = {
             (each.node, each.partition) for each in deletions if each.partition != name_in_kafka(each.partition)
         }
+        amended = self._amended_registrations(facts)
         for index, fact in enumerate(facts):
             if isinstance(fact, PartitionState):
                 self._check_state(fact.partition, fact, islice(facts, index, None))
@@ -69,7 +72,7 @@ class LeaderCheck:
             elif isinstance(fact, ProcessStarted):
                 self._acted_in.pop(fact.node, None)
                 self._restarted.add(fact.node)
-            elif isinstance(fact, BrokerRegistered) and fact.broker_epoch is not None:
+            elif isinstance(fact, BrokerRegistered) and fact.broker_epoch is not None and fact.broker not in amended:
                 self._check_registration(self._name_of(fact.broker), fact.broker_epoch)
         if self._stored.script.is_kraft and any(isinstance(each, (PartitionState, BrokerChanged)) for each in facts):
             self._check_inactive()
@@ -160,6 +163,13 @@ class LeaderCheck:
         self._acted_in[node][partition] = max(epoch, newest)
         if isinstance(role, BecameLeader):
             self._claims.append((self._findings.now, role))
+
+    def _amended_registrations(self, facts: list[Fact]) -> set[int]:
+        """The brokers that have only repeated a registration. That can be committed after their process has ended."""
+        changes = [each for each in facts if isinstance(each, IncarnationChanged) and each.role == "broker"]
+        new = {each.node_id for each in changes if self._incarnations.get(each.node_id) != each.incarnation}
+        self._incarnations |= {each.node_id: each.incarnation for each in changes}
+        return {each.node_id for each in changes} - new
 
     def _check_registration(self, broker: str, epoch: int) -> None:
         before = self._registrations.get(broker)
