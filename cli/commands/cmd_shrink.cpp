@@ -81,8 +81,8 @@ rounder times, a smaller cluster, fewer records, more default settings and an ea
 Without a goal, the command preserves the first broken invariant, or else an unmet expectation, or
 else the loss of records. It exits with 12 if the run has none of these.
 
---on-kafka preserves the first broken invariant of Kafka's own code, with at most 40 plays. It tries
-the last episodes of a search alone, and then fewer faults and fewer clients.
+--on-kafka preserves the first broken invariant of Kafka's own code, with at most 40 plays. It first
+plays only the last episodes of a search, and then removes faults and clients.
 
 Examples:
   fencepost shrink all-isr-die-unclean --out -

@@ -22,7 +22,7 @@ from fencepost_player.search.rare_places import draws_places
 
 def searched(folder, *options):
     """Plays the first play of that search that has places. Returns its script and its result."""
-    scripts = find(["none"], "--runs", "12", "--until", "60s", *options).scripts
+    scripts = find(["none"], "--runs", "12", "--until", "90s", *options).scripts
     script = min((each for each in scripts if draws_places(each["scenario"]["seed"])), key=json.dumps)
     folder.mkdir()
     (folder / "script.json").write_text(json.dumps(script))
@@ -43,7 +43,8 @@ def check_repetition(name, *options):
     at_places = [each for each in result["faults"] if "when" in each]
     assert len(at_places) >= 3, result
     assert len({json.dumps(each["when"]) for each in at_places}) >= 3, at_places
-    scenario = script["scenario"] | {"faults": result["faults"], "until": f"{result['until_ms']}ms"}
+    faults = [*script["scenario"]["faults"], *result["faults"]]
+    scenario = script["scenario"] | {"faults": faults, "until": f"{result['until_ms']}ms"}
     scenario["on_kafka"] = scenario.get("on_kafka", {}) | {"check_each_recovery": True}
     scenario["cluster"]["topics"] |= result["topics"]
     (folder / "saved.json").write_text(json.dumps(scenario))

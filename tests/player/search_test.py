@@ -25,6 +25,7 @@ from fencepost_player.search.drawn_operations import has_wide_workload
 from fencepost_player.search.failovers import Failovers
 from fencepost_player.search.rare_places import RarePlaces
 from fencepost_player.search.saved_faults import fault_of
+from fencepost_player.search.searched_play import searched_play
 from kafka_search_test import PLACE, find
 from tap import has, same
 
@@ -131,6 +132,13 @@ def test_rare_places():
     rare, often = (counts[numbers[f"enters kafka.A.{name}"]] for name in ("rare", "often"))
     assert often * 50 < rare
     assert rare * 20 > counts.total()
+
+
+def test_late_client():
+    """A play that ends early is saved with an end after the start of each client, or the reader would refuse it"""
+    script = script_of(CLUSTERS[0])
+    script = replace(script, consumers=[replace(script.consumers[0], start_ms=128_000)])
+    assert 128_000 < searched_play(script, script.search, 1).result()["until_ms"] < 135_000
 
 
 def test_wide_workloads():

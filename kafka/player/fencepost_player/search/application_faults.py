@@ -71,7 +71,7 @@ class ApplicationDraw(FaultDraw):
 
 class ApplicationEpisodes(Episodes):
     _draw_class = ApplicationDraw
-    _percent_with_failovers = 0
+    _may_fail_over = False
     _follows_writes = _opens_with_instance = False
     _share = 0.0  # of the feed, which precedes the first fault
     draw: ApplicationDraw

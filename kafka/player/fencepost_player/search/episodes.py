@@ -42,7 +42,7 @@ _SHUTDOWN_GRACE_MS = 30_000  # as in Kubernetes; SIGKILL follows
 
 class Episodes:
     _draw_class = FaultDraw
-    _percent_with_failovers = 50  # of the plays
+    _may_fail_over = True  # in half of the plays
 
     def __init__(
         self, cluster: Cluster, player: Player, stored: Stored, search: Search, seed: int, places: RarePlaces | None
@@ -68,7 +68,7 @@ class Episodes:
         self._creations_ms: dict[str, int] = {}  # of the deleted topics
         self._failed_clients: list[str] = []
         self._failovers = (
-            Failovers(cluster, self.draw, rng) if rng.randrange(100) < self._percent_with_failovers else None
+            Failovers(cluster, self.draw, rng) if self._may_fail_over and rng.randrange(100) < 50 else None
         )
         self._places, self._remaining_at_places = places, 0
         player.after_triggers = self._strike_at_place
