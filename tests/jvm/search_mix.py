@@ -54,8 +54,16 @@ class Round:
 
     def _run(self, defect: int, number: int, place: Path) -> dict[str, Any]:
         (reached := place / "reached").write_bytes(bytes(self.site_count))
-        command = [self.program, "find", "--on-kafka", "--kafka-version", VERSION, "--classpath", self.classes]
-        command += ["--seed", str(self.seed), "--runs", str(PLAYS), "--shard", f"{number}/{PLAYS}", "--out", place]
+        command = [
+            str(self.program),
+            "find",
+            "--on-kafka",
+            "--kafka-version",
+            VERSION,
+            "--classpath",
+            str(self.classes),
+        ]
+        command += ["--seed", str(self.seed), "--runs", str(PLAYS), "--shard", f"{number}/{PLAYS}", "--out", str(place)]
         environment = {**os.environ, "DRAWN_DEFECT": str(defect), "DRAWN_DEFECT_REACHED": str(reached)}
         before = children_cpu_ms()
         with subprocess.Popen(

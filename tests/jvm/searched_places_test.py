@@ -34,7 +34,10 @@ def searched(folder, *options):
 
 
 def lines_of(log):
-    return re.sub(r"fencepost-\w{8}\b", "", log.read_text(errors="replace")).splitlines()
+    """A method that was running when its class got probes has lost its line numbers."""
+    return re.sub(
+        r"fencepost-\w{8}\b|\((?:Unknown Source|\w+\.\w+:\d+)\)", "", log.read_text(errors="replace")
+    ).splitlines()
 
 
 def check_repetition(name, *options):
