@@ -109,7 +109,7 @@ NEARBY = {
     "unreported-directory": Nearby(
         f"{CONTROLLER}.ReplicationControlManager$LeaderAcceptor test return 0",
         "partition-led",
-        [{"at": "1s", "reassign": "t-0", "to": [2, 1]}, 1, 3],
+        [{"at": "1s", "reassign": "t-0", "to": [2, 1]}, 1, "crash b2 at 55s for 12s"],
     ),
     "replica-after-snapshot": Nearby(
         "org.apache.kafka.image.TopicsDelta localChanges rename addAll containsAll",
