@@ -83,10 +83,8 @@ def refusals_of_places(script: Script, code: Code) -> Iterator[str]:
     """Fetches the servers' releases. One of an upgrade's releases must have each place."""
     if not script.places:
         return
-    kafkas, places = (
-        [releases_of(script, code)[None], *_targets_of(script, code).values()],
-        [*dict.fromkeys(script.places)],
-    )
+    kafkas = [releases_of(script, code)[None], *_targets_of(script, code).values()]
+    places = [*dict.fromkeys(script.places)]
     for place, *lookups in zip(places, *(index_of(each).find(places) for each in kafkas), strict=True):
         if all(each.problem for each in lookups):
             yield f'"{place.kind}": Kafka {kafkas[0].release} {lookups[0].problem}'

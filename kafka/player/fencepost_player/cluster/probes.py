@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from functools import cached_property
+from functools import cache
+from pathlib import Path
 
 from fencepost_player.machines.contract import Machine, Probe
 from fencepost_player.machines.virtual.jdk import find_jdk, installed_homes
@@ -13,7 +14,12 @@ from fencepost_player.script import Place
 
 
 def index_of(kafka: Kafka) -> CodeIndex:
-    return CodeIndex(find_jdk(installed_homes()).tool("javap"), kafka)
+    return _index_of((*kafka.own_classes, *kafka.jars))
+
+
+@cache  # the check of a script and its first play share one process
+def _index_of(entries: tuple[Path, ...]) -> CodeIndex:
+    return CodeIndex(find_jdk(installed_homes()).tool("javap"), entries)
 
 
 class Probes:
@@ -26,10 +32,6 @@ class Probes:
         self._numbers: dict[Probe, int] = {}
         self._by_place: dict[tuple[str, str], list[int]] = {}
 
-    @cached_property
-    def _indexes(self) -> list[CodeIndex]:
-        return [*map(index_of, self._kafkas)]
-
     def numbers_of(self, place: Place) -> list[int]:
         """The place has been installed. Empty: no release has it."""
         return self._by_place[place.kind, place.text]
@@ -40,9 +42,9 @@ class Probes:
         if not places:
             return
         self._by_place |= {(each.kind, each.text): [] for each in places}
-        for kafka, index, installed in zip(self._kafkas, self._indexes, self._installed, strict=True):
+        for kafka, installed in zip(self._kafkas, self._installed, strict=True):
             owners = set()
-            for place, lookup in zip(places, index.find(places), strict=True):
+            for place, lookup in zip(places, index_of(kafka).find(places), strict=True):
                 for probe in lookup.probes:
                     installed[probe] = self._numbers.setdefault(probe, len(self._numbers))
                     self.numbers_of(place).append(installed[probe])

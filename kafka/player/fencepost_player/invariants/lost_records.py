@@ -146,7 +146,9 @@ class LostRecords:
                 self._note_removal(fact, causes.get(fact.node) or self._directories.cause_of_loss(fact.node, fact.log))
                 self._note_appends(fact)
             elif isinstance(fact, BecameLeader):
-                self._note_leader(fact.node, fact.partition)
+                for lack in self._permissions.all(Scope(Allowed.LACK, fact.partition, fact.node)):
+                    if lack.record:
+                        self._compare_with_leader(fact.node, fact.partition, lack.record, lack.cause)
             elif isinstance(fact, Read) and self._partitions[fact.partition].has_losses:
                 self._note_read(fact)
             elif isinstance(fact, CommitStored) and self._partitions[fact.log].has_losses:
@@ -158,10 +160,8 @@ class LostRecords:
         log, cause = self._stored.logs[winner, name], f"the unclean election of {winner}"
         self._partitions[name].elections.append(_UncleanElection(cause, leader_epoch, set(+log.contents)))
         for record in self._stored.written[name]:
-            if record.epoch < leader_epoch and not log.contents[record.content]:
-                self.abandon(name, record, cause)
-            elif record.epoch < leader_epoch and record.offset >= log.end:  # the winner has an earlier copy
-                self._free_place(name, record, cause)
+            if record.epoch < leader_epoch:
+                self._compare_with_leader(winner, name, record, cause)
 
     def note_unseen(self, name: str, content: Content, offset: int, sent: float) -> None:
         """Takes an acknowledged record that no look has seen. A deposed leader can write and truncate between two."""
@@ -177,13 +177,13 @@ class LostRecords:
         for writer in [record.content.producer] if isinstance(record.content, Numbered) else writers:
             self._permissions.grant(cause, Scope(Allowed.AMNESIA, name, writer))
 
-    def _note_leader(self, node: str, name: str) -> None:
-        for lack in self._permissions.all(Scope(Allowed.LACK, name, node)):
-            log = self._stored.logs[node, name]
-            if lack.record and not log.contents[lack.item]:
-                self.abandon(name, lack.record, lack.cause)
-            elif lack.record and lack.record.offset >= log.end:  # the leader has an earlier copy
-                self._free_place(name, lack.record, lack.cause)
+    def _compare_with_leader(self, leader: str, name: str, record: Record, cause: str) -> None:
+        """The partition gives up what its new leader lacks of the record."""
+        log = self._stored.logs[leader, name]
+        if not log.contents[record.content]:
+            self.abandon(name, record, cause)
+        elif record.offset >= log.end:  # the leader has an earlier copy
+            self._free_place(name, record, cause)
 
     def _free_place(self, name: str, record: Record, cause: str) -> None:
         partition = self._partitions[name]

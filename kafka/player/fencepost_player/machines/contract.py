@@ -200,9 +200,6 @@ class Machine(ABC):
         """Returns the name of the watch."""
         raise NotImplementedError
 
-    def cancel_watch(self, watch: str) -> None:
-        raise NotImplementedError
-
     def take_arrivals(self, watch: str) -> list[Arrival]:
         """Each thread waits for `release_thread`."""
         raise NotImplementedError

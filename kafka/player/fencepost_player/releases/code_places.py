@@ -6,11 +6,11 @@ import difflib
 import os
 import re
 from collections.abc import Iterator, Sequence
+from pathlib import Path
 from typing import NamedTuple
 
 from fencepost_player.machines.contract import Probe
 from fencepost_player.machines.tools import run
-from fencepost_player.releases.distribution import Kafka
 from fencepost_player.releases.java import QUICK_START
 from fencepost_player.releases.own_classes import class_files
 from fencepost_player.script import Place
@@ -84,10 +84,10 @@ def _without_forwarders(methods: list[_Method]) -> Iterator[_Method]:
 
 
 class CodeIndex:
-    """The classes and methods of one release."""
+    """The classes and methods of one class path."""
 
-    def __init__(self, javap: str, kafka: Kafka) -> None:
-        self._javap, self._entries = javap, (*kafka.own_classes, *kafka.jars)
+    def __init__(self, javap: str, entries: Sequence[Path]) -> None:
+        self._javap, self._entries = javap, entries
         files = {file for entry in self._entries for file in class_files(entry)}
         self._classes = sorted(file.removesuffix(".class").replace("/", ".") for file in files)
         self._by_simple_name: dict[str, list[str]] = {}  # only Kafka's
