@@ -218,11 +218,16 @@ def judged(defect: Site, scenarios: list[str], current: Round) -> tuple[str, str
     return best
 
 
-def parsed_arguments() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+def parser_of_rounds(description: str | None) -> argparse.ArgumentParser:
+    parser = argparse.ArgumentParser(description=description, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("program", metavar="PROGRAM", type=lambda text: Path(text).absolute())
     parser.add_argument("folder", metavar="FOLDER", type=lambda text: Path(text).absolute())
     parser.add_argument("--round", default="baseline", metavar="NAME", help="the name of this round (baseline)")
+    return parser
+
+
+def parsed_arguments() -> argparse.Namespace:
+    parser = parser_of_rounds(__doc__)
     parser.add_argument("--survivors-of", metavar="NAME", help="play only what no invariant caught in that round")
     parser.add_argument("--only", type=int, nargs="+", metavar="NUMBER", help="play only these drawn defects")
     parser.add_argument("--scenarios", type=int, default=3, choices=range(1, 6), help="the most for a defect (3)")

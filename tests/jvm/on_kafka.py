@@ -1,6 +1,5 @@
 """Calls `test --on-kafka` and `find --on-kafka` for the tests of this folder."""
 
-import itertools
 import json
 import subprocess
 import sys
@@ -9,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from caught_defects import CAUGHT
+from unshrunk_search import search_unshrunk
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "cli"))
 
@@ -66,10 +66,7 @@ def first_play(arguments: list[str]) -> Any:
     """Returns the record of a search of one play. A finding stays as it was played."""
     with tempfile.TemporaryDirectory() as folder:
         command = [PLACE.program, "find", "--on-kafka", "--runs", "1", "--shard", "1/1", "--out", folder, *arguments]
-        with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True) as search:
-            assert search.stderr is not None
-            messages = list(itertools.takewhile(lambda line: not line.startswith("shrinking"), search.stderr))
-            search.terminate()
+        _, messages = search_unshrunk(command)
         records = list(Path(folder).glob("*.campaign"))
         assert records, messages
         return json.loads(records[0].read_text())

@@ -10,15 +10,24 @@ FOLDER keeps the plays of each round. A round with another name can use another 
 from __future__ import annotations
 
 import argparse
-import itertools
 import json
 import os
-import subprocess
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from drawn_defects import NO_DEFECT, STORAGE, SUBJECTS, VERSION, Subjects, children_cpu_ms, drawn, prepared_sites
+from drawn_defects import (
+    NO_DEFECT,
+    STORAGE,
+    SUBJECTS,
+    VERSION,
+    Subjects,
+    children_cpu_ms,
+    drawn,
+    parser_of_rounds,
+    prepared_sites,
+)
+from unshrunk_search import search_unshrunk
 
 COORDINATOR = "kafka.coordinator.transaction"
 SEARCHED_SUBJECTS: Subjects = {
@@ -54,26 +63,14 @@ class Round:
 
     def _run(self, defect: int, number: int, place: Path) -> dict[str, Any]:
         (reached := place / "reached").write_bytes(bytes(self.site_count))
-        command = [
-            str(self.program),
-            "find",
-            "--on-kafka",
-            "--kafka-version",
-            VERSION,
-            "--classpath",
-            str(self.classes),
-        ]
+        command = [str(self.program), "find", "--on-kafka", "--kafka-version", VERSION]
+        command += ["--classpath", str(self.classes)]
         command += ["--seed", str(self.seed), "--runs", str(PLAYS), "--shard", f"{number}/{PLAYS}", "--out", str(place)]
         environment = {**os.environ, "DRAWN_DEFECT": str(defect), "DRAWN_DEFECT_REACHED": str(reached)}
         before = children_cpu_ms()
-        with subprocess.Popen(
-            command, env=environment, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True
-        ) as search:
-            assert search.stderr is not None
-            lines = [*itertools.takewhile(lambda line: not line.startswith("shrinking"), search.stderr)]
-            search.terminate()
+        has_found, lines = search_unshrunk(command, environment)
         return {
-            "found": any("the whole play is saved" in line for line in lines),
+            "found": has_found,
             "messages": lines[1:],
             "cpu_ms": children_cpu_ms() - before,
             "reached": [site for site, byte in enumerate(reached.read_bytes()) if byte],
@@ -81,11 +78,8 @@ class Round:
 
 
 def parsed_arguments() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("program", metavar="PROGRAM", type=lambda text: Path(text).absolute())
-    parser.add_argument("folder", metavar="FOLDER", type=lambda text: Path(text).absolute())
+    parser = parser_of_rounds(__doc__)
     parser.add_argument("defects", metavar="NUMBER", type=int, nargs="*")
-    parser.add_argument("--round", default="baseline", metavar="NAME", help="the name of this round (baseline)")
     parser.add_argument("--seed", type=int, default=1, help="of the search (1)")
     parser.add_argument("--plays", type=int, default=PLAYS, metavar="N", help=f"the most for a defect ({PLAYS})")
     return parser.parse_args()

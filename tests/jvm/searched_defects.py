@@ -6,12 +6,11 @@ with its CPU time, which includes preparing the classes, and skips the shrinking
 """
 
 import os
-import signal
-import subprocess
 import sys
 from pathlib import Path
 
 from kafka_edits import KRAFT_DEFECTS, ZOOKEEPER_DEFECTS, write_classes
+from unshrunk_search import search_unshrunk
 
 PLAYS = 9
 
@@ -25,14 +24,8 @@ def is_found(program: str, folder: Path, defect: str) -> bool:
     classes = write_classes(version, (KRAFT_DEFECTS | ZOOKEEPER_DEFECTS)[defect], str(folder / defect / "classes"))
     command = [program, "find", "--on-kafka", "--kafka-version", version, "--mode", mode, "--classpath", classes]
     command += ["--runs", str(PLAYS), "--jobs", "1", "--out", str(folder / defect)]
-    before, lines, has_found = cpu_seconds(), [], False
-    with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE, text=True) as search:
-        assert search.stderr is not None
-        for line in search.stderr:
-            if has_found := line.startswith("shrinking"):
-                search.send_signal(signal.SIGTERM)
-                break
-            lines.append(line)
+    before = cpu_seconds()
+    has_found, lines = search_unshrunk(command)
     result = f"{'found' if has_found else 'MISSED'} in {cpu_seconds() - before:.0f} CPU s"
     print(f"== {defect}: {result}\n{''.join(lines[1:])}", end="", flush=True)
     return has_found

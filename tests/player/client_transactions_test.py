@@ -158,6 +158,18 @@ def test_progress():
     same(codes(failed, marker("u-0", 22, "abort"), among=duties), {"commits-progress": "no-copy"})
 
 
+def test_coordinator_behind():
+    """A producer may be fenced while its coordinator has lost later epochs, but may not fail in another way"""
+
+    def after(exception):
+        return codes(then=[calls.ProducerDiscarded("x1", exception, "")], among=["clients-survive"])
+
+    same(after("ProducerFencedException"), {"clients-survive": "ProducerFencedException"})
+    with mock.patch.object(MarkerCheck, "why_behind", return_value="the power loss of b1"):
+        same(after("ProducerFencedException"), {})
+        same(after("OutOfOrderSequenceException"), {"clients-survive": "OutOfOrderSequenceException"})
+
+
 def test_blocked_copier():
     """A copier must read to the end, unless its destination takes no writes or its coordinator is stuck"""
     state = [each for each in FACTS if isinstance(each, PartitionState) and each.partition == "u-0"][-1]
