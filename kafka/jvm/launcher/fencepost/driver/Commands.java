@@ -6,6 +6,7 @@ import fencepost.machine.VirtualProcess;
 import fencepost.network.Endpoint;
 import fencepost.network.Link;
 import fencepost.network.Network;
+import fencepost.network.RequestWatches;
 import fencepost.network.RetryLoop;
 import fencepost.scheduler.LockDelays;
 import fencepost.scheduler.Scheduler;
@@ -22,9 +23,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The commands of the driver. Hosts are IP addresses, and the caller chooses the ids. Time passes only in "run". */
 final class Commands {
@@ -38,6 +41,7 @@ final class Commands {
   private final Notices notices;
   private final PlaceCommands places;
   private final Map<String, VirtualProcess> processes = new HashMap<>();
+  private final Map<VirtualProcess, String> idsOfProcesses = new IdentityHashMap<>();
   private final Map<String, Endpoint> sockets = new HashMap<>();
   private final Map<String, ClassLoader> loaders = new HashMap<>(); // by class path
   private final ApplicationLoaders applicationLoaders = new ApplicationLoaders();
@@ -49,6 +53,7 @@ final class Commands {
     places = new PlaceCommands(machine.places(), machine.census(), notices);
     machine.requests().setListener((id, line) ->
         notices.add("request", id, HexFormat.of().formatHex(line.getBytes(StandardCharsets.UTF_8))));
+    network.setSilenceListener(port -> notices.add("silence", "", port + "," + machine.scheduler().now() + ";"));
     loaders.put("", ClassLoader.getSystemClassLoader());
   }
 
@@ -66,6 +71,7 @@ final class Commands {
         notices.add("slowness", "", machine.scheduler().slowness());
       }
       case "answer" -> machine.requests().answer(words.text(), words.text());
+      case "requests" -> onRequests(words.text(), words.text(), words);
       case "process" -> onProcess(words.text(), words.text(), words);
       case "socket" -> onSocket(words.text(), words.text(), words);
       case "host" -> onHost(words.address(), words.text(), words);
@@ -79,6 +85,22 @@ final class Commands {
     notices.await(timeout, endsAtWrite);
     for (Disk disk : machine.disks()) {
       for (Path path : disk.takeChanges()) notices.add("changed", "", SPACE.matcher(path + ":").replaceAll("?"));
+    }
+    String events = machine.clientEvents().take();
+    if (!events.isEmpty()) notices.add("clients", "", events);
+  }
+
+  /** "ID watch HOST... IS_COMMIT IS_ANSWER SKIPPED" begins a RequestWatches.Watch, and "ID cancel" ends it. */
+  private void onRequests(String id, String verb, Words words) throws IOException {
+    switch (verb) {
+      case "watch" -> {
+        List<InetAddress> hosts = new ArrayList<>();
+        for (long count = words.number(); count > 0; count--) hosts.add(words.address());
+        network.requestWatches().add(id, new RequestWatches.Watch(hosts, words.flag(), words.flag(), words.number(),
+            (client, server) -> notices.add("met", id, client.getHostAddress() + "," + server.getHostAddress() + ";")));
+      }
+      case "cancel" -> network.requestWatches().cancel(id);
+      default -> throw new IllegalArgumentException(verb);
     }
   }
 
@@ -95,6 +117,11 @@ final class Commands {
     switch (verb) {
       case "start" -> start(id, words, false);
       case "start-application" -> start(id, words, true);
+      case "start-offered" -> {
+        VirtualProcess process = newProcess(id, words);
+        long delay = words.number();
+        process.launch(machine.requests().offered((int) words.number()), delay);
+      }
       case "input" -> processes.get(id).setInput(words.bytes());
       case "threads" -> notices.add("threads", id, hexOf(processes.get(id).threadDump()));
       case "SIGKILL" -> processes.get(id).halt(KILLED);
@@ -110,19 +137,26 @@ final class Commands {
    * the lists that ApplicationLoaders reads precede MAIN.
    */
   private void start(String id, Words words, boolean isApplication) throws IOException {
-    String name = words.text();
-    InetAddress host = words.address();
-    FileOutputStream log = new FileOutputStream(words.text(), true);
+    VirtualProcess process = newProcess(id, words);
     long delay = words.number();
     String classPath = words.text();
-    VirtualProcess process = new VirtualProcess(machine, name, host, log, code -> notices.add("exit", id, code));
-    processes.put(id, process);
     if (isApplication) {
-      process.setApplication(
-          applicationLoaders.next(name, classPath, words, death -> notices.add("death", id, hexOf(death + "\0"))));
+      process.setApplication(applicationLoaders.next(process.name(), classPath, words,
+          death -> notices.add("death", idsOfProcesses.get(VirtualProcess.current()), hexOf(death + "\0"))));
     }
     ClassLoader loader = isApplication ? process.application().loader() : loaderOf(classPath);
     process.launch(loader, words.text(), words.rest(), delay);
+  }
+
+  /** Reads NAME HOST LOG. */
+  private VirtualProcess newProcess(String id, Words words) throws IOException {
+    String name = words.text();
+    InetAddress host = words.address();
+    FileOutputStream log = new FileOutputStream(words.text(), true);
+    VirtualProcess process = new VirtualProcess(machine, name, host, log, code -> notices.add("exit", id, code));
+    processes.put(id, process);
+    idsOfProcesses.put(process, id);
+    return process;
   }
 
   private static String rowOf(RetryLoop.Summary loop) {
@@ -179,6 +213,9 @@ final class Commands {
     switch (verb) {
       case "mount" -> machine.mount(host, Path.of(words.text()));
       case "calls" -> notices.add("calls", "", network.host(host).calls());
+      case "program" ->
+          network.host(host).admitProgram(words.list().stream().map(Integer::valueOf).collect(Collectors.toSet()));
+      case "share-loopback" -> network.host(host).shareLoopbackWith(network.host(words.address()));
       case "power-off" -> network.host(host).powerOff();
       case "power-on" -> network.host(host).powerOn();
       case "reset" -> network.host(host).resetConnectionsWith(words.address());

@@ -82,6 +82,7 @@ public final class ProgramRewriter {
     ClassNode type = new ClassNode();
     file.accept(type, 0);
     boolean isChanged = LibraryRewriter.rewrite(type) | virtualize(type, new CallRewriter(hooks, callees));
+    isChanged |= ClientRewriter.rewrite(type);
     for (MethodNode method : type.methods) isChanged |= ApplicationRewriter.rewrite(type, method);
     if (!isChanged) return null;
     ClassWriter writer = new ClassWriter(file, 0); // keeps the constant pool, to which unknown attributes refer
@@ -106,6 +107,6 @@ public final class ProgramRewriter {
     for (String prefix : KNOWN_LIBRARIES) {
       if (name.startsWith(prefix)) return true;
     }
-    return false;
+    return ClientRewriter.knows(name);
   }
 }

@@ -6,8 +6,11 @@ import static fencepost.hooks.Hook.Place.BEFORE;
 import fencepost.machine.VirtualProcess;
 import fencepost.scheduler.Baton;
 import fencepost.scheduler.Failure;
+import java.io.File;
+import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.util.List;
+import jdk.internal.util.StaticProperty;
 
 /** Decides which native code an application may load: the libraries for compression, and RocksDB. */
 public final class NativeHooks {
@@ -19,7 +22,7 @@ public final class NativeHooks {
   public static void beforeLoad(Runtime runtime, Class<?> caller, String file) {
     if (isRocksDb(caller)) {
       VirtualProcess.current().machine().nativeLibraries().lendEqual(caller.getClassLoader(), Path.of(file));
-    } else {
+    } else if (new File(file).exists()) { // or else the JDK throws UnsatisfiedLinkError
       requireHarmless(caller, file);
     }
   }
@@ -36,7 +39,7 @@ public final class NativeHooks {
   @Hook(at = BEFORE, of = "java.lang.Runtime.loadLibrary0")
   public static void beforeSearch(Runtime runtime, Class<?> caller, String name) {
     if (isRocksDb(caller)) throw new UnsatisfiedLinkError("no " + name + " in java.library.path");
-    requireHarmless(caller, name);
+    if (isOfApplication(caller) && isInstalled(caller.getClassLoader(), name)) requireHarmless(caller, name);
   }
 
   /** LibraryRewriter puts this call into the constructors of a database and of an iterator. */
@@ -54,6 +57,22 @@ public final class NativeHooks {
   static boolean isProbeOfRocksDb() {
     for (StackTraceElement frame : new Throwable().getStackTrace()) {
       if (frame.getModuleName() == null) return frame.getClassName().equals(ROCKSDB + "util.Environment");
+    }
+    return false;
+  }
+
+  /** Searches as ClassLoader.loadLibrary does. Tomcat, for one, only tries whether an optional library exists. */
+  private static boolean isInstalled(ClassLoader loader, String name) {
+    try {
+      Method find = ClassLoader.class.getDeclaredMethod("findLibrary", String.class);
+      find.setAccessible(true);
+      if (find.invoke(loader, name) instanceof String file) return new File(file).exists();
+    } catch (ReflectiveOperationException error) {
+      throw Failure.of("a class loader cannot search for a native library", error);
+    }
+    String path = StaticProperty.sunBootLibraryPath() + File.pathSeparator + StaticProperty.javaLibraryPath();
+    for (String folder : path.split(File.pathSeparator, -1)) {
+      if (new File(folder.isEmpty() ? "." : folder, System.mapLibraryName(name)).exists()) return true;
     }
     return false;
   }

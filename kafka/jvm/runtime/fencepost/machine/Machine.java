@@ -30,6 +30,7 @@ public final class Machine {
   private final RocksDbStores rocksDbStores = new RocksDbStores();
   private final LogLevels logLevels = new LogLevels();
   private final Requests requests = new Requests();
+  private final ClientEvents clientEvents = new ClientEvents();
   private final Places places = new Places();
   private final Census census = new Census();
   private final ReferenceWaits referenceWaits = new ReferenceWaits();
@@ -64,6 +65,10 @@ public final class Machine {
 
   public Requests requests() {
     return requests;
+  }
+
+  public ClientEvents clientEvents() {
+    return clientEvents;
   }
 
   public Places places() {

@@ -56,7 +56,7 @@ public final class VirtualProcess extends TaskGroup implements ChannelOwner {
     return executors;
   }
 
-  /** Returns null if the process shares its classes with others. */
+  /** Returns null in a server, which shares its classes with the other servers. */
   public Application application() {
     return application;
   }
@@ -90,6 +90,14 @@ public final class VirtualProcess extends TaskGroup implements ChannelOwner {
   public void launch(ClassLoader loader, String mainClass, String[] arguments, long delay) {
     Thread main = new Thread(() -> runMain(loader, mainClass, arguments), "main");
     main.setContextClassLoader(loader);
+    start(main, delay);
+  }
+
+  /** Runs the work as the main thread after the delay. */
+  public void launch(Requests.SharedWork work, long delay) {
+    application = work.application();
+    Thread main = new Thread(() -> runMain(work.main()), "main");
+    main.setContextClassLoader(work.contextLoader());
     start(main, delay);
   }
 
@@ -167,6 +175,14 @@ public final class VirtualProcess extends TaskGroup implements ChannelOwner {
     } catch (InvocationTargetException error) {
       failMain(error.getCause());
     } catch (ReflectiveOperationException | LinkageError error) {
+      failMain(error);
+    }
+  }
+
+  private void runMain(Runnable main) {
+    try {
+      main.run();
+    } catch (RuntimeException | Error error) {
       failMain(error);
     }
   }

@@ -20,6 +20,7 @@ public final class Endpoint {
   private Runnable observer = () -> {};
   private RetryLoop attempts; // these two are null unless this is the end of a server's client
   private RetryLoop requests;
+  private RequestWatches.Connection watched; // null unless this is the end of a program's connection to a server
   private long received; // segments, in order
   private long receivedBytes;
   private long readBytes;
@@ -55,10 +56,11 @@ public final class Endpoint {
 
   /** Takes all of the data. A program's socket must stay within sendRoom. */
   public void write(byte[] data) throws IOException {
+    if (watched != null && error == null) watched.beforeWrite(data);
     throwIfFailed();
     if (hasSentFin) throw new SocketException("Broken pipe");
     if (data.length == 0) return;
-    host.calls++;
+    if (requests != null) host.calls++;
     host.network.scheduler.fingerprint().add(data);
     long hold = requests == null || unacknowledged.isHeld() ? 0 : requests.holdOf(data);
     if (hold > 0) unacknowledged.hold(hold, requests::noteSent);
@@ -127,6 +129,7 @@ public final class Endpoint {
   void connectWatched(RetryLoop ofAttempts, RetryLoop ofRequests) {
     attempts = ofAttempts;
     requests = ofRequests;
+    if (host.isOfProgram) watched = host.network.requestWatches().connection(host.address(), remote.getAddress());
     long hold = attempts.holdOf(Packet.NO_DATA);
     if (hold == 0) {
       sendSyn();
@@ -199,6 +202,7 @@ public final class Endpoint {
       receivedBytes += packet.data().length;
       if (packet.kind() == Packet.Kind.DATA) unread.add(ByteBuffer.wrap(packet.data()));
       if (packet.kind() == Packet.Kind.DATA && requests != null) requests.noteAnswer(packet.data());
+      if (packet.kind() == Packet.Kind.DATA && watched != null) watched.noteReceived(packet.data());
       if (packet.kind() == Packet.Kind.FIN) hasReceivedFin = true;
     }
     unacknowledged.acknowledge(packet);

@@ -1,12 +1,15 @@
 package fencepost.network;
 
+import fencepost.scheduler.Failure;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** The TCP stack of one address. It works while its processes are paused or dead, but not without power. */
@@ -21,11 +24,14 @@ public final class Host {
   long calls;
   boolean hasDisk;
   long diskWrites;
+  boolean isOfProgram;
 
   private final InetAddress address;
   private final Map<Integer, Listener> listeners = new HashMap<>();
   private final Map<List<InetSocketAddress>, Endpoint> endpoints = new LinkedHashMap<>(); // by local and remote address
   private final Map<InetSocketAddress, RetryLoop> attempts = new HashMap<>(); // to connect, by the server's address
+  private Set<Integer> outsidePorts = Set.of();
+  private List<Host> neighbours = new ArrayList<>(List.of(this)); // share this host's loopback address
   private boolean hasPower = true;
   private int portsUsed;
 
@@ -38,9 +44,26 @@ public final class Host {
     return address;
   }
 
-  /** Counts how often the host's processes have connected or written. */
+  /** Counts how often the host's processes have connected or written to a server with a disk. */
   public long calls() {
     return calls;
+  }
+
+  /** The host runs the user's program, whose sockets reach the real machine at these ports of the loopback address. */
+  public void admitProgram(Set<Integer> ports) {
+    isOfProgram = true;
+    outsidePorts = Set.copyOf(ports);
+  }
+
+  /** Lets this host and the other one reach each other's listeners at the loopback address. */
+  public void shareLoopbackWith(Host other) {
+    if (neighbours == other.neighbours) return;
+    neighbours = other.neighbours;
+    neighbours.add(this);
+  }
+
+  boolean leadsOutside(InetSocketAddress to) {
+    return to.getAddress().isLoopbackAddress() && outsidePorts.contains(to.getPort());
   }
 
   public void noteDisk() {
@@ -57,16 +80,20 @@ public final class Host {
   }
 
   Endpoint connect(InetSocketAddress to, SocketOptions options) {
+    if (leadsOutside(to)) {
+      throw Failure.ofCaller("opened a channel to the outside port " + to.getPort()
+          + ", which only a java.net.Socket can reach; use a blocking driver, such as one for JDBC");
+    }
     boolean isHere = to.getAddress().isLoopbackAddress() || to.getAddress().isAnyLocalAddress();
-    InetSocketAddress remote = isHere ? new InetSocketAddress(address, to.getPort()) : to;
+    InetSocketAddress remote = isHere ? new InetSocketAddress(listenerAt(to.getPort()).address, to.getPort()) : to;
     InetSocketAddress local = nextLocalAddress();
     while (endpoints.containsKey(List.of(local, remote))) local = nextLocalAddress();
     Endpoint endpoint = addEndpoint(local, remote, options);
-    calls++;
     Host server = network.serverAt(remote.getAddress());
     if (server == null) {
       endpoint.sendSyn();
     } else {
+      calls++;
       endpoint.connectWatched(
           attempts.computeIfAbsent(remote, key -> new RetryLoop(this, server)), new RetryLoop(this, server));
     }
@@ -124,6 +151,15 @@ public final class Host {
     }
   }
 
+  /** Returns this host if no neighbour listens either. */
+  private Host listenerAt(int port) {
+    if (listeners.containsKey(port)) return this;
+    for (Host each : neighbours) {
+      if (each.listeners.containsKey(port)) return each;
+    }
+    return this;
+  }
+
   private void offerIfEstablished(Endpoint accepted) {
     if (!accepted.isEstablished()) return;
     accepted.onChange(() -> {});
@@ -141,7 +177,7 @@ public final class Host {
     return endpoint;
   }
 
-  private InetSocketAddress nextLocalAddress() {
+  InetSocketAddress nextLocalAddress() {
     portsUsed++;
     return new InetSocketAddress(address, FIRST_LOCAL_PORT + portsUsed % LOCAL_PORTS);
   }

@@ -6,14 +6,17 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntConsumer;
 
 /** The hosts and the links between them. Each exists from its first use, so no address leads out of the JVM. */
 public final class Network {
   final Scheduler scheduler;
   final List<RetryLoop> slowedLoops = new ArrayList<>();
 
+  private final RequestWatches requestWatches = new RequestWatches();
   private final Map<InetAddress, Host> hosts = new HashMap<>();
   private final Map<List<InetAddress>, Link> links = new HashMap<>();
+  IntConsumer onSilence = port -> {};
 
   public Network(Scheduler scheduler) {
     this.scheduler = scheduler;
@@ -21,6 +24,15 @@ public final class Network {
 
   public Host host(InetAddress address) {
     return hosts.computeIfAbsent(address, key -> new Host(this, address));
+  }
+
+  public RequestWatches requestWatches() {
+    return requestWatches;
+  }
+
+  /** The listener gets the outside port whenever the silence of a real server begins to advance the clock. */
+  public void setSilenceListener(IntConsumer listener) {
+    onSilence = listener;
   }
 
   /** Returns the loops that were slowed down, in the order of their first holds. */

@@ -37,6 +37,10 @@ final class VirtualSocketChannel extends SocketChannel implements Readiness.Sour
     owner.opened(this);
   }
 
+  ChannelOwner owner() {
+    return owner;
+  }
+
   void attach(Endpoint attached) {
     endpoint = attached;
     options = attached.options;

@@ -35,6 +35,7 @@ public final class VirtualSocketImpl extends SocketImpl implements PlatformSocke
   private final boolean isView; // of a program's channel, which an interrupt closes; a plain socket ignores interrupts
   private VirtualSocketChannel client;
   private VirtualServerChannel server;
+  private OutsideSocket outside; // null unless the socket is real; `client` then keeps only the options
   private int timeoutMillis;
 
   public VirtualSocketImpl(boolean isServer) {
@@ -79,14 +80,20 @@ public final class VirtualSocketImpl extends SocketImpl implements PlatformSocke
     if (remote.isUnresolved()) throw new UnknownHostException(remote.getHostName());
     address = remote.getAddress();
     port = remote.getPort();
+    if (!isView && client.owner().host().leadsOutside(remote)) {
+      outside = new OutsideSocket(client.owner(), remote);
+      localport = client.owner().host().nextLocalAddress().getPort();
+      return;
+    }
     try {
       client.beginToConnect(remote);
       await(client.readiness(), OP_CONNECT, millis, "Connect");
       client.finishConnect();
     } catch (ConnectException error) {
       // The user may expect a real server there, such as a database.
+      String cure = address.isLoopbackAddress() ? "; for a real server there, list " + port + " as an outside port" : "";
       throw new ConnectException(error.getMessage() + " (a play reaches only its own servers, and none answers at "
-          + remote.getHostString() + ":" + port + ")");
+          + remote.getHostString() + ":" + port + ")" + cure);
     } finally {
       if (!client.isConnected()) client.close();
     }
@@ -132,23 +139,27 @@ public final class VirtualSocketImpl extends SocketImpl implements PlatformSocke
   @Override
   protected int available() throws IOException {
     requireOpen();
-    Baton.task().notePoll();
-    return client.available();
+    int count = outside == null ? client.available() : outside.available();
+    if (outside == null || count == 0) Baton.task().notePoll();
+    return count;
   }
 
   @Override
   protected void close() throws IOException {
+    if (outside != null) outside.close();
     if (channel() != null) channel().close();
   }
 
   @Override
   protected void shutdownInput() throws IOException {
-    client.shutdownInput();
+    if (outside == null) client.shutdownInput();
+    if (outside != null) outside.shutDownInput();
   }
 
   @Override
   protected void shutdownOutput() throws IOException {
-    client.shutdownOutput();
+    if (outside == null) client.shutdownOutput();
+    if (outside != null) outside.shutDownOutput();
   }
 
   @Override
@@ -254,6 +265,7 @@ public final class VirtualSocketImpl extends SocketImpl implements PlatformSocke
     public int read(byte[] bytes, int offset, int length) throws IOException {
       Objects.checkFromIndexSize(offset, length, bytes.length);
       if (length == 0) return 0;
+      if (outside != null) return outside.read(bytes, offset, length, timeoutMillis);
       await(client.readiness(), OP_READ, timeoutMillis, "Read");
       return client.read(ByteBuffer.wrap(bytes, offset, length));
     }
@@ -265,7 +277,7 @@ public final class VirtualSocketImpl extends SocketImpl implements PlatformSocke
 
     @Override
     public void close() throws IOException {
-      client.close();
+      VirtualSocketImpl.this.close();
     }
   }
 
@@ -277,6 +289,10 @@ public final class VirtualSocketImpl extends SocketImpl implements PlatformSocke
 
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
+      if (outside != null) {
+        outside.write(bytes, offset, length);
+        return;
+      }
       ByteBuffer rest = ByteBuffer.wrap(bytes, offset, length);
       while (rest.hasRemaining()) {
         await(client.readiness(), OP_WRITE, 0, "Write");
@@ -286,7 +302,7 @@ public final class VirtualSocketImpl extends SocketImpl implements PlatformSocke
 
     @Override
     public void close() throws IOException {
-      client.close();
+      VirtualSocketImpl.this.close();
     }
   }
 }

@@ -101,6 +101,11 @@ public final class Scheduler {
     return switches;
   }
 
+  /** Tells the watchdog that the running thread has talked to a real server, and therefore does not hang. */
+  public void noteOutsideWork() {
+    turns++;
+  }
+
   public SplittableRandom newRandom() {
     return random.split();
   }
