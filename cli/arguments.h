@@ -46,6 +46,7 @@ struct ProgramArguments {
   std::string client{}, check{};  // their command lines
   std::string instances_text{};
   int instances = 1;
+  std::vector<std::string> outside_ports{};  // of real servers on this machine
   FeedArguments feed{};
   std::string feed_json{};  // for the player; empty: there is no feed
 };

@@ -443,6 +443,7 @@ std::string changes_of(const RunArguments& arguments) {
 
 std::string service_words(const ProgramArguments& programs) {
   std::string text = programs.instances > 1 ? " --instances " + std::to_string(programs.instances) : "";
+  for (const std::string& port : programs.outside_ports) text += " --outside-port " + port;
   const FeedArguments& feed = programs.feed;
   if (feed.topic.empty()) return text;
   text += " --feed " + shell_word(feed.text) + (feed.records.empty() ? "" : " --records " + shell_word(feed.records));

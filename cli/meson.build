@@ -83,6 +83,7 @@ cli_sources = with_nodes + with_rules + files(
   'kafka/play_series.cpp',
   'kafka/player.cpp',
   'kafka/rehearsed_file.cpp',
+  'kafka/test_cluster.cpp',
   'lesson_checks.cpp',
   'lessons.cpp',
   'main.cpp',

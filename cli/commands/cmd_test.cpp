@@ -5,6 +5,7 @@
 #include "cli/commands/protocol_gate.h"
 #include "cli/kafka/kafka_options.h"
 #include "cli/kafka/kafka_test.h"
+#include "cli/kafka/test_cluster.h"
 #include "cli/lesson_checks.h"
 #include "cli/meter.h"
 #include "cli/output.h"
@@ -36,6 +37,7 @@ struct TestArguments {
   bool is_gate = false;
   GateOptions gate;
   RehearseArguments kafka;  // of --on-kafka
+  std::optional<std::string> test_clients;  // of --test-cluster
 };
 
 const std::vector<std::string>& report_formats() {
@@ -239,6 +241,10 @@ void add_test_options(Options& options, TestArguments& test) {
   options.add(
       {"--no-baseline", &test.gate.has_no_baseline, "", "do not compare --defect with this build without the defect"});
   add_on_kafka(options, test.run, test.kafka, "test Kafka's own code instead of the model");
+  options
+      .add({"--test-cluster", &test.test_clients, "",
+            "use JUnit's default cluster; =VERSION names the release of kafka-clients"})
+      .needs_equals = true;
   add_expectations(options, test.run);
   add_invariants(options, test.run);
   add_budget(options, test.run);
@@ -256,6 +262,8 @@ void add_test_options(Options& options, TestArguments& test) {
 // The cluster of --from depends on the version, so this comes before choose_scenario().
 Wrong read_tested_kafka(TestArguments& test) {
   RunArguments& run = test.run;
+  if (test.test_clients && run.programs.client.empty()) return "--test-cluster needs --on-kafka and --client";
+  if (test.test_clients) choose_test_cluster(*test.test_clients, test.kafka, run);
   if (auto wrong = read_on_kafka(run, test.kafka)) return wrong;
   if (!run.is_on_kafka) return std::nullopt;
   if (!test.gate.baseline.empty() || test.gate.has_no_baseline)

@@ -19,6 +19,8 @@
 namespace cli {
 namespace {
 
+constexpr int kPortMax = 65'535;
+
 // The prediction needs the version of the Kafka in --kafka-home.
 Wrong read_kafka_home(RehearseArguments& rehearse) {
   if (rehearse.kafka_home.empty() || rehearse.has_upgrade) return std::nullopt;
@@ -94,9 +96,21 @@ Wrong check_log(const std::string& log) {
 std::string option_of_program(const RunArguments& run) {
   const ProgramArguments& programs = run.programs;
   if (!programs.instances_text.empty()) return "--instances";
+  if (!programs.outside_ports.empty()) return "--outside-port";
   if (!programs.feed.text.empty()) return "--feed";
   if (!programs.feed.records.empty()) return "--records";
   return run.edits.topics.empty() ? "" : "--topic";
+}
+
+// Two plays at a time would share the server behind such a port.
+Wrong read_outside_ports(RunArguments& run) {
+  for (std::string& text : run.programs.outside_ports) {
+    int port = 0;
+    if (auto wrong = read_count("--outside-port", text, 1, kPortMax, port)) return wrong;
+    text = std::to_string(port);
+    run.jobs = 1;
+  }
+  return std::nullopt;
 }
 
 Wrong read_programs(RunArguments& run) {
@@ -105,6 +119,7 @@ Wrong read_programs(RunArguments& run) {
     return programs.check.empty() ? Wrong() : "--check judges the service of --client, which is missing";
   if (auto wrong = read_count("--instances", programs.instances_text, 1, scenarios::kInstancesMax, programs.instances))
     return wrong;
+  if (auto wrong = read_outside_ports(run)) return wrong;
   if (auto wrong = read_feed(programs.feed, run.edits)) return wrong;
   run.edits.needs_application = true;
   run.edits.feed_topic = programs.feed.topic;
@@ -117,7 +132,7 @@ Wrong read_programs(RunArguments& run) {
 
 // Two plays cannot share the port.
 Wrong read_debug(RunArguments& run, RehearseArguments& kafka) {
-  constexpr int kUsualPort = 5'005, kPortMax = 65'535;
+  constexpr int kUsualPort = 5'005;
   if (!kafka.debug) return std::nullopt;
   run.jobs = 1;
   kafka.debug_port = kUsualPort;
@@ -144,6 +159,8 @@ void add_application_options(Options& options, RunArguments& run) {
   options.add(
       {"--check", &run.programs.check, "COMMAND", "run this Java program after the recovery; it must exit with 0"});
   options.add({"--instances", &run.programs.instances_text, "N", "run N copies of your program, each on its own host"});
+  options.add({"--outside-port", &run.programs.outside_ports, "PORT",
+               "let your program reach this port of localhost; can be repeated"});
   add_feed_options(options, run.programs.feed);
   options.add({"--topic", &run.edits.topics, "NAME[:P[:R]]", "declare a topic for your program; can be repeated"});
 }

@@ -56,6 +56,7 @@ std::vector<std::string> words_of_programs(const ProgramArguments& programs, con
   std::vector<std::string> words{"--client=" + programs.client, "--client-folder=" + absolute_path(".")};
   if (!programs.check.empty()) words.push_back("--check=" + programs.check);
   if (programs.instances > 1) words.insert(words.end(), {"--instances", std::to_string(programs.instances)});
+  for (const std::string& port : programs.outside_ports) words.insert(words.end(), {"--outside-port", port});
   if (programs.feed_json.empty()) return words;
   words.insert(words.end(), {"--feed", absolute_path(folder + "/feed.json")});
   write_file(words.back(), programs.feed_json);  // after an error, the player refuses the missing file

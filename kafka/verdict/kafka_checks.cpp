@@ -168,7 +168,7 @@ bool is_promised_loss(const sim::HarmedRecords& some) {
 
 std::int64_t promised_losses(const PlayEvidence& evidence) {
   if (!evidence.impact) return 0;
-  std::int64_t lost = 0;
+  std::int64_t lost = evidence.findings ? evidence.findings->of_program.lost : 0;
   for (const sim::HarmedRecords& some : evidence.impact->records) lost += is_promised_loss(some) ? some.records : 0;
   return lost;
 }
@@ -191,7 +191,7 @@ bool expects_played_loss(const sim::Expectation& row, const sim::HarmedRecords& 
 
 void add_played_losses(const sim::Plan& plan, const PlayEvidence& evidence, sim::Outcome& outcome) {
   if (!evidence.impact) return;
-  std::int64_t unexpected = 0;
+  std::int64_t unexpected = evidence.findings ? evidence.findings->of_program.lost : 0;
   for (const sim::HarmedRecords& loss : evidence.impact->records) {
     const auto expects_it = [&](const sim::Expectation& row) { return expects_played_loss(row, loss); };
     if (is_promised_loss(loss) && !model::has_any(plan.expectations, expects_it)) unexpected += loss.records;
@@ -200,8 +200,9 @@ void add_played_losses(const sim::Plan& plan, const PlayEvidence& evidence, sim:
   add_loss_check(plan, unexpected, outcome);
 }
 
-// A play counts only the records of the scenario's own clients.
+// A play counts the lost records of the program, but its other harms only for the scenario's own clients.
 bool concerns_only_application(const sim::Plan& plan, const sim::Expectation& row) {
+  if (row.form == sim::Expectation::Form::harm && row.harm == sim::harm_index("records_lost")) return false;
   const std::optional<std::size_t> harm = limited_harm(row);
   return needs_application(plan) && plan.config.producers.empty() && plan.config.consumers.empty() && harm &&
          sim::kHarmMeasures[*harm].sufferer != sim::Sufferer::cluster;
@@ -223,8 +224,8 @@ std::optional<Unobservable> why_unobservable(const sim::Plan& plan, const sim::E
   if (!row.why_vacuous.empty()) return Unobservable{row.why_vacuous, ""};
   if (row.form == sim::Expectation::Form::violates) return std::nullopt;
   if (concerns_only_application(plan, row))
-    return Unobservable{"a play does not count your program's records",
-                        "verify them in your program or test, or with --check"};
+    return Unobservable{"a play measures only records_lost for your program",
+                        "verify the rest in your program or test, or with --check"};
   if (row.form == sim::Expectation::Form::harm) {
     if (is_measured_by_play(plan, row.harm)) return std::nullopt;
     const auto needs_kafka = [](const sim::Fault& one) { return one.external && !is_upgrade(one); };
@@ -270,6 +271,9 @@ void add_play(sim::Summary& summary, const sim::Moment& moment, sim::Outcome out
   if (evidence.findings) {
     for (const std::string& report : evidence.findings->reports)
       summary.caveats.insert(fmt::format("reported (seed {}): {}", moment.seed, report));
+    for (const std::string& line : evidence.findings->of_program.story)
+      summary.caveats.insert(fmt::format("records (seed {}): {}", moment.seed, line));
+    for (const std::string& note : evidence.findings->notes) summary.caveats.insert("note: " + note);
     summary.caveats.insert(evidence.findings->unchecked.begin(), evidence.findings->unchecked.end());
   }
   const sim::Verdict verdict = outcome.verdict;

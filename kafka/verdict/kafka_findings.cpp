@@ -85,6 +85,12 @@ void read_ending(const Value& root, const model::ClusterConfig& config, KafkaFin
   if (const Value* until = root.find("until_ms")) findings.until = sim::time_of(until->integer);
 }
 
+ProgramRecords found_records(const Value& row) {
+  ProgramRecords records{part_or_null(row, "acknowledged").integer, part_or_null(row, "lost").integer};
+  for (const Value& line : part_or_null(row, "story").items) records.story.push_back(line.text);
+  return records;
+}
+
 // Whether remove_parts_of_kafka() takes the fault out of a recording. The player tells the story of an upgrade.
 bool is_unrecorded(const sim::Fault& fault, const sim::Plan& plan) {
   if (fault.external) return !is_upgrade(fault) && traits_of(fault).kind != sim::FaultKind::create_topic;
@@ -132,6 +138,8 @@ std::optional<KafkaFindings> read_kafka_findings(const std::string& text, const 
   for (const Value& row : part_or_null(*root, "story").items)
     findings.story.push_back({found_time(row), part_or_null(row, "who").text, part_or_null(row, "what").text});
   for (const Value& row : part_or_null(*root, "requested_faults").items) findings.requested_faults.push_back(row.text);
+  for (const Value& row : part_or_null(*root, "notes").items) findings.notes.push_back(row.text);
+  findings.of_program = found_records(part_or_null(*root, "program_records"));
   // The script has a step for each fault, except for the topics of the boot.
   const std::vector<Value>& strikes = part_or_null(*root, "strikes").items;
   for (std::size_t row = 0, step = 0; row < plan.faults.size() && step < strikes.size(); ++row) {

@@ -31,6 +31,13 @@ struct PlayedAppend {
   model::Offset end = 0;
 };
 
+// What the Java clients of the user's program were told, and what became of those records.
+struct ProgramRecords {
+  std::int64_t acknowledged = 0;     // with an offset, so without acks=0
+  std::int64_t lost = 0;             // the acknowledged records that their partition's log lacks
+  std::vector<std::string> story{};  // sentences about harmed records; empty if the play has neither failed nor lost any
+};
+
 struct KafkaFindings {
   // One for each invariant that a play of this mode can show. A broken one names the log file and its clock time. An
   // undecided one has a reason only if a lasting fault has kept it from being checked.
@@ -47,6 +54,8 @@ struct KafkaFindings {
   std::optional<sim::Time> until{};       // that the player has chosen for an open end
   std::string release{};                  // with which the servers have started, such as "3.9.1"
   std::vector<std::string> unchecked{};   // for each lasting fault, a sentence about the recovery that it prevents
+  ProgramRecords of_program{};
+  std::vector<std::string> notes{};  // what a user must know even after a pass, such as that the play may not repeat
   std::string first_broken{};             // the invariant that broke first, if any
 };
 

@@ -92,6 +92,13 @@ std::vector<sim::HarmedRecords> harmed_records_in(const sim::Evidence& evidence,
   return all;
 }
 
+// The ledger knows only the scenario's own producers.
+void add_program_losses(const ProgramRecords& records, sim::Measure& lost) {
+  if (records.acknowledged == 0 && lost.doubt == Doubt::no_producer) lost.doubt = Doubt::no_writes;
+  if (records.acknowledged == 0) return;
+  lost = lost.is_measured() ? sim::Measure{lost.value + records.lost, lost.doubt} : sim::exactly(records.lost);
+}
+
 }  // namespace
 
 bool is_measured_by_play(const sim::Plan& plan, std::size_t harm) {
@@ -129,6 +136,7 @@ PlayedImpact played_impact(const sim::Plan& plan, const PlayedHistory& history, 
   for (std::size_t i = 0; i < impact.harms.size(); ++i) {
     if (!is_measured_by_play(plan, i)) impact.harms[i] = {};
   }
+  if (needs_application(plan)) add_program_losses(findings.of_program, impact.harms[harm_index("records_lost")]);
   // The player has stopped the producers, so the ledger cannot see that the loss would have gone on.
   if (findings.is_losing) impact.harms[harm_index("records_lost")].doubt = Doubt::ongoing;
   sim::Measure& read_then_lost = impact.harms[harm_index("records_read_then_lost")];

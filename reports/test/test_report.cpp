@@ -144,7 +144,7 @@ void write_kafka(JsonWriter& json, const KafkaTest& kafka, const sim::Summary& s
   json.begin_object();
   json.member("version", kafka.version);
   json.list("folders", kafka.folders);
-  json.list("notes", std::vector(summary.caveats.begin(), summary.caveats.end()));
+  json.list("notes", in_natural_order(summary.caveats));
   json.list("requested_faults", kafka.requested_faults);
   if (!kafka.bug.empty()) json.member("bug", kafka.bug);
   json.end_object();

@@ -13,12 +13,16 @@ inline constexpr std::string_view kApplicationKey = "application";
 
 inline constexpr int kInstancesMax = 9;
 
-// "application" names every instance of that program, and "application-2" names one.
-constexpr bool names_application(std::string_view name) {
-  if (!name.starts_with(kApplicationKey)) return false;
-  name.remove_prefix(kApplicationKey.size());
+constexpr bool names_instances_of(std::string_view kind, std::string_view name) {
+  if (!name.starts_with(kind)) return false;
+  name.remove_prefix(kind.size());
   return name.empty() || (name.size() == 2 && name[0] == '-' && name[1] >= '1' && name[1] <= '0' + kInstancesMax);
 }
+
+// "application" names every instance of that program, and "application-2" names one.
+constexpr bool names_application(std::string_view name) { return names_instances_of(kApplicationKey, name); }
+// "service" names every process that the program has started during the play, and "service-2" names one.
+constexpr bool names_service(std::string_view name) { return names_instances_of("service", name); }
 
 inline bool needs_application(const sim::Plan& plan) {
   return std::ranges::count(plan.external_clients, kApplicationKey) > 0;

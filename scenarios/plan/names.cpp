@@ -164,7 +164,7 @@ std::optional<Target> read_role(const Role& role, const Call& call, const Value&
 bool is_external(const Call& call, const Names& names) {
   if (!call.has_parentheses && model::is_among(names.external_clients(), call.role)) return true;
   if (!model::is_among(names.external_clients(), kApplicationKey)) return false;
-  if (names_application(call.role)) return !call.has_parentheses && !names.node(call.role);
+  if (names_application(call.role) || names_service(call.role)) return !call.has_parentheses && !names.node(call.role);
   if (call.role == "coordinator" || call.role == kTransactionCoordinator) return call.arguments.size() <= 1;
   const auto role = std::ranges::find(kTargetRoles, call.role, &Role::word);
   if (role == kTargetRoles.end() || role->example.find("(t-0") == std::string_view::npos ||

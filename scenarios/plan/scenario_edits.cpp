@@ -243,7 +243,7 @@ std::int64_t usual_replicas_of(const Value& cluster) {
 void declare_topics(const std::vector<std::string>& topics, const std::string& feed_topic, const ScenarioEdits& edits,
                     bool is_default, Value& cluster, Problems& problems) {
   const std::int64_t replicas = usual_replicas_of(cluster);
-  if (is_default && !topics.empty()) erase_member(cluster, "topics");
+  if (is_default && (!topics.empty() || edits.omits_default_topic)) erase_member(cluster, "topics");
   for (const std::string& words : topics)
     declare_topic(words, edits, is_default, replicas, member_in(cluster, "topics"), problems);
   if (!feed_topic.empty() && member_in(cluster, "topics").find(feed_topic) == nullptr)

@@ -23,6 +23,7 @@ struct ScenarioEdits {
   std::vector<std::string> topics{};
   std::string feed_topic{};
   bool has_default_cluster = false;  // these topics then get its min.insync.replicas
+  bool omits_default_topic = false;  // even if no other topic is declared
   // The window of a fault without a time has this length, if several variants share it. 0: the settings decide.
   model::Duration period{};
   std::vector<JsonEdit> of_remedy{};  // changes for which no option exists; they come last

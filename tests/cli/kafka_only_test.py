@@ -120,7 +120,7 @@ def test_records_of_program():
     for option, words in [("--never", "record_lost"), ("--expect", "records_duplicated == 0")]:
         result = played("--client", CLIENT, option, words)
         same(result.returncode, 12)
-        has(result.err, "a play does not count your program's records")
+        has(result.err, "a play measures only records_lost for your program")
 
 
 def test_no_code_in_scenario():
