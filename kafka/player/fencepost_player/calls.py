@@ -20,11 +20,12 @@ has two more options:
 --keep-disks        copies each server's data folder to FOLDER/disks/NODE, even if the play fails
 
 With --inspect, --client and --check name the user's Java programs, whose paths are relative to --client-folder. `check`
-then also prints "programs", which changes with their classes. Three more options concern those programs:
+then also prints "programs", which changes with their classes. Four more options concern those programs:
 
 --instances N  runs N copies of --client
 --feed FILE    names a JSON file with "topic", "values" in hexadecimal, and "interval_us"
 --debug PORT   waits for a debugger
+--outside-port PORT  lets the programs reach that port of the real machine's loopback address
 """
 
 from __future__ import annotations
@@ -241,6 +242,7 @@ def _call(arguments: argparse.Namespace) -> int:
     commands = [parse_command(name, text, arguments.client_folder) for name, text in texts.items() if text is not None]
     of_programs = arguments.instances, arguments.feed and read_feed(arguments.feed), arguments.debug
     code = Code(arguments.kafka_home, arguments.classpath, commands, arguments.client_folder, *of_programs)
+    code = dataclasses.replace(code, outside_ports=arguments.outside_port)
     folder = arguments.paths[0]
     if arguments.call == "release":
         print(from_home(folder, arguments.kafka_version).release)
@@ -285,6 +287,7 @@ def _arguments_in(words: list[str]) -> argparse.Namespace:
     parser.add_argument("--instances", type=int, choices=range(1, 10), default=1)
     parser.add_argument("--feed", type=Path, metavar="FILE")
     parser.add_argument("--debug", type=int, metavar="PORT")
+    parser.add_argument("--outside-port", action="append", default=[], type=int, metavar="PORT")
     parser.add_argument("paths", nargs="+", type=lambda text: Path(text).absolute())
     return parser.parse_intermixed_args(words)
 

@@ -20,6 +20,7 @@ OFFSETS_TOPIC = "__consumer_offsets"
 TRANSACTIONS_TOPIC = "__transaction_state"
 ZOOKEEPER = "zk"
 APPLICATION = "application"  # the program of --client on the virtual clock
+SERVICE = "service"  # names the processes that the program starts
 PROCESS_FAULTS = ("crash", "stop", "start", "pause", "resume")  # these can hit the application and the clients too
 _CLEANUP_POLICIES = ("cleanup.policy", "log.cleanup.policy")
 
@@ -286,6 +287,7 @@ class Script:
     # The command line gives these two.
     instance_count: int = 1
     feed: Feed | None = None
+    services: list[str] = field(default_factory=list)  # the hosts that the program has added during the play
 
     @property
     def checks_each_recovery(self) -> bool:
@@ -329,9 +331,16 @@ class Script:
         numbered = [f"{APPLICATION}-{number}" for number in range(1, self.instance_count + 1)]
         return [] if not self.needs_application else numbered if len(numbered) > 1 else [APPLICATION]
 
+    @property
+    def program_hosts(self) -> list[str]:
+        return [*self.instances, *self.services]
+
     def nodes_named(self, name: str) -> list[str]:
-        """The name of the application stands for all its instances."""
-        return self.instances if name == APPLICATION and self.instances else [name]
+        """The name of the application stands for all its instances and services."""
+        is_node = name in (*self.processes, *(each.name for each in self.clients))
+        if self.instances and name.partition("-")[0] == SERVICE and not is_node:
+            return [each for each in self.services if name in (SERVICE, each)]
+        return self.program_hosts if name == APPLICATION and self.instances else [name]
 
     @property
     def own_topics(self) -> list[Topic]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
@@ -43,6 +43,7 @@ class Code:
     instances: int = 1
     feed: Feed | None = None
     debug_port: int | None = None
+    outside_ports: Sequence[int] = ()
 
     def tested_kafka(self, version: str) -> Kafka:
         kafka = from_home(self.home, version) if self.home else distribution.from_maven(version)
@@ -103,6 +104,7 @@ class Stage:
     progress: Progress
     debug_port: int | None
     log_limit: int  # in bytes, for each log
+    outside_ports: Sequence[int] = ()
 
     @property
     def kafka(self) -> Kafka:
@@ -127,6 +129,7 @@ class Stage:
             start_feed = partial(machine.start_java, FEED, self.kafka, log=self.logs / f"{log_of(FEED)}.log")
             feed = FeedWriter(script.feed, servers, start_feed) if script.feed else None
             cluster.application = Application(script, self.logs, starts, feed)
+            cluster.application.call, machine.outside_ports = calls[script.instances[0]], self.outside_ports
         return cluster
 
 
@@ -143,6 +146,7 @@ def prepare_stage(folder: Path, code: Code, log_limit: int) -> Stage:
     if code.home or code.own_classes:
         require_lines(script, tested)
     programs, progress = code.programs(script), Progress(script.end)
-    stage = Stage(folder, script, releases, targets, programs, replaced, progress, code.debug_port, log_limit)
+    options = code.debug_port, log_limit, code.outside_ports
+    stage = Stage(folder, script, releases, targets, programs, replaced, progress, *options)
     stage.logs.mkdir()
     return stage

@@ -15,22 +15,23 @@ OWN_FILES = Path(".fencepost")  # a user's file, which an argument names, is cop
 FED_VALUES = OWN_FILES / "fed.txt"
 
 
-def _new_folder(name: str) -> str:
-    (OWN_FILES / name).mkdir(parents=True)
+def folder_of_host(name: str) -> str:
+    """Creates the folder if it is missing, and returns its absolute path."""
+    (OWN_FILES / name).mkdir(parents=True, exist_ok=True)
     return absolute_path(OWN_FILES / name)
 
 
 def calls_by_host(script: Script, client: JavaCall, checks: Sequence[JavaCall]) -> dict[str, JavaCall]:
     """Creates the folders. `checks` has at most one call."""
-    shared, calls = {"FENCEPOST_DIR": _new_folder("shared")}, {}
+    shared, calls = {"FENCEPOST_DIR": folder_of_host("shared")}, {}
     for number, host in enumerate(script.instances, 1):
         # Kafka Streams locks its state under this folder, so a second instance could not start in the first one's.
-        own = {"java.io.tmpdir": _new_folder(host)}
+        own = {"java.io.tmpdir": folder_of_host(host)}
         variables = {**client.variables, **shared, "FENCEPOST_INSTANCE": str(number)}
         calls[host] = replace(client, properties={**own, **client.properties}, variables=variables)
     for check in checks:
         FED_VALUES.write_bytes(b"".join(value + b"\n" for value in (script.feed.values if script.feed else [])))
         variables = {**check.variables, **shared, "FENCEPOST_FED": absolute_path(FED_VALUES)}
-        properties = {"java.io.tmpdir": _new_folder("check"), **check.properties}
+        properties = {"java.io.tmpdir": folder_of_host("check"), **check.properties}
         calls[CHECK] = replace(check, properties=properties, variables=variables)
     return calls

@@ -63,8 +63,7 @@ class _Run:
 
 class GroupStory:
     def __init__(self, agenda: Agenda, addresses: Mapping[str, str]) -> None:
-        self._agenda = agenda
-        self._labels = {address: label_of(host) for host, address in addresses.items()}
+        self._agenda, self._addresses = agenda, addresses
         self._runs: dict[str, _Run] = {}  # by group
 
     def tell(self, name: str, before: GroupState, state: GroupState) -> None:
@@ -82,8 +81,9 @@ class GroupStory:
 
     def _tell_rebalance(self, name: str, state: GroupState) -> None:
         by_host: dict[str, list[Member]] = {}
+        labels = {address: label_of(host) for host, address in self._addresses.items()}
         for member in state.members.values():
-            by_host.setdefault(self._labels.get(member.address, member.address), []).append(member)
+            by_host.setdefault(labels.get(member.address, member.address), []).append(member)
         generation = [] if state.generation is None else [f"generation {state.generation}"]
         holdings = [_holding(host, members) for host, members in sorted(by_host.items())]
         self._agenda.tell(

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 
-from fencepost_player.script import APPLICATION, Script
+from fencepost_player.script import APPLICATION, SERVICE, Script
 
 CHECK, FEED = "(check)", "(feed)"  # the parentheses keep them apart from the nodes of a scenario
 
@@ -25,7 +25,7 @@ def judged_logs(script: Script) -> list[str]:
 
 
 def is_program_log(name: str) -> bool:
-    return re.fullmatch(rf"{APPLICATION}(-[1-9]|-check|-feed)?", name) is not None
+    return re.fullmatch(rf"{APPLICATION}(-[1-9]|-check|-feed)?|{SERVICE}-[1-9]", name) is not None
 
 
 def words_for(host: str) -> str:
@@ -34,4 +34,4 @@ def words_for(host: str) -> str:
 
 def label_of(host: str) -> str:
     """For the timeline, whose column of names is narrow."""
-    return host.strip("()").replace(APPLICATION, "app")
+    return host.strip("()").replace(APPLICATION, "app").replace(SERVICE, "svc")

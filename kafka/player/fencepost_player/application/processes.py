@@ -17,7 +17,7 @@ from fencepost_player.cluster.bounded_log import Moved
 from fencepost_player.facts import Fact
 from fencepost_player.faults.agenda import Agenda, Effect
 from fencepost_player.invariants.looks import ApplicationEnded
-from fencepost_player.machines.virtual.machine import VirtualProcess
+from fencepost_player.machines.virtual.machine import JavaCall, VirtualProcess
 from fencepost_player.script import Script, Step
 
 _TAIL = 1 << 18  # bytes of a log
@@ -46,6 +46,17 @@ class Hit:
     starts: dict[str, float]  # when the process of each instance that it has hit was started
 
 
+@dataclass(frozen=True)
+class StruckFault:
+    """Any fault that has changed something. Times are seconds from 0."""
+
+    do: str
+    text: str
+    t: float
+    until: float  # as planned; a fault without a length counts as an instant
+    who: Sequence[str]
+
+
 class Application:
     """A play without a program has an Application without instances, whose methods change nothing."""
 
@@ -54,9 +65,11 @@ class Application:
         self.instances, self.feed = script.instances, feed
         self.started_at: dict[str, float] = {}  # the latest process of each host, in seconds from 0
         self.hits: list[Hit] = []
+        self.struck: list[StruckFault] = []
+        self.call: JavaCall | None = None  # of the first instance, from which a service inherits
         self.exits: dict[str, float] = {}  # when each host's program exited by itself, in seconds from 0
         self.late_fault = ""  # the first one after the exit of all instances
-        self._logs, self._starts = logs, starts
+        self._script, self._logs, self._starts = script, logs, dict(starts)
         self._runs: dict[str, _Run] = {}
         self._agenda: Agenda | None = None
 
@@ -81,6 +94,12 @@ class Application:
 
     def paused(self) -> list[str]:
         return [host for host in self.running() if self._runs[host].is_paused]
+
+    def is_running(self, host: str) -> bool:
+        return host in self._runs
+
+    def is_stopping(self, host: str) -> bool:
+        return host in self._runs and self._runs[host].is_stopping
 
     def log_path(self, host: str) -> Path:
         return self._logs / f"{log_of(host)}.log"
@@ -110,11 +129,34 @@ class Application:
         self._runs[host] = _Run(self._starts[host](log), size)
         self._tell(host, "starts")
 
+    def add_service(self, host: str, start: Start) -> None:
+        """Starts it. The host may have had an earlier service."""
+        self._starts[host] = start
+        self.exits.pop(host, None)
+        self.start(host)
+
+    def retire(self, host: str) -> None:
+        """Sends SIGTERM. Nothing starts the process again."""
+        assert self._agenda is not None
+        self.exits[host] = self._agenda.now()
+        self._inject("resume", host)
+        if self._inject("stop", host):
+            self._runs[host].starts_after_stop = False
+
+    def abandon(self) -> None:
+        """Kills all processes for good."""
+        assert self._agenda is not None
+        self.inject("crash", self._script.program_hosts)
+        self.exits |= dict.fromkeys(self._script.program_hosts, self._agenda.now())
+
     def note_step(self, step: Step, effect: Effect) -> None:
         """The step has changed something. The recording, from which the timeline is made, lacks the instances."""
         assert self._agenda is not None
-        now, sides = self._agenda.now(), (side for side in (effect.sources, effect.to) if {*side} <= {*self.instances})
-        hosts = [host for host in (*effect.who, *(host for side in sides for host in side)) if host in self.instances]
+        now, own = self._agenda.now(), self._script.program_hosts
+        sides = (side for side in (effect.sources, effect.to) if {*side} <= {*own})
+        hosts = [host for host in (*effect.who, *(host for side in sides for host in side)) if host in own]
+        if step.do not in ENDINGS:
+            self.struck.append(StruckFault(step.do, step.text, now, now + (step.for_ms or 0) / 1000, effect.who))
         if hosts:
             self._agenda.tell("FAULT", step.text)
         if hosts and step.do not in ENDINGS:
@@ -137,8 +179,8 @@ class Application:
                 return False
             self.start(host)
         elif what == "start":
-            run.starts_after_stop = run.is_stopping
-            return run.is_stopping
+            run.starts_after_stop = run.is_stopping and host not in self.exits
+            return run.starts_after_stop
         elif what == "crash":
             self._runs.pop(host).process.send_signal(signal.SIGKILL)
         elif what == "stop":
@@ -179,9 +221,9 @@ class Application:
                 error = last_error(log.read().decode(errors="replace").replace(f"{Path.cwd()}/", ""))
             what = f"{words_for(host)} exits with code {code}{f': {error}' if error else ''}"
             yield ApplicationEnded(log_of(host), what, exception=error)
-        elif host == CHECK or (self.has_exited and not self.has_check and self.feed is None):
+        elif host == CHECK or (host in self.instances and self.has_exited and not self.has_check and not self.feed):
             who = "each instance" if host != CHECK and len(self.instances) > 1 else words_for(host)
-            result = f"{who} exits with code 0; nothing else counts the application's records"
+            result = f"{who} exits with code 0; of its records, only the acknowledged ones were checked"
             yield ApplicationEnded(log_of(host), result=result)
 
     def _tell(self, host: str, what: str) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 
-from fencepost_player.script import APPLICATION, PROCESS_FAULTS, Feed, Script, Step
+from fencepost_player.script import APPLICATION, PROCESS_FAULTS, SERVICE, Feed, Script, Step
 
 
 def _of_step(script: Script, step: Step) -> Iterator[str]:
@@ -16,7 +16,8 @@ def _of_step(script: Script, step: Step) -> Iterator[str]:
             present = "one instance" if count == 1 else f"{count} instances"
             cure = f"add --instances {number}, or " if count < number <= 9 else ""
             yield f'"{step.do}": the application has {present}, so {name} does not exist; {cure}write {_names(script)}'
-    if step.do not in PROCESS_FAULTS and any(each.node in (APPLICATION, *script.instances) for each in step.who):
+    names = APPLICATION, *script.program_hosts, *([] if SERVICE in known else [SERVICE])
+    if step.do not in PROCESS_FAULTS and any(each.node in names for each in step.who):
         yield f'"{step.do}": the application can only crash, stop, start, pause, resume, or lose its links'
 
 

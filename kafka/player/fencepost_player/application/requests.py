@@ -1,49 +1,56 @@
 """Carries out what the user's program asks for during a play. The JUnit extension's `Cluster` makes these requests.
 
-crash leader(t-0) for 20s   a fault, which strikes at once
+crash leader(t-0) for 20s   a fault, which strikes at once; a stop is answered after the exit
+crash service after commit  a fault that waits for a moment (moments.py)
 show isr(t-0)               a state
 wait leader(t-0) != b1      until the condition holds; "within 10s" replaces the limit of a minute
 wait 5s
-draw faults                 draws faults from the seed, until "end"
+draw faults [LONGEST]       draws faults from the seed, until they or the scenario end
+end faults                  ends all faults, and waits for the recovery
+start service WORD...       starts a process (services.py), and answers with its name and number
+close service NUMBER        stops that process for good
 end                         ends the scenario before "until"
 
-The answer is "done", "refused" or "timeout", followed by a space and a text. The C++ program reads all but the last two
-lines (kafka/script/requests.h), so they mean what they mean in `serve`.
+JUnit adds these lines. A limit is the time that one test may take, besides the lengths of its faults.
+
+play method [LIMIT]         the program is one test, and ends the scenario with that test's method
+play class LIMIT            the program has several tests, and sends the next three lines for each
+begin test
+end method                  is answered after the recovery, so that the test's own cleanup has a sound cluster
+end test passed|failed      is answered with the test's findings (junit_tests.py)
+
+The answer is "done", "refused" or "timeout", followed by a space and a text. The C++ program reads the faults, states
+and times (kafka/script/requests.h), so they mean what they mean in `serve`.
 """
 
 from __future__ import annotations
 
-import json
 import math
-import sys
 from collections.abc import Callable
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import partial
 
+from fencepost_player.application.asked_faults import AskedFaults
+from fencepost_player.application.client_records import ClientRecords
+from fencepost_player.application.contact import Contact
 from fencepost_player.application.drawn_requests import RequestedDraws
-from fencepost_player.application.processes import ENDINGS
+from fencepost_player.application.fault_ending import FaultEnding
+from fencepost_player.application.junit_tests import JUnitTests
+from fencepost_player.application.moments import split_moment
+from fencepost_player.application.program_notes import note_on_silence, notes_on_fault
+from fencepost_player.application.record_story import RecordStory
+from fencepost_player.application.services import Services
 from fencepost_player.cluster.cluster import Cluster
 from fencepost_player.errors import RehearsalError
-from fencepost_player.facts import Row
+from fencepost_player.facts import Fact, Row
 from fencepost_player.faults.triggers import UNOBSERVABLE_STATES, holds, value_of
-from fencepost_player.invariants.stored import Stored
+from fencepost_player.inspection.recovery_watch import RecoveryWatch
+from fencepost_player.invariants.judge import Judge
 from fencepost_player.machines.virtual.machine import ProgramRequest, VirtualMachine
 from fencepost_player.player import Player
-from fencepost_player.refusals import refusals_of_played_step
-from fencepost_player.script import APPLICATION, Condition, Step, split_partition, step_of
-from fencepost_player.search.saved_faults import fault_of
+from fencepost_player.script import Condition, step_of
 
 _LONGEST_LINE = 4096
-_MOST_FAULTS = 1000  # as in a scenario
-
-
-def ask_program(request: Row) -> Row:
-    """The C++ program reads this process's standard output, and answers on its standard input."""
-    print(json.dumps(request), flush=True)
-    if not (line := sys.stdin.readline()):
-        raise RehearsalError("nobody answers the requests of the application; start the play with `fencepost`")
-    answer: Row = json.loads(line)
-    return answer
 
 
 @dataclass(frozen=True)
@@ -55,143 +62,204 @@ class _Wait:
     is_negated: bool
 
 
+class _WrongLineError(RehearsalError):
+    """The message is the reason of the refusal."""
+
+
 class Requests:
-    def __init__(
-        self, cluster: Cluster, player: Player, stored: Stored, read: Callable[[Row], Row] = ask_program
-    ) -> None:
-        self._cluster, self._player, self._stored, self._read = cluster, player, stored, read
-        self._agenda = player.agenda
+    def __init__(self, cluster: Cluster, player: Player, judge: Judge, recovery: RecoveryWatch) -> None:
+        machine = cluster.machine
+        assert isinstance(machine, VirtualMachine)
+        self._cluster, self._machine, self._player, self._judge = cluster, machine, player, judge
+        self._agenda, self._application = player.agenda, cluster.application
+        self._records = records = ClientRecords(judge.stored, judge.history)
+        self._contact = Contact(cluster.script, machine, records)
+        self._faults = AskedFaults(cluster, machine, player, self._contact)
+        self._services = Services(cluster, machine, player.agenda)
+        self._ending = FaultEnding(cluster, player, recovery, records)
+        self._tests = JUnitTests(cluster, judge.stored, player.agenda, self._faults, records)
         self._waits: list[_Wait] = []
         self._draws: RequestedDraws | None = None
-        self._has_ended = False
-        # The latest asked fault, or else the first drawn one, with the program's network calls until then
-        self._unmet: tuple[str, int] | None = None
-        self.faults: list[str] = []  # that have struck, each with its time
+        self._unit = ""  # "method" or "class", under JUnit
+        self._has_drawn = self._has_ended = False
+        self._lasting_services: list[str] = []  # those that were open before the present test
+        self._notes: dict[str, str] = {}  # the first about each subject
+        self._faults_noted = 0
 
     def is_over(self) -> bool:
         """Whether the program has ended the scenario, and no fault lasts. The scenario's own clients need "until"."""
         return self._has_ended and not self._cluster.script.clients and not math.isfinite(self._agenda.next_due())
 
+    def note_look(self, facts: list[Fact]) -> None:
+        """Follows the judge's look."""
+        if self._application.instances:
+            self._records.note_look(facts)
+            self._tests.note_breaches(self._judge.findings.of_look)
+
     def serve(self) -> float:
         """Follows each look. Returns the time by which it must be called again."""
-        machine = self._cluster.machine
-        if not isinstance(machine, VirtualMachine):
+        if not self._application.instances:
             return math.inf
-        for request in machine.take_requests():
-            self._take(machine, request)
-        if (self._draws or self._unmet) and self._cluster.application.has_exited:
+        self._take_news()
+        self._faults.serve()
+        for request in self._machine.take_requests():
+            try:
+                self._take(request)
+            except _WrongLineError as error:
+                request.answer(f"refused {error}")
+        if self._ending.is_under_way:
+            self._tests.restart_clock()
+        if not self._has_ended and self._agenda.now() >= self._tests.deadline:
+            self._abandon_test()
+        if self._application.has_exited and (self._unit or self._has_drawn or self._faults.texts):
             self._end()
         self._waits = [each for each in self._waits if not self._is_answered(each)]
-        if self._draws is None:
-            return min((each.deadline for each in self._waits), default=math.inf)
-        for step in self._draws.due_steps():
-            self._plan_drawn(step)
-        return min([self._draws.latest, *(each.deadline for each in self._waits)])
+        times = [self._services.serve(), self._ending.serve(), *(each.deadline for each in self._waits)]
+        if self._draws is not None:
+            steps, moment = self._draws.due_steps()
+            for step in steps:
+                self._faults.inject_drawn(step, moment)
+            times.append(self._draws.latest)
+        return min([*times, math.inf if self._has_ended else self._tests.deadline])
 
-    def _take(self, machine: VirtualMachine, request: ProgramRequest) -> None:
-        if request.line == "draw faults":
-            seed = machine.random.getrandbits(64)
-            self._draws = self._draws or RequestedDraws(self._cluster, self._player, self._stored, seed)
-            request.answer("done ")
-        elif request.line == "end":
-            self._end()
-            request.answer("done ")
-        elif len(request.line) > _LONGEST_LINE:
-            request.answer(f"refused a line has at most {_LONGEST_LINE} characters")
-        else:
-            self._carry_out(request, self._parsed(request.line))
+    def findings(self) -> Row:
+        """The members of findings.json. Also adds the story of the records to the timeline."""
+        records, lines = self._records, []
+        if self._application.instances:
+            records.find_losses()
+            if records.lost or self._judge.findings.breaches:
+                story = RecordStory(self._cluster, self._judge.stored, records, self._agenda.zero, -math.inf)
+                lines = story.lines(records.lost)
+        for line in lines:
+            self._agenda.tell("app", line.what, line.t)
+        counts = {"acknowledged": len(records.acknowledged), "lost": len(records.lost)}
+        return {
+            "requested_faults": self._faults.texts,
+            "program_records": {**counts, "story": [*map(str, lines)]},
+            "notes": [*self._notes.values()],
+        }
+
+    def _take_news(self) -> None:
+        self._records.note_rows(self._machine.take_client_events())
+        for port, t in self._machine.take_silences():
+            self._notes.setdefault(f"port {port}", note_on_silence(port, t - self._agenda.zero))
+        for fault in self._application.struck[self._faults_noted :]:
+            self._notes |= {note: note for note in notes_on_fault(fault, self._judge.stored)}
+        self._faults_noted = len(self._application.struck)
+
+    def _take(self, request: ProgramRequest) -> None:
+        if len(request.line) > _LONGEST_LINE:
+            raise _WrongLineError(f"a line has at most {_LONGEST_LINE} characters")
+        done = partial(request.answer, "done ")
+        match request.line.split():
+            case ["draw", "faults", *longest]:
+                self._draw_faults(self._seconds_in(longest) * 1000)
+                done()
+            case ["end", "faults"]:
+                self._stop_drawing()
+                self._ending.begin(done)
+            case ["start", "service", first, *others] if first.isdecimal() or first.startswith("="):
+                self._services.start(request, [first, *others])
+            case ["close", "service", number] if number.isdecimal():
+                self._services.close_numbered(int(number), done)
+            case ["end"]:
+                self._end()
+                done()
+            case ["play", "method" | "class" as unit, *limit]:
+                self._begin_unit(unit, self._seconds_in(limit))
+                done()
+            case ["begin", "test"]:
+                self._lasting_services = [*self._services.open]
+                self._tests.restart_clock()
+                done()
+            case ["end", "method"]:
+                self._end_method(done)
+            case ["end", "test", result]:
+                own = [each for each in self._services.open if each not in self._lasting_services]
+                conclude = partial(self._conclude_test, request, result == "failed")
+                self._services.close(own, partial(self._end_method, conclude))
+            case _:
+                self._carry_out(request)
+
+    def _seconds_in(self, words: list[str]) -> float:
+        """No words mean no limit."""
+        if not words:
+            return math.inf
+        wait = self._faults.parsed(f"wait {' '.join(words)}").get("wait", {})
+        if not wait.get("length_us") or "condition" in wait:
+            raise _WrongLineError(f'"{" ".join(words)}" is not a length of time; write one such as "90s" or "10m"')
+        return float(wait["length_us"] / 1e6)
+
+    def _begin_unit(self, unit: str, limit: float) -> None:
+        script = self._cluster.script
+        self._unit, self._tests.limit, self._faults.ends_disk_faults = unit, limit, unit == "class"
+        self._tests.restart_clock()
+        if unit == "class" and (script.clients or script.steps):
+            raise RehearsalError("the scenario of a class cannot have clients or faults; use it in a @FencepostTest")
+
+    def _draw_faults(self, longest_ms: float) -> None:
+        if self._draws is None:
+            turn, services = self._machine.seed + self._tests.count, lambda: [*self._services.open]
+            parts = self._cluster, self._player, self._judge.stored, self._records
+            self._draws, self._has_drawn = RequestedDraws(*parts, services, turn, longest_ms), True
+
+    def _stop_drawing(self) -> None:
+        if self._draws is not None:
+            self._draws.cancel()
+        self._draws = None
+
+    def _judge_contact(self) -> None:
+        self._stop_drawing()
+        self._tests.doubts += [*self._faults.disarm(), *filter(None, [self._contact.conclude_test()])]
+
+    def _end_method(self, then: Callable[[], None]) -> None:
+        self._judge_contact()
+        self._ending.begin(then)
+
+    def _conclude_test(self, request: ProgramRequest, has_failed: bool) -> None:
+        self._tests.restart_clock()
+        request.answer(f"done {self._tests.conclude(has_failed)}")
+
+    def _abandon_test(self) -> None:
+        place = self._application.whereabouts(self._application.instances[0])
+        what = f"the test was still running after {self._tests.limit:g} s of virtual time{place}"
+        self._agenda.deviate("test-runs-on", what, "give a slow test more time with `until`")
+        self._application.abandon()
+        self._agenda.hasten()
 
     def _end(self) -> None:
-        if self._draws is not None and not self._draws.count:
-            what = "the test ended before a drawn fault could strike"
-            self._agenda.deviate("no-drawn-fault", what, "let the test write a record, or run for a second")
-        if self._unmet is not None and self._unmet[1] == self._network_calls():
-            what = f'the test neither used nor watched the cluster after the fault "{self._unmet[0]}"'
-            self._agenda.deviate("unmet-fault", what, "let a client work after the fault, or wait for a state")
-        self._has_ended, self._draws, self._unmet = True, None, None
+        if self._has_ended:
+            return
+        self._judge_contact()
+        self._records.find_losses()  # the test's cleanup may delete its topics
+        of_clients = self._contact.doubt_of_clients(self._unit == "method") if self._unit else None
+        of_draws = self._contact.doubt_of_draws() if self._has_drawn else None
+        self._agenda.deviations += [of_clients] if of_clients else [*self._tests.doubts, *filter(None, [of_draws])]
+        if self._unit == "class":
+            self._agenda.hasten()
+        self._has_ended = True
 
-    def _network_calls(self) -> int:
-        machine = self._cluster.machine
-        assert isinstance(machine, VirtualMachine)
-        return sum(map(machine.network_calls, self._cluster.script.instances))
-
-    def _declared_topics(self) -> Row:
-        topics: Row = self._cluster.script.scenario["cluster"].get("topics", {})
-        return topics
-
-    def _parsed(self, line: str) -> Row:
-        """The scenario gets the topics that the program has created, so that a line can name their partitions."""
-        script, assignments = self._cluster.script, self._cluster.state.assignments
-        own = self._declared_topics()
-        created: dict[str, Row] = {}
-        for topic, number in sorted(map(split_partition, self._cluster.state.partitions)):
-            replicas = [script.server(name).id for name in assignments.get(f"{topic}-{number}", [])]
-            if topic not in own and not topic.startswith("__") and replicas:
-                created.setdefault(topic, {"partitions": []})["partitions"].append(replicas)
-        cluster = {**script.scenario["cluster"], "topics": own | created}
-        scenario = {**script.scenario, "cluster": cluster, "faults": [], "on_kafka": script.on_kafka}
-        return self._read({"line": " ".join(line.splitlines()), "scenario": scenario})
-
-    def _carry_out(self, request: ProgramRequest, parsed: Row) -> None:
-        state = parsed.get("show") or parsed.get("wait", {}).get("condition")
+    def _carry_out(self, request: ProgramRequest) -> None:
+        line, moment = split_moment(request.line)
+        parsed = self._faults.parsed(line)
+        if "refused" in parsed:
+            raise _WrongLineError(parsed["refused"])
+        if "steps" in parsed:
+            self._faults.inject(request, [*map(step_of, parsed["steps"])], moment)
+            return
+        state = parsed.get("show") or parsed["wait"].get("condition")
         condition = Condition(**state) if state else None
-        steps = [*map(step_of, parsed.get("steps", []))]
-        self._unmet = None if condition else self._unmet
-        if condition is not None and condition.word in UNOBSERVABLE_STATES:
-            request.answer(f"refused Kafka does not show {condition.word} while it runs; use log_end_offset")
-        elif refusal := parsed.get("refused") or self._obstacle_to(steps, request.host):
-            request.answer(f"refused {refusal}")
-        elif wait := parsed.get("wait"):
+        if moment is not None:
+            raise _WrongLineError(f"only a fault can come {moment}")
+        if condition is not None:
+            if condition.word in UNOBSERVABLE_STATES:
+                raise _WrongLineError(f"Kafka does not show {condition.word} while it runs; use log_end_offset")
+            self._contact.note_watching()
+        if wait := parsed.get("wait"):
             deadline = self._agenda.now() + wait["length_us"] / 1e6
             self._waits.append(_Wait(request, deadline, wait["words"], condition, wait["is_negated"]))
         elif condition is not None:
             request.answer(f"done {value_of(condition, self._cluster.state)}")
-        else:
-            self._plan(steps, request.answer)
-
-    def _obstacle_to(self, steps: list[Step], asker: str) -> str:
-        script = self._cluster.script
-        if steps and len(self.faults) + len(steps) > _MOST_FAULTS:
-            return f"a play has at most {_MOST_FAULTS} faults"
-        for step in steps:
-            named = {target.node for target in (*step.who, *step.sources, *step.to)}
-            if named & {each.name for each in script.clients}:  # several of them may share a host
-                return "a fault of the scenario's own clients must be among the scenario's faults"
-            if step.do in ("crash", "stop") and named & {APPLICATION, asker}:
-                return "that fault would end the process that asks for it; let the test close and reopen its clients"
-            if refusal := next(refusals_of_played_step(script, step), ""):
-                return refusal
-        return ""
-
-    def _plan_drawn(self, step: Step) -> None:
-        """The C++ program gives the step its text."""
-        fault = {key: value for key, value in fault_of(step).items() if key != "at"}
-        parsed = self._parsed(json.dumps(fault))
-        if "steps" not in parsed:
-            raise RehearsalError(f"the drawn fault {json.dumps(fault)} cannot be read: {parsed.get('refused')}")
-        self._plan([*map(step_of, parsed["steps"])], None)
-
-    def _plan(self, steps: list[Step], answer: Callable[[str], None] | None) -> None:
-        """The answer follows the first step. A rolling restart has later ones, and a drawn fault has no answer."""
-        now = self._agenda.now()
-        for number, step in enumerate(steps):
-            due = now + (step.at_ms or 0) / 1000
-            timed = replace(step, at_ms=round(due * 1000))
-            self._player.plan(timed, due)
-            self._agenda.plan(due, "", partial(self._note, timed, answer if number == 0 else None))
-
-    def _note(self, step: Step, answer: Callable[[str], None] | None) -> None:
-        strike = self._player.take_strike(step)
-        if strike is not None:
-            if step.do not in ENDINGS and (answer or not self.faults):
-                self._unmet = step.text, self._network_calls()
-            who = " ".join(strike.effect.who)
-            self.faults.append(f"{step.text} at {strike.at_ms / 1000:.3f} s{'' if who in step.text else f' ({who})'}")
-            if (topic := step.topic or step.partition.rpartition("-")[0]) and topic not in self._declared_topics():
-                self._agenda.tell("ACT", step.text)  # the recording has only the scenario's topics
-        if answer is not None:
-            cause = "its target does not exist, or is in that state already"
-            answer("done " if strike else f'refused "{step.text}" has changed nothing, because {cause}')
 
     def _is_answered(self, wait: _Wait) -> bool:
         is_late, state = self._agenda.now() >= wait.deadline, self._cluster.state

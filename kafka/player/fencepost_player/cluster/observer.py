@@ -34,7 +34,7 @@ class Observer:
         self.on_poll: Callable[[list[Timed]], None] | None = None  # gets the new facts, and wants to see every write
         self.on_shortening: Callable[[Path, Moved], None] = lambda _log, _moved: None
         self.changed_paths: set[str] | None = None  # before the last poll, as Machine.changed_paths returns them
-        self._script, self._servers, self._machine = script, servers, machine
+        self._script, self._servers, self._machine, self._log_limit = script, servers, machine, log_limit
         self._recovered: set[tuple[str, int]] = set()  # each process is a server and the number of its start
         self._nodes = {name: BoundedLog(logs / f"{name}.log", log_limit, may_have_fact) for name in script.processes}
         clients, programs = hosts_of_clients(script).values(), map(log_of, [*script.instances, *side_hosts(script)])
@@ -53,6 +53,9 @@ class Observer:
     @property
     def committed_batches(self) -> list[Batch]:
         return self._metadata.batches if isinstance(self._metadata, MetadataFollower) else []
+
+    def follow_program_log(self, path: Path) -> None:
+        self._others[path.stem] = BoundedLog(path, self._log_limit)
 
     def poll(self) -> None:
         exits, now = self._servers.exits(), self._machine.clock.time()

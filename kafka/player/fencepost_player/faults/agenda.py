@@ -65,6 +65,10 @@ class Agenda:
         if due <= self._latest:
             heapq.heappush(self._heap, (due, next(self._order), text, action))
 
+    def hasten(self) -> None:
+        """Makes every planned action due now, in its order. Each fault that has a length therefore ends."""
+        self._heap = [(self.now(), next(self._order), text, action) for _, _, text, action in sorted(self._heap)]
+
     def perform_next(self) -> None:
         due, _, text, action = heapq.heappop(self._heap)
         self.performed, self.last_due = self.performed + 1, max(due, self.last_due)

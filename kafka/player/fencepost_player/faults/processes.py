@@ -24,7 +24,7 @@ class ProcessFaults:
         t, who = self._agenda.now(), self._cluster.state.resolve(step.who)
         hit = self._inject(step.do, who)
         held = [name for name in who if step.do != "pause" or name in hit or self._servers.is_running(name)]
-        supervised = [name for name in held if name in self._cluster.script.instances]
+        supervised = [name for name in held if name in self._cluster.script.program_hosts]
         if step.for_ms is None and step.do != "pause" and supervised:
             held = [name for name in held if name not in supervised]
             self._hold(Hold(step.do, supervised, hit), t + _RESTART_OF_APPLICATION)
@@ -83,7 +83,8 @@ class ProcessFaults:
 
     def _inject(self, what: str, who: list[str]) -> list[str]:
         """`what` names a method of Servers. Returns the nodes whose processes have changed."""
-        t, servers, instances = self._agenda.now(), self._cluster.script.processes, self._cluster.script.instances
+        t, script = self._agenda.now(), self._cluster.script
+        servers, instances = script.processes, script.program_hosts
         hit: list[str] = getattr(self._servers, what)([name for name in who if name in servers])
         hit += self._cluster.application.inject(what, [name for name in who if name in instances])
         hit += self._cluster.clients.inject(what, [name for name in who if name not in (*servers, *instances)])

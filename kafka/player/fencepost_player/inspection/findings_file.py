@@ -106,7 +106,7 @@ def findings_of(
 ) -> Row:
     """There is no player if the boot has failed. `zero` is in wall-clock seconds."""
     found = judge.findings
-    hidden = {*judge.stored.script.instances}  # the program has no such nodes
+    hidden = {*judge.stored.script.program_hosts}  # the program has no such nodes
     refusals = [
         (each.sent_at or 0, _sentence_of_error(each.text, error_name(each.error_code)))
         for each in (player.faults.operator.requests if player else [])

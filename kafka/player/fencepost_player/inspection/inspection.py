@@ -85,7 +85,7 @@ class Inspection:
 
     def play_steps(self, player: Player, ends_early: Callable[[], bool]) -> float:
         """Returns the time at which the play has ended. A failed recovery ends it too."""
-        self._player, self._of_program = player, Requests(self._cluster, player, self._judge.stored)
+        self._player, self._of_program = player, Requests(self._cluster, player, self._judge, self.recovery)
         player.after_look = self._of_program.serve
         self._save_and_judge([looks.Began(player.zero)])
         return player.play_steps(partial(self._ends, player, ends_early))
@@ -200,11 +200,12 @@ class Inspection:
         """A failed boot has no time 0, so its times count back from its end."""
         zero = self._player.zero if self._player else self._cluster.machine.clock.time()
         cut_off = self._story if self._story and self._story.is_cut_off else None
+        of_program = self._of_program.findings() if self._of_program else {}
         return findings_of(self._judge, self._player, zero, self._cluster.hosts, cut_off) | {
             **({"until_ms": self.played_script.until_ms} if self._story else {}),
             "hosts": {address: host for host, address in self._cluster.network.addresses.items()},
             "appends": self._appends.by_partition,
-            "requested_faults": self._of_program.faults if self._of_program else [],
+            **of_program,
         }
 
     def _save_deleted(self) -> None:
@@ -273,6 +274,8 @@ class Inspection:
             if self._after_look is None:
                 self._saved_looks.append(look.line())
             self._judge.look(look)
+            if self._of_program is not None:
+                self._of_program.note_look(facts)
             if self._after_look is None:
                 self._history_file.append(look)
             else:

@@ -118,7 +118,7 @@ def _of_scenario(script: Script, facts: list[Row]) -> list[Row]:
 
 def _faults_of(script: Script, play: Play) -> dict[str, object]:
     """The member "application" has the faults that name the application or its topics, and "faults" the rest."""
-    sides, hosts = ("who", "from", "to"), {*script.instances}
+    sides, hosts = ("who", "from", "to"), {*script.program_hosts}
     if not hosts:
         return {"faults": play.faults}
     topics = {None, *(topic.name for topic in script.own_topics)}

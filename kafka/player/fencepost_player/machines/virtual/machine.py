@@ -227,7 +227,8 @@ class VirtualMachine(Machine):
         With `tears_writes`, a power loss may keep all or a prefix of a file's unsynced writes."""
         self.clock = VirtualClock(driver)
         self.network = VirtualNetwork(driver, [*hosts, _TOOLS_HOST])
-        self.random = random.Random(seed)
+        self.seed, self.random = seed, random.Random(seed)
+        self.outside_ports: Sequence[int] = ()  # that the user's programs can reach on the real machine
         self._driver, self._class_path_of, self._tears_writes = driver, class_path_of, tears_writes
 
     def mount(self, hosts: Sequence[str]) -> Mapping[str, VirtualDisk]:
@@ -243,13 +244,26 @@ class VirtualMachine(Machine):
 
     def start_application(self, host: str, call: JavaCall, log: Path) -> VirtualProcess:
         """The process has its own classes, properties and environment, and an empty standard input."""
-        where = host, self.network.addresses[host], log, self.random.randrange(*_START_NS)
         pairs = ([f"{key}={value}" for key, value in each.items()] for each in (call.properties, call.variables))
         lists = _counted(_OF_SERVERS, *pairs, *astuple(call.options))
-        start = "start-application", *where, call.class_path, *lists, call.main, *call.arguments
-        process = VirtualProcess(self._driver, self.clock, *start)
+        return self._start_program("start-application", host, log, call.class_path, *lists, call.main, *call.arguments)
+
+    def start_offered(self, host: str, number: int, log: Path) -> VirtualProcess:
+        """The process runs a Runnable of the program, with whom it shares its classes and objects."""
+        return self._start_program("start-offered", host, log, number)
+
+    def _start_program(self, verb: str, host: str, log: Path, *words: object) -> VirtualProcess:
+        address, delay = self.network.addresses[host], self.random.randrange(*_START_NS)
+        self._driver.send("host", address, "program", *_counted(self.outside_ports))
+        process = VirtualProcess(self._driver, self.clock, verb, host, address, log, delay, *words)
         process.give_input(b"")
         return process
+
+    def add_host(self, host: str, beside: str) -> None:
+        """The two hosts reach each other's listeners at localhost."""
+        addresses = self.network.addresses
+        addresses[host] = addresses_of([*addresses, host])[host]
+        self._driver.send("host", addresses[host], "share-loopback", addresses[beside])
 
     def run_tool(self, kafka: Kafka, main: str, calls: Sequence[Sequence[str]]) -> list[str]:
         log, outputs = Path("tool.log"), []
@@ -284,7 +298,7 @@ class VirtualMachine(Machine):
         return _has_refused(self._driver, self.network.addresses[host], folder)
 
     def network_calls(self, host: str) -> int:
-        """How often the host's processes have connected or written."""
+        """How often the host's processes have connected or written to a server."""
         self._driver.send("host", self.network.addresses[host], "calls")
         return int(self._driver.notices.pop(("calls", "")))
 
@@ -303,6 +317,31 @@ class VirtualMachine(Machine):
             host, _, line = bytes.fromhex(notices.pop(key)).decode(errors="replace").partition(" ")
             requests.append(ProgramRequest(host, line.strip(), partial(self._driver.send, "answer", key[1])))
         return requests
+
+    def take_client_events(self) -> list[list[str]]:
+        """The rows of fencepost.machine.ClientEvents."""
+        return self._take_rows("clients")
+
+    def take_silences(self) -> list[tuple[int, float]]:
+        """The outside ports whose silence has let the clock go on, each with the wall-clock time."""
+        return [(int(port), int(time_ns) / 1e9) for port, time_ns in self._take_rows("silence")]
+
+    def watch_requests(self, hosts: Sequence[str], is_commit: bool, is_answer: bool, skipped: int) -> str:
+        """fencepost.network.RequestWatches describes the arguments. Returns the id of the watch."""
+        watch, addresses = self._driver.new_id(), [self.network.addresses[host] for host in hosts]
+        self._driver.send("requests", watch, "watch", *_counted(addresses), is_commit, is_answer, skipped)
+        return watch
+
+    def take_request(self, watch: str) -> tuple[str, str] | None:
+        """Returns the hosts of the client and of the server, once the watch has met its request."""
+        for client, server in self._take_rows("met", watch):
+            hosts = {address: host for host, address in self.network.addresses.items()}
+            return hosts[client], hosts[server]
+        return None
+
+    def cancel_request_watch(self, watch: str) -> None:
+        self._driver.send("requests", watch, "cancel")
+        self._take_rows("met", watch)
 
     def changed_paths(self) -> set[str] | None:
         paths = self._driver.notices.pop(("changed", ""), "").split(":")[:-1]
