@@ -12,7 +12,7 @@
       <name>Apache-2.0</name>
     </license>
   </licenses>
-  <!-- This is the oldest supported release. A user's build brings its own. -->
+  <!-- These are the oldest supported releases. A user's build brings its own. -->
   <dependencies>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -24,6 +24,25 @@
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
       <version>1.9.0</version>
+      <scope>provided</scope>
+    </dependency>
+    <!-- Only a test that has these libraries loads the classes that use them. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-test</artifactId>
+      <version>6.0.0</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-context</artifactId>
+      <version>6.0.0</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-clients</artifactId>
+      <version>3.6.0</version>
       <scope>provided</scope>
     </dependency>
   </dependencies>

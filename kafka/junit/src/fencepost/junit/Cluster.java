@@ -1,30 +1,26 @@
 package fencepost.junit;
 
-import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.UndeclaredThrowableException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.function.Executable;
 
 /**
- * The Kafka cluster of a {@link FencepostTest}. Faults and states have the words of {@code fencepost serve}.
- * Any thread of the test may call the methods, and all waiting happens on the virtual clock.
+ * The Kafka cluster of a {@link FencepostCluster} or a {@link FencepostTest}. Faults and states have the words of
+ * {@code fencepost serve}. Any thread of the test may call the methods, and all waiting happens on the virtual clock.
  */
 public final class Cluster {
-  /** When the drawn faults begin. */
-  enum Drawing { NEVER, WITH_METHOD, DEFERRED }
-
   private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
-  // A play's JVM runs one test, and JUnit constructs extensions without arguments.
+  // A play's JVM has one cluster, and JUnit constructs extensions without arguments.
   private static volatile Cluster current;
 
   private final String bootstrapServers;
-  private final Drawing drawing;
-  private final AtomicBoolean isDrawing = new AtomicBoolean();
-  private final AtomicBoolean hasEnded = new AtomicBoolean();
-  private volatile boolean hasMethodBegun;
+  private final Scenario scenario;
 
-  private Cluster(String bootstrapServers, Drawing drawing) {
+  private Cluster(String bootstrapServers, Scenario scenario) {
     this.bootstrapServers = bootstrapServers;
-    this.drawing = drawing;
+    this.scenario = scenario;
   }
 
   /**
@@ -33,8 +29,8 @@ public final class Cluster {
    * @throws IllegalStateException outside a play
    */
   public static Cluster current() {
-    if (current == null) throw new IllegalStateException("There is no cluster, because no @FencepostTest is running");
-    return current;
+    if (current != null) return current;
+    throw new IllegalStateException("There is no cluster, because no @FencepostCluster or @FencepostTest is running");
   }
 
   /** Returns the value for the clients' setting {@code bootstrap.servers}. */
@@ -43,12 +39,19 @@ public final class Cluster {
   }
 
   /**
-   * Injects a fault now, such as "crash leader(orders-0) for 20s". The JSON of a scenario's fault works too.
+   * Injects a fault now, such as "crash leader(orders-0) for 20s". The JSON of a scenario's fault works too. A stop
+   * returns after the exit. With the words "before commit", "after commit", "before write" or "after write", the call
+   * returns at once, and the fault strikes at the next such request of a client.
    *
    * @throws IllegalArgumentException if the fault is wrong, or changes nothing
    */
   public void fault(String fault) {
-    ask(fault);
+    Player.ask(fault);
+  }
+
+  /** Ends all faults, including the drawn ones, and returns once the cluster and the clients have had time to recover. */
+  public void endFaults() {
+    Player.ask("end faults");
   }
 
   /**
@@ -57,7 +60,7 @@ public final class Cluster {
    * @throws IllegalArgumentException if the state is wrong
    */
   public String state(String state) {
-    return ask("show " + state);
+    return Player.ask("show " + state);
   }
 
   /** Waits for at most 60 seconds. See {@link #waitFor(String, Duration)}. */
@@ -72,16 +75,43 @@ public final class Cluster {
    * @throws IllegalArgumentException if the condition is wrong
    */
   public String waitFor(String condition, Duration timeout) {
-    return ask("wait " + condition + " within " + timeout.toMillis() + "ms");
+    return Player.ask("wait " + condition + " within " + timeout.toMillis() + "ms");
   }
 
   /** Lets the drawn faults of a {@link FencepostTest#deferred} test begin. Does nothing in another test. */
   public void beginFailure() {
-    if (drawing == Drawing.DEFERRED) drawFaults();
+    scenario.beginDeferredFaults();
   }
 
-  static Cluster open(String bootstrapServers, Drawing drawing) {
-    current = new Cluster(bootstrapServers, drawing);
+  /**
+   * Runs the code as the main thread of a new process, and again after each crash. A crash ends the process's threads
+   * without running a {@code finally} block, and closes its sockets. The process shares the test's objects and static
+   * fields, which therefore survive a crash, as a database would.
+   */
+  public Service startService(Executable main) {
+    return serviceOf(Integer.toString(Player.offer(() -> {
+      try {
+        main.execute();
+      } catch (RuntimeException | Error error) {
+        throw error;
+      } catch (Throwable error) {
+        throw new UndeclaredThrowableException(error);
+      }
+    })));
+  }
+
+  /**
+   * Runs the class's main method in a new process, and again after each crash. Each start loads the classes again, so
+   * no static field survives. The process gets the system properties with which the test has started.
+   */
+  public Service startService(Class<?> main, String... arguments) {
+    StringBuilder words = new StringBuilder("=").append(URLEncoder.encode(main.getName(), StandardCharsets.UTF_8));
+    for (String each : arguments) words.append(" =").append(URLEncoder.encode(each, StandardCharsets.UTF_8));
+    return serviceOf(words.toString());
+  }
+
+  static Cluster open(String bootstrapServers, Scenario scenario) {
+    current = new Cluster(bootstrapServers, scenario);
     return current;
   }
 
@@ -89,48 +119,12 @@ public final class Cluster {
     return current != null;
   }
 
-  void beginMethod() {
-    hasMethodBegun = true;
-    if (drawing == Drawing.WITH_METHOD) drawFaults();
+  Scenario scenario() {
+    return scenario;
   }
 
-  /** Ignores a refusal, because the scenario may already have ended at "until". */
-  void endScenario() {
-    if (hasEnded.getAndSet(true)) return;
-    boolean wasInterrupted = Thread.interrupted(); // @Timeout leaves the flag set
-    answerTo("end");
-    if (wasInterrupted) Thread.currentThread().interrupt();
-  }
-
-  boolean hasMethodBegun() {
-    return hasMethodBegun;
-  }
-
-  boolean isStillDeferring() {
-    return drawing == Drawing.DEFERRED && !isDrawing.get();
-  }
-
-  private void drawFaults() {
-    if (!isDrawing.getAndSet(true)) ask("draw faults");
-  }
-
-  private static String ask(String line) {
-    String[] answer = answerTo(line.replaceAll("\\R", " ")).split(" ", 2);
-    String text = answer.length > 1 ? answer[1] : "";
-    if (answer[0].equals("done")) return text;
-    if (answer[0].equals("timeout")) throw new AssertionError(text);
-    throw new IllegalArgumentException(text);
-  }
-
-  /** The class exists only in the JDK of a play. */
-  private static String answerTo(String line) {
-    try {
-      return (String) Class.forName("fencepost.machine.Requests").getMethod("ask", String.class).invoke(null, line);
-    } catch (InvocationTargetException error) {
-      if (error.getCause() instanceof InterruptedException) Thread.currentThread().interrupt();
-      throw new PlayException("The request \"" + line + "\" has failed", error.getCause());
-    } catch (ReflectiveOperationException error) {
-      throw new PlayException("The program fencepost is older than this jar; install the jar that it brings", error);
-    }
+  private static Service serviceOf(String words) {
+    String[] answer = Player.ask("start service " + words).split(" ");
+    return new Service(answer[0], answer[1]);
   }
 }

@@ -1,11 +1,12 @@
 package fencepost.junit;
 
 import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import org.junit.platform.commons.support.AnnotationSupport;
-import org.junit.platform.engine.ConfigurationParameters;
 import org.junit.platform.engine.DiscoverySelector;
 import org.junit.platform.engine.EngineDiscoveryListener;
 import org.junit.platform.engine.EngineDiscoveryRequest;
@@ -20,11 +21,12 @@ import org.junit.platform.engine.support.descriptor.EngineDescriptor;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 
 /**
- * Runs each {@link FencepostTest} in plays, and none of its code in the build tool's JVM. Jupiter does the discovery,
- * so selectors, tags, nesting, inheritance, names and order follow the user's release of JUnit.
+ * Runs each {@link FencepostCluster} and {@link FencepostTest} in plays, and none of their code in the build tool's
+ * JVM. Jupiter does the discovery, so selectors, tags, nesting, inheritance, names and order follow the user's JUnit.
  */
 public final class FencepostEngine implements TestEngine {
   static final String ID = "fencepost";
+  private static final String NAME = "Fencepost";
 
   /** JUnit calls this constructor. */
   public FencepostEngine() {}
@@ -36,43 +38,38 @@ public final class FencepostEngine implements TestEngine {
 
   @Override
   public TestDescriptor discover(EngineDiscoveryRequest request, UniqueId id) {
+    // Jupiter then keeps the tests, and ScenarioInterceptor fails them with the reason.
+    if (Refusals.ofBuild().isPresent()) return new EngineDescriptor(id, NAME);
     TestEngine jupiter = Jupiter.engine();
-    Root root = new Root(id, request.getClass(), jupiter.getClass());
+    Root root = new Root(id, request, jupiter.getClass());
     mirror(jupiter.discover(withoutIssues(request), id), root);
     return root;
   }
 
   @Override
   public void execute(ExecutionRequest request) {
-    Root root = (Root) request.getRootTestDescriptor();
-    execute(root, root, request.getConfigurationParameters(), request.getEngineExecutionListener());
-  }
-
-  private static void execute(
-      TestDescriptor node, Root root, ConfigurationParameters parameters, EngineExecutionListener listener) {
-    if (node.isContainer()) {
-      listener.executionStarted(node);
-      for (TestDescriptor child : List.copyOf(node.getChildren())) execute(child, root, parameters, listener);
-      listener.executionFinished(node, TestExecutionResult.successful());
-      return;
-    }
-    PlayedTest test = new PlayedTest(node, parameters, root.platform);
-    Optional<String> reason = test.whyDisabled();
-    if (reason.isPresent()) {
-      listener.executionSkipped(node, reason.get());
+    EngineExecutionListener listener = request.getEngineExecutionListener();
+    TestDescriptor top = request.getRootTestDescriptor();
+    if (top instanceof Root root) {
+      PlayedTests.Build build =
+          new PlayedTests.Build(request.getConfigurationParameters(), root.platform, root.selection);
+      new Execution(build, listener).execute(root);
     } else {
-      listener.executionStarted(node);
-      listener.executionFinished(node, test.run());
+      listener.executionStarted(top);
+      listener.executionFinished(top, TestExecutionResult.successful());
     }
   }
 
   private static void mirror(TestDescriptor original, TestDescriptor copy) {
+    Set<Method> methods = new HashSet<>();
     for (TestDescriptor child : original.getChildren()) {
       if (child.getSource().orElse(null) instanceof MethodSource source) {
-        if (!AnnotationSupport.isAnnotated(source.getJavaMethod(), FencepostTest.class)) continue;
+        TestDescriptor owner = Annotations.ownerOf(child).orElse(null);
+        if (owner == null) continue;
         JupiterFilter.takeOver(child.getUniqueId());
-        // Jupiter finds a method twice if it is also a template or a factory. One refusal is enough.
-        if (copy.getChildren().stream().noneMatch(each -> each.getSource().equals(child.getSource()))) {
+        if (owner != child) {
+          copy.addChild(new MirroredNode(child, child.getType()));
+        } else if (methods.add(source.getJavaMethod())) { // one refusal is enough if it is a template too
           copy.addChild(new MirroredNode(child, TestDescriptor.Type.TEST));
         }
       } else {
@@ -100,10 +97,13 @@ public final class FencepostEngine implements TestEngine {
   private static final class Root extends EngineDescriptor {
     /** A class of each jar that a build tool may add to the test's own class path. */
     private final List<Class<?>> platform;
+    private final Selection selection;
 
-    Root(UniqueId id, Class<?> ofLauncher, Class<?> ofJupiter) {
-      super(id, "Fencepost");
-      platform = List.of(ofLauncher, ofJupiter, TestEngine.class, AnnotationSupport.class, FencepostEngine.class);
+    Root(UniqueId id, EngineDiscoveryRequest request, Class<?> ofJupiter) {
+      super(id, NAME);
+      platform =
+          List.of(request.getClass(), ofJupiter, TestEngine.class, AnnotationSupport.class, FencepostEngine.class);
+      selection = new Selection(request.getSelectorsByType(DiscoverySelector.class));
     }
   }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * <p>Each seed is one play in a new JVM, which runs the test's whole lifecycle. The first seed that does not pass ends
  * the test. Most elements are options of {@code fencepost test --on-kafka}, and an empty or zero value omits the
  * option. Without {@link #scenario} and {@link #from}, the cluster has three brokers and one separate controller.
- * Paths are relative to the test's working directory.
+ * It has no topic, and the release of the test's kafka-clients. Paths are relative to the test's working directory.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
@@ -33,6 +33,18 @@ public @interface FencepostTest {
 
   /** Whether the drawn faults wait for {@link Cluster#beginFailure}. */
   boolean deferred() default false;
+
+  /** The greatest length of a drawn fault, such as "30s". By default, one fault outlasts the clients' timeouts. */
+  String longestFault() default "";
+
+  /** Code that runs in the build's JVM before each play, for example to reset a database. */
+  Class<? extends BeforePlay>[] beforePlay() default {};
+
+  /** Ports of localhost at which the play reaches real servers. The property {@code fencepost.outside} adds more. */
+  int[] outsidePorts() default {};
+
+  /** Further system properties that get the bootstrap servers. */
+  String[] bootstrapServersProperty() default {};
 
   /** A scenario file, or the name of a scenario in Fencepost's library. */
   String scenario() default "";
@@ -88,7 +100,7 @@ public @interface FencepostTest {
   /** The Kafka version of the scenario's Java clients. The test's own clients come from its class path. */
   String clientVersion() default "";
 
-  /** The latest end of the scenario. The default is "10m" unless there is a {@link #scenario}. */
+  /** The latest end of the scenario. By default, the test has ten minutes besides the lengths of its faults. */
   String until() default "";
 
   /** Exact times that replace the windows of the faults. */
@@ -106,7 +118,7 @@ public @interface FencepostTest {
   /** "kraft" or "zookeeper". */
   String mode() default "";
 
-  /** The release of the servers, such as "3.9". */
+  /** The release of the servers, such as "3.9". The default is nearest to the test's kafka-clients. */
   String kafkaVersion() default "";
 
   /** A folder with a download or a build of Kafka. */
@@ -115,7 +127,7 @@ public @interface FencepostTest {
   /** Folders or jars that precede the jars of the servers. */
   String[] classpath() default {};
 
-  /** Expectations, such as "writes_stopped &lt;= 15s". They do not cover the test's own clients. */
+  /** Expectations, such as "writes_stopped &lt;= 15s". Only records_lost covers the test's own clients. */
   String[] expect() default {};
 
   /** Facts that must not occur, such as "truncates". They do not cover the test's own records. */

@@ -38,11 +38,13 @@ final class JavaCommand {
   /** Properties travel separately, and the others tune or debug only the build's JVM. */
   private static final Pattern HARMLESS_OPTION = Pattern.compile("-(D|X(?!bootclasspath)|agentlib:jdwp|verbose)");
 
+  private final List<String> given = ManagementFactory.getRuntimeMXBean().getInputArguments();
   private final List<String> options = new ArrayList<>();
+  private final ConfigurationParameters parameters;
 
   /** `platform` has a class of each further jar that the play needs. */
   JavaCommand(Class<?> testClass, List<Class<?>> platform, ConfigurationParameters parameters) {
-    List<String> given = ManagementFactory.getRuntimeMXBean().getInputArguments();
+    this.parameters = parameters;
     // Surefire enables assertions in the class loader, without an option.
     if (PlayMain.class.desiredAssertionStatus()) options.add("-ea");
     for (String option : given) {
@@ -52,19 +54,28 @@ final class JavaCommand {
         noteOmission(option);
       }
     }
-    propertiesOf(given, parameters).forEach((key, value) -> options.add("-D" + key + "=" + value));
+    // Fencepost refuses another encoding, but Gradle always passes the machine's.
+    for (String option : given) {
+      if (option.matches("-Dfile\\.encoding=(?!(?i)UTF-?8$).*")) noteOmission(option);
+    }
     options.addAll(List.of("-cp", classPathOf(testClass, platform)));
   }
 
-  /** Returns the text of an argument file, because a class path can exceed the limit of a command line. */
-  String argumentFile(List<String> arguments) {
+  /**
+   * Returns the text of an argument file, because a class path can exceed the limit of a command line. The properties
+   * are read now, because a {@link BeforePlay} may have set some.
+   */
+  String argumentFile(Map<String, String> added, List<String> arguments) {
+    Map<String, String> properties = properties();
+    properties.putAll(added);
     List<String> words = new ArrayList<>(options);
+    properties.forEach((key, value) -> words.add("-D" + key + "=" + value));
     words.add(PlayMain.class.getName());
     words.addAll(arguments);
     return words.stream().map(JavaCommand::quoted).collect(Collectors.joining("\n", "", "\n"));
   }
 
-  private static Map<String, String> propertiesOf(List<String> given, ConfigurationParameters parameters) {
+  private Map<String, String> properties() {
     Map<String, String> properties = new TreeMap<>();
     // JUnit also reads its configuration from system properties, and the build's explicit values win.
     for (String key : parameters.keySet()) parameters.get(key).ifPresent(value -> properties.put(key, value));
@@ -72,11 +83,11 @@ final class JavaCommand {
     properties.keySet().removeIf(key -> key.isEmpty() || key.contains("=")
         || OF_JVM.matcher(key).matches() && given.stream().noneMatch(each -> each.startsWith("-D" + key + "=")));
     properties.remove("java.class.path");
-    // Fencepost refuses another encoding, but Gradle always passes the machine's.
-    String encoding = properties.remove("file.encoding");
-    if (encoding != null && !encoding.matches("(?i)UTF-?8")) noteOmission("-Dfile.encoding=" + encoding);
+    properties.remove("file.encoding");
+    properties.remove(Repetition.PROPERTY); // the repeated play must not differ from the first one
     properties.put("user.dir", Path.of("").toAbsolutePath().toString());
     properties.put("spring.kafka.bootstrap-servers", BOOTSTRAP);
+    properties.put("spring.embedded.kafka.brokers", BOOTSTRAP);
     return properties;
   }
 
@@ -113,7 +124,7 @@ final class JavaCommand {
   }
 
   private static void noteOmission(String option) {
-    System.err.println("note: a @FencepostTest runs without " + option);
+    System.err.println("note: a play runs without " + option);
   }
 
   private static String quoted(String word) {

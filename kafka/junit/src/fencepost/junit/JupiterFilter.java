@@ -22,6 +22,10 @@ public final class JupiterFilter implements PostDiscoveryFilter {
     TAKEN_OVER.add(Jupiter.twinOf(test));
   }
 
+  static void forgetAll() {
+    TAKEN_OVER.clear();
+  }
+
   @Override
   public FilterResult apply(TestDescriptor test) {
     boolean isTakenOver = TAKEN_OVER.remove(test.getUniqueId().toString());

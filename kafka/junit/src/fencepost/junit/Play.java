@@ -11,28 +11,32 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.platform.engine.UniqueId;
 
 /** One call of `fencepost test --on-kafka`. It works in `folder`, and keeps the logs of a failure there. */
 record Play(long seed, Path folder) {
   private static final String ARGUMENTS = "java.args";
 
   /** `command` has the program, "test" and the scenario's options. */
-  Verdict run(List<String> command, JavaCommand java, UniqueId test, Cluster.Drawing drawing)
+  Verdict run(List<String> command, JavaCommand java, PlayOrder order, PlaySetup setup)
       throws IOException, InterruptedException {
     clearFolder();
-    Path outcome = folder.resolve("outcome.ser");
+    Path ordered = folder.resolve("order.ser");
+    Path outcomes = folder.resolve("outcomes.ser");
     Path report = folder.resolve("report.json");
-    Files.writeString(folder.resolve(ARGUMENTS), java.argumentFile(List.of(
-        test.toString(), outcome.toString(), JavaCommand.BOOTSTRAP, drawing.name(), Runtime.version().toString())));
+    Journal journal = new Journal(ordered);
+    journal.add(order);
+    journal.close();
+    List<String> arguments = List.of(ordered.toString(), outcomes.toString(), JavaCommand.BOOTSTRAP);
+    Files.writeString(folder.resolve(ARGUMENTS), java.argumentFile(setup.properties(), arguments));
     ProcessBuilder builder = new ProcessBuilder(new ArrayList<>(command));
     builder.command().addAll(List.of("--on-kafka", "--format=json", "--seed=" + seed, "--client=java @" + ARGUMENTS));
+    setup.ports().forEach(port -> builder.command().add("--outside-port=" + port));
     builder.directory(folder.toFile()).redirectOutput(report.toFile());
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
     StringBuffer messages = new StringBuffer();
     int exit = await(builder.start(), messages);
     Report parsed = Report.of(new String(Files.readAllBytes(report), StandardCharsets.UTF_8));
-    return new Verdict(this, exit, parsed, messages.toString().strip(), Outcome.read(outcome));
+    return new Verdict(this, exit, parsed, messages.toString().strip(), Journal.read(outcomes, Outcome.class));
   }
 
   /** An earlier run's outcome must never count for this one. */

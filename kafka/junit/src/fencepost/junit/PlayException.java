@@ -1,6 +1,6 @@
 package fencepost.junit;
 
-/** An error of a {@link FencepostTest}: the test threw an exception, could not run, or its play was undecided. */
+/** An error of a test in a play: the test threw an exception, could not run, or its play was undecided. */
 public final class PlayException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -1,81 +1,101 @@
 package fencepost.junit;
 
 import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Properties;
+import java.util.stream.Stream;
 
-/** Translates a {@link FencepostTest} into arguments of `fencepost test`, which checks their values. */
+/** Translates an annotation into arguments of `fencepost test`, which checks their values. */
 final class ScenarioOptions {
-  // The method's end ends the scenario, so this only limits a test that hangs.
-  private static final String DEFAULT_UNTIL = "10m";
+  private static final String DEFAULT_LIMIT = "10m";
+  private static final String LATEST_END = "86400s"; // that a scenario can have
 
+  private final Options test;
   private final List<String> words = new ArrayList<>();
 
-  private ScenarioOptions() {}
+  private ScenarioOptions(Options test) {
+    this.test = test;
+  }
 
-  static List<String> of(FencepostTest test) {
-    ScenarioOptions options = new ScenarioOptions();
-    options.addFiles(test);
-    options.addCluster(test);
-    options.addRun(test);
+  /** `loader` has the test's kafka-clients. */
+  static List<String> of(Options test, ClassLoader loader) throws IOException {
+    ScenarioOptions options = new ScenarioOptions(test);
+    options.addFiles();
+    options.addCluster(releaseOfClients(loader));
+    options.addRun();
     return options.words;
   }
 
-  private void addFiles(FencepostTest test) {
-    String scenario = test.scenario();
+  /** Returns the time for one test, or "" if the scenario's end is its limit. */
+  static String limitOf(Options test) {
+    if (test.isOfClass()) return test.text("until").isEmpty() ? DEFAULT_LIMIT : test.text("until");
+    boolean hasEnd = !test.text("until").isEmpty() || !test.text("scenario").isEmpty() || test.number("consumers") > 0;
+    return hasEnd ? "" : DEFAULT_LIMIT;
+  }
+
+  /** Each is a name, which numbers of partitions and replicas may follow. */
+  static String[] topicsOf(Options test) {
+    return Stream.of(test.texts("topic"), test.texts("topics")).flatMap(Arrays::stream).toArray(String[]::new);
+  }
+
+  /** Reads the file that the client's own AppInfoParser reads, so no code of the test runs. */
+  private static String releaseOfClients(ClassLoader loader) throws IOException {
+    Properties release = new Properties();
+    try (InputStream file = loader.getResourceAsStream("kafka/kafka-version.properties")) {
+      if (file != null) release.load(file);
+    }
+    return release.getProperty("version", "").strip();
+  }
+
+  private void addFiles() {
+    String scenario = test.text("scenario");
     if (!scenario.isEmpty()) {
       if (Files.isDirectory(Path.of(scenario))) {
-        throw new PlayException("@FencepostTest takes one scenario, but \"" + scenario + "\" is a folder");
+        throw new PlayException(test.name() + " takes one scenario, but \"" + scenario + "\" is a folder");
       }
       boolean exists = Files.exists(Path.of(scenario)) || Files.exists(Path.of(scenario + ".json"));
       words.add(exists || !scenario.matches("\\w[\\w-]*") ? absolute(scenario)[0] : scenario);
     }
-    add("from", absolute(test.from()));
-    add("topics", absolute(test.topics()));
-    add("ignore", test.ignore());
-    add("invariants", absolute(test.invariants()));
-    add("kafka-home", absolute(test.kafkaHome()));
-    add("classpath", String.join(File.pathSeparator, absolute(test.classpath())));
+    add("from", absolute(test.texts("from")));
+    add("topics", absolute(test.text("topics")));
+    add("ignore", test.texts("ignore"));
+    add("invariants", absolute(test.text("invariants")));
+    add("kafka-home", absolute(test.text("kafkaHome")));
+    add("classpath", String.join(File.pathSeparator, absolute(test.texts("classpath"))));
   }
 
-  private void addCluster(FencepostTest test) {
-    // One controller costs least. It is separate, so that it can elect a successor for any broker.
-    boolean isDefault =
-        test.scenario().isEmpty() && test.from().length == 0 && !test.combined() && !test.mode().equals("zookeeper");
-    add("controllers", isDefault && test.controllers() == 0 ? 1 : test.controllers());
-    add("brokers", test.brokers());
-    if (test.combined()) words.add("--combined");
-    add("topic", test.topic());
-    add("partitions", test.partitions());
-    add("replicas", test.replicas());
-    add("racks", test.racks());
-    add("broker-racks", test.brokerRacks());
-    add("latency", test.latency());
-    add("mode", test.mode());
-    add("kafka-version", test.kafkaVersion());
-    add("set", test.settings());
+  private void addCluster(String clients) {
+    words.add(clients.isEmpty() ? "--test-cluster" : "--test-cluster=" + clients);
+    if (test.flag("combined")) words.add("--combined");
+    for (String name : List.of("controllers", "brokers", "partitions", "replicas", "racks")) add(name, test.number(name));
+    add("topic", topicsOf(test));
+    add("broker-racks", test.text("brokerRacks"));
+    add("latency", test.text("latency"));
+    add("mode", test.text("mode"));
+    add("kafka-version", test.text("kafkaVersion"));
+    if (test.isOfClass() && test.number("partitions") > 0) add("set", "num.partitions=" + test.number("partitions"));
+    add("set", test.texts("settings"));
   }
 
-  private void addRun(FencepostTest test) {
-    add("until", test.until().isEmpty() && test.scenario().isEmpty() ? DEFAULT_UNTIL : test.until());
-    add("fault", test.faults());
-    add("moment", test.moment());
-    add("rate", test.rate());
-    add("consumers", test.consumers());
-    add("library", test.library());
-    add("client-version", test.clientVersion());
-    add("shift-writes", test.shiftWrites());
-    add("acks", test.acks());
-    add("expect", test.expect());
-    add("never", test.never());
-    add("log", test.log());
+  private void addRun() {
+    boolean runsToEnd = test.text("until").isEmpty() && test.text("scenario").isEmpty(); // for the sake of `consumers`
+    add("until", !limitOf(test).isEmpty() ? LATEST_END : runsToEnd ? DEFAULT_LIMIT : test.text("until"));
+    add("fault", test.texts("faults"));
+    add("consumers", test.number("consumers"));
+    add("client-version", test.text("clientVersion"));
+    add("shift-writes", test.text("shiftWrites"));
+    for (String name : List.of("moment", "rate", "library", "acks")) add(name, test.text(name));
+    for (String name : List.of("expect", "never", "log")) add(name, test.texts(name));
   }
 
-  private void add(String option, int value) {
-    if (value != 0) add(option, Integer.toString(value));
+  private void add(String option, long value) {
+    if (value != 0) add(option, Long.toString(value));
   }
 
   private void add(String option, String... values) {
