@@ -1,41 +1,33 @@
 #!/usr/bin/env python3
 """The JUnit extension under Maven, outside the checkout: `junit_test.py PROGRAM [TEST...]`. Speaks TAP.
 
-The cases that need no Kafka use junit/fake/fencepost. The documented command puts the jar into the local repository.
+The cases that need no Kafka use junit/fake/fencepost.
 """
 
-import functools
-import json
-import os
 import re
-import shutil
 import subprocess
 import sys
-import xml.etree.ElementTree as ET
 from pathlib import Path
 
+from maven_projects import FILES, NEWEST, OLDEST, Project, with_fake
 from on_kafka import PLACE
 
 import tap
-from place import ROOT, source
+from place import ROOT
 from tap import has, same
 
-FILES = Path(__file__).resolve().parent / "junit"
-VERSION = re.findall(r"^  version: '(.*)',$", source("meson.build"), re.MULTILINE)[0]
-OLDEST = ["-Djunit.version=5.9.0", "-Dsurefire.version=3.2.5", f"-Dfencepost.version={VERSION}"]
-NEWEST = ["-Djunit.version=6.1.3", "-Dsurefire.version=3.7.0", f"-Dfencepost.version={VERSION}"]
-PLAY = ["inside initializer", "inside extension", "inside beforeAll", "inside constructor", "inside beforeEach"]
-PLAY += ["asks draw faults", "asks show leader(t-0)", "inside method b1", "asks end"]
+PLAY = ["asks play method 10m", "inside initializer", "inside extension", "inside beforeAll", "inside constructor"]
+PLAY += ["inside beforeEach", "asks draw faults", "asks show leader(t-0)", "inside method b1", "asks end"]
 PLAY += ["inside afterEach", "inside afterAll"]
-DETAILS = ["faults: crash b1 at 2s", "seed:   1 (repeat it with -Dfencepost.seed=1)", "seed-1/rehearsals/play-1/logs"]
+DETAILS = ["faults:  crash b1 at 2s", "seed:    1 (repeat it with -Dfencepost.seed=1)", "seed-1/rehearsals/play-1/logs"]
 OUTCOMES = {
     "assertion": ["failure", "expected: <one> but was: <two>", "(OutcomesTest.java:", *DETAILS],
     "exception": ["error", "IllegalStateException: outer", "Caused by: java.io.IOException: inner", *DETAILS],
     "wrongFault": ["error", "IllegalArgumentException: unknown fault"],
     "timeout": ["failure", "the leader is still b1"],
     "assumption": ["skipped", "no database"],
-    "undecidedAssumption": ["error", "undecided"],
-    "condition": ["skipped", "[absent] does not exist"],
+    "undecidedAssumption": ["skipped", "Assumption failed"],
+    "condition": ["skipped", "interrupted"],
     "exits": ["error", "System.exit"],
     "neverBegins": ["error", "never calls beginFailure()"],
     "restarted": ["error", "A fault has ended the test's own process"],
@@ -57,67 +49,6 @@ OUTCOMES = {
 }
 
 
-@functools.cache
-def install_jar():
-    (command,) = re.findall(r"^\$ (mvn .*install-file.*)$", source("docs/guide/junit.md"), re.MULTILINE)
-    os.mkdir(PLACE.path("bin"))
-    os.symlink(PLACE.program, PLACE.path("bin", "fencepost"))
-    done = subprocess.run(command, shell=True, cwd=PLACE.name, env=on_path(), capture_output=True, check=False)
-    assert done.returncode == 0, done.stdout.decode() + done.stderr.decode()
-
-
-def on_path():
-    """Returns an environment in which the PATH has the program."""
-    kept = {key: value for key, value in os.environ.items() if key != "FENCEPOST_PROGRAM"}
-    return {**kept, "PATH": PLACE.path("bin") + os.pathsep + kept["PATH"], "MAVEN_OPTS": "-XX:TieredStopAtLevel=1"}
-
-
-@functools.cache
-def with_fake():
-    javac = ["javac", "-Xlint:all", "-Werror", "-d", PLACE.path("fake")]
-    subprocess.run([*javac, FILES / "fake/Requests.java"], check=True)
-    return {"FENCEPOST_PROGRAM": str(FILES / "fake/fencepost"), "FAKE_RUNTIME": PLACE.path("fake")}
-
-
-class Project:
-    """A copy of a Maven project, in a folder with a space in its name."""
-
-    def __init__(self, name, original=FILES / "project"):
-        install_jar()
-        self.folder = Path(shutil.copytree(original, PLACE.path(name), ignore=shutil.ignore_patterns("target")))
-        self.output = ""
-
-    def test(self, *options, **variables):
-        """Returns the kind of each method's result, and its text."""
-        shutil.rmtree(self.folder / "target/surefire-reports", ignore_errors=True)
-        command = ["mvn", "-B", "test", *options]
-        environment = on_path() | variables
-        done = subprocess.run(command, cwd=self.folder, env=environment, capture_output=True, text=True, check=False)
-        self.output = done.stdout + done.stderr
-        results = {}
-        for report in self.folder.glob("target/surefire-reports/TEST-*.xml"):
-            for case in ET.parse(report).iter("testcase"):
-                bad = next((each for each in case if each.tag in ("failure", "error", "skipped")), ET.Element("passed"))
-                results[case.get("name").partition("(")[0]] = bad.tag, f"{bad.get('message')}\n{bad.text}"
-        assert results, self.output
-        same(done.returncode == 0, all(kind in ("passed", "skipped") for kind, _ in results.values()))
-        return results
-
-    def expect(self, results, wanted):
-        found = {name: kind for name, (kind, _) in results.items()}
-        assert found == {name: kind for name, (kind, *_) in wanted.items()}, f"{found}\n{self.output}"
-        for name, (_, *parts) in wanted.items():
-            has(results[name][1], "", *parts)
-
-    def events(self):
-        return (self.folder / "events.txt").read_text().splitlines()
-
-    def calls(self, test):
-        """Returns the fake program's arguments for each seed."""
-        paths = sorted(self.folder.glob(f"target/fencepost/*.{test}*/seed-*/call.json"))
-        return [json.loads(path.read_text()) for path in paths]
-
-
 def check_cases(name, versions, early):
     project = Project(name)
     project.expect(project.test(*versions, "-Dtest=cases/*Test", **with_fake()), {**OUTCOMES, "early": early})
@@ -127,7 +58,7 @@ def check_cases(name, versions, early):
     same([event for event in events if re.search("outside|plain|disabled|parameterized", event)], ["outside plain"])
     same(len(project.calls("assertion")), 1)
     (call,) = project.calls("composed")
-    has(call, "--seed=7", "--brokers=4", "--controllers=1", "--topic=orders:2", "--fault=crash b1 at 1s")
+    has(call, "--seed=7", "--brokers=4", "--test-cluster=4.1.1", "--topic=orders:2", "--fault=crash b1 at 1s")
     has(call, f"--topics={project.folder.resolve()}/a b.txt")
 
 
@@ -170,6 +101,89 @@ def test_refusals():
     project.expect(project.test(*one), {"inherited": ["error", "module path", "-Dsurefire.useModulePath=false"]})
 
 
+def check_classes(name, versions):
+    project, repeat = Project(name), "-Dfencepost.seed=2:SharedTest.third"
+    passing = ["first", "second[1]", "repeated", "factory", "inner", "alone"]
+    wanted = {name: ["passed"] for name in passing} | {
+        "second[2]": ["failure", "expected: <1> but was: <2>", "-Dfencepost.seed=1:SharedTest.second"],
+        "third": ["failure", repeat],
+        "assumed": ["skipped", "no database"],
+        "off": ["skipped", "not today"],
+    }
+    results = project.test(*versions, "-Dtest=SharedTest*", **with_fake())
+    # Only a later Surefire numbers these.
+    project.expect({re.sub(r"(repeated|factory).*", r"\1", name): each for name, each in results.items()}, wanted)
+    events = [each for each in project.events() if not each.startswith("asks")]
+    play = ["first", "second 1", "second 2", "third", "repeated", "repeated", "made", "inner after 1"]
+    plays = [f"outside prepare {n}\ninside beforeAll seed {n}\ninside " + "\ninside ".join(play) for n in (1, 2)]
+    has("\n".join(events), "\n".join([*plays, "outside close"]), "seed 1\ninside alone after 0")
+    has("\n".join(project.events()), "asks begin test\ninside first\nasks end method\nasks end test passed")
+    has(project.calls("SharedTest")[0], "--outside-port=3306", "--outside-port=5432", "--set=num.partitions=2")
+    project.expect(project.test(*versions, "-Dtest=SharedTest#third", **with_fake()), {"third": ["passed"]})
+    results = project.test(*versions, "-Dtest=SharedTest#third", repeat, **with_fake())
+    project.expect(results, {"third": ["failure", repeat]})
+    same([each for each in project.events() if each.startswith("inside")][1:], [f"inside {each}" for each in play[:4]])
+
+
+def test_classes_of_junit_5():
+    """On the oldest JUnit, a class's tests share a play, and the printed property repeats it up to the failed one"""
+    check_classes("classes of 5", OLDEST)
+
+
+def test_classes_of_junit_6():
+    """On JUnit 6, a class's tests share a play, and the printed property repeats it up to the failed one"""
+    check_classes("classes of 6", NEWEST)
+
+
+def test_one_invocation():
+    """A rerun selects one invocation of a parameterized test"""
+    project = Project("one invocation")
+    project.test(*NEWEST, "-Dtest=SharedTest#second", "-Dsurefire.rerunFailingTestsCount=1", **with_fake())
+    same([each[-1] for each in project.events() if "second" in each], [*"1212", "2"])
+
+
+def test_broken_classes():
+    """No test of a class passes or vanishes if its play goes wrong"""
+    project = Project("broken classes")
+    wanted = {
+        "exits1": ["passed"],
+        "exits2": ["error", "System.exit"],
+        "exits3": ["error", "did not run", "exits2"],
+        "beforeAll": ["error", "before all"],
+        "afterAll": ["passed"],
+        "BrokenTest$After": ["error", "after all"],
+        "late": ["passed"],
+        "BrokenTest$Late": ["failure", "no-duplicate"],
+        "wrong": ["error", "this option is wrong"],
+        "unprepared": ["skipped", "no Docker"],
+    }
+    project.expect(project.test(*NEWEST, "-Dtest=BrokenTest*", **with_fake()), wanted)
+
+
+def test_conditions():
+    """JUnit's built-in conditions switch a test off without the program"""
+    for name, versions in (("conditions of 5", OLDEST), ("conditions of 6", NEWEST)):
+        project = Project(name)
+        wanted = {name: ["skipped"] for name in ("os", "variable", "properties", "release", "ofClass")}
+        results = project.test(*versions, "-Dtest=GatedTest*", FENCEPOST_PROGRAM="/no/program")
+        project.expect(results, wanted | {"enabled": ["error", "/no/program"]})
+
+
+def test_twins():
+    """Two methods with one name and class both run"""
+    project = Project("twins")
+    project.test(*NEWEST, "-Dtest=TwinTest", **with_fake())
+    has(project.events(), "inside twin of the contract", "inside twin of the subclass")
+
+
+def test_old_tools():
+    """A JUnit or a Surefire that is too old is named"""
+    project = Project("old tools", FILES / "old")
+    for junit, surefire, words in (("5.6.3", "3.2.5", "has JUnit 5.6.3"), ("5.9.3", "2.22.2", "as Surefire 2 does")):
+        results = project.test(f"-Djunit.version={junit}", f"-Dsurefire.version={surefire}", NEWEST[-1])
+        same([(kind, words in text) for kind, text in results.values()], [("error", True)] * 2)
+
+
 def test_failover():
     """The guide's test passes on Kafka with five seeds"""
     project = Project("a failover")
@@ -183,7 +197,7 @@ def test_surroundings():
     results = project.test(*NEWEST, "-Dtest=SurroundingsTest", '-Dawkward=a "b" \\ $HOME #\n@c')
     wanted = {"underMaven": ["passed"], "inThePlay": ["passed"], "drawn": ["failure", "but was: <[before, during]>"]}
     project.expect(results, wanted)
-    assert re.search(r"faults: \w+ .* at \d", results["drawn"][1]), results["drawn"][1]
+    assert re.search(r"faults: +\w+ .* at \d", results["drawn"][1]), results["drawn"][1]
     same((project.folder / "target/play/kept").read_bytes(), b"\7")
 
 
@@ -192,11 +206,11 @@ def test_example():
     project, name = Project("the example", Path(ROOT, "examples/orders")), "everyOrderIsShippedAfterAFailover"
     project.expect(project.test(), {name: ["passed"]})
     results = project.test("-Dmistake=true")
-    parts = ["expected: <[first, second]> but was: <[first]>", "(OrdersTest.java:", "faults: crash "]
+    parts = ["expected: <[first, second]> but was: <[first]>", "(OrdersTest.java:", "faults:  crash "]
     project.expect(results, {name: ["error", *parts]})
     text = results[name][1]
     assert Path(re.findall(r"logs: +(.*)", text)[0], "application.log").is_file(), text
-    same(project.test("-Dmistake=true", re.findall(r"-Dfencepost\.seed=\d+", text)[0]), results)
+    same(project.test("-Dmistake=true", re.findall(r"-Dfencepost\.seed=[\w:.]+", text)[0]), results)
 
 
 if __name__ == "__main__":

@@ -34,7 +34,7 @@ _LONGEST_OF_SERVER_MS = 30_000
 _DEFAULT_TIMEOUTS_MS = [30_000, 45_000, 60_000, 120_000]  # for a test that has no client yet
 _BUDGET = 2  # times the longest timeout, for all faults of a test together
 _FIRST_PATIENCE, _PATIENCE_OF_SERVICE, _LONGEST_PATIENCE = 1.0, 10.0, 30.0  # seconds
-_OTHER_KIND_DELAY = 3  # moments; a program may only write, or only commit
+_COMMIT_DELAY = 3  # further commits, after which a commit stands in for a write
 _DRAWS = 50  # for a fault that has something to change
 
 
@@ -97,18 +97,19 @@ class RequestedDraws:
         self.cancel()
         self._watched, has_service = self._victims(), bool(self._services())
         moment, skipped = self._rng.choice(_MOMENTS), self._rng.choice([0, 1, 2, 5, 20])
-        delay, patience = _OTHER_KIND_DELAY, self._rng.uniform(_FIRST_PATIENCE, _LONGEST_PATIENCE)
+        delay, patience = _COMMIT_DELAY, self._rng.uniform(_FIRST_PATIENCE, _LONGEST_PATIENCE)
         if self._count == 0:  # even the shortest test must get this fault
             moment, skipped, delay = Moment(False, has_service and moment.is_answer), 0, 0
             patience = _PATIENCE_OF_SERVICE if has_service else _FIRST_PATIENCE
         elif self._count == self._decisive:
             moment, skipped = _MOMENTS[self._place - 1], self._round % _SKIPS
-            delay, patience = _OTHER_KIND_DELAY * _SKIPS, _LONGEST_PATIENCE + self._session_ms() / 1000 * has_service
-        other = moment._replace(is_commit=not moment.is_commit)
-        self._watches = [
-            MomentWatch(self._machine, self._watched, moment, skipped),
-            MomentWatch(self._machine, self._watched, other, skipped + delay),
-        ]
+            patience = _LONGEST_PATIENCE + self._session_ms() / 1000 * has_service
+        if not self._records.settings.keys() & {"group.id", "transaction.timeout.ms"}:  # nothing can commit
+            moment = moment._replace(is_commit=False)
+        self._watches = [MomentWatch(self._machine, self._watched, moment, skipped)]
+        if not moment.is_commit:  # the program may only read
+            commit = moment._replace(is_commit=True)
+            self._watches.append(MomentWatch(self._machine, self._watched, commit, skipped + delay))
         self.latest = self._agenda.now() + patience
 
     def _try(self, meeting: Meeting | None) -> list[Step]:

@@ -109,6 +109,11 @@ class Application:
             if self.log_path(host) == log:
                 run.log_start = moved(run.log_start)
 
+    def skip_logged_errors(self) -> None:
+        """`whereabouts` then quotes only a later error."""
+        for host, run in self._runs.items():
+            run.log_start = self.log_path(host).stat().st_size
+
     def whereabouts(self, host: str) -> str:
         """Says where a program that does not end is waiting. Empty if a fault keeps it down."""
         run = self._runs.get(host)

@@ -16,7 +16,7 @@ JUnit adds these lines. A limit is the time that one test may take, besides the 
 play method [LIMIT]         the program is one test, and ends the scenario with that test's method
 play class LIMIT            the program has several tests, and sends the next three lines for each
 begin test
-end method                  is answered after the recovery, so that the test's own cleanup has a sound cluster
+end method                  closes the test's services, and is answered after the recovery
 end test passed|failed      is answered with the test's findings (junit_tests.py)
 
 The answer is "done", "refused" or "timeout", followed by a space and a text. The C++ program reads the faults, states
@@ -132,6 +132,8 @@ class Requests:
                 lines = story.lines(records.lost)
         for line in lines:
             self._agenda.tell("app", line.what, line.t)
+        if self._faults.texts:  # such a fault has no exact time to keep, and a shutdown may outlast it
+            self._agenda.deviations = [each for each in self._agenda.deviations if each.code != "late-step"]
         counts = {"acknowledged": len(records.acknowledged), "lost": len(records.lost)}
         return {
             "requested_faults": self._faults.texts,
@@ -170,14 +172,13 @@ class Requests:
                 done()
             case ["begin", "test"]:
                 self._lasting_services = [*self._services.open]
+                self._application.skip_logged_errors()
                 self._tests.restart_clock()
                 done()
             case ["end", "method"]:
                 self._end_method(done)
             case ["end", "test", result]:
-                own = [each for each in self._services.open if each not in self._lasting_services]
-                conclude = partial(self._conclude_test, request, result == "failed")
-                self._services.close(own, partial(self._end_method, conclude))
+                self._end_method(partial(self._conclude_test, request, result == "failed"))
             case _:
                 self._carry_out(request)
 
@@ -213,8 +214,10 @@ class Requests:
         self._tests.doubts += [*self._faults.disarm(), *filter(None, [self._contact.conclude_test()])]
 
     def _end_method(self, then: Callable[[], None]) -> None:
+        """A service that came back now could hold locks that the test's cleanup needs."""
         self._judge_contact()
-        self._ending.begin(then)
+        own = [each for each in self._services.open if each not in self._lasting_services]
+        self._services.close(own, partial(self._ending.begin, then))
 
     def _conclude_test(self, request: ProgramRequest, has_failed: bool) -> None:
         self._tests.restart_clock()

@@ -11,7 +11,8 @@ public final class Requests {
 
   public static String ask(String line) throws IOException {
     Path events = Path.of(System.getProperty("user.dir"), "events.txt");
-    Files.writeString(events, "asks " + line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    Files.writeString(events, "asks " + line.strip() + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    if (line.startsWith("end test")) return "done lost 0";
     if (line.startsWith("explode")) return "refused unknown fault";
     return line.startsWith("wait") ? "timeout the leader is still b1" : "done b1";
   }

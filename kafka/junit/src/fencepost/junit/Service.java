@@ -2,7 +2,7 @@ package fencepost.junit;
 
 /**
  * A process of the test's own, which {@link Cluster#startService} has started. Faults can crash, stop, pause or cut it
- * off, and it starts again after a crash or a stop. A service that a test has started is closed after that test.
+ * off, and it starts again after a crash or a stop. A service that a test has started is closed after its method.
  */
 public final class Service implements AutoCloseable {
   private final String name;

@@ -53,7 +53,7 @@ record Verdict(Play play, int exit, Report report, String messages, List<Outcome
     String option = new Repetition(play.seed(), lastTest).option();
     return lines("faults", faults.isEmpty() ? List.of("none") : faults)
         + lines("records", story)
-        + lines("note", report.notes())
+        + lines("note", report.notes().stream().filter(note -> concerns(note, faults)).toList())
         + lines("kafka", report.release().stream().toList())
         + lines("seed", List.of(play.seed() + " (repeat it with " + option + ")"))
         + lines("logs", logs);
@@ -73,6 +73,11 @@ record Verdict(Play play, int exit, Report report, String messages, List<Outcome
 
   static Result error(String message) {
     return Result.failed(withoutTrace(new PlayException(message)));
+  }
+
+  /** A note about a fault begins with that fault in quotes. */
+  private static boolean concerns(String note, List<String> faults) {
+    return !note.startsWith("\"") || faults.stream().anyMatch(fault -> fault.startsWith(note.split("\"")[1]));
   }
 
   private static boolean explainsExitCode(Outcome outcome) {

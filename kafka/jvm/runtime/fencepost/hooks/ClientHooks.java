@@ -22,7 +22,7 @@ import java.util.UUID;
  */
 public final class ClientHooks {
   private static final List<String> SETTINGS = List.of("bootstrap.servers", "default.api.timeout.ms",
-      "delivery.timeout.ms", "max.block.ms", "request.timeout.ms", "session.timeout.ms");
+      "delivery.timeout.ms", "group.id", "max.block.ms", "request.timeout.ms", "session.timeout.ms");
   private static final int LONGEST_LABEL = 40;
 
   private ClientHooks() {}

@@ -16,7 +16,7 @@ public class Shipping {
 
   @KafkaListener(topics = ShopApplication.ORDERS)
   void ship(String id) {
-    database.update("merge into shipments key (order_id) values (?)", id);
+    database.update("insert into shipments select cast(? as varchar(40)) except select order_id from shipments", id);
   }
 
   public List<String> shippedOrders() {

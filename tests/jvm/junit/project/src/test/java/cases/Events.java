@@ -7,10 +7,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /** Notes what has run, and in which JVM. */
-final class Events {
+public final class Events {
   private Events() {}
 
-  static void note(String event) {
+  public static void note(String event) {
     String place = System.getProperty("spring.kafka.bootstrap-servers") == null ? "outside " : "inside ";
     Path file = Path.of(System.getProperty("user.dir"), "events.txt");
     try {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.InvocationInterceptor;
@@ -50,7 +50,7 @@ class OutcomesTest {
     assumeTrue(false);
   }
 
-  @EnabledIfSystemProperty(named = "absent", matches = ".*")
+  @EnabledIf("java.lang.Thread#interrupted")
   @FencepostTest(settings = "exit=12")
   void condition() {}
 
