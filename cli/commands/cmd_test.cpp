@@ -220,7 +220,7 @@ It needs Python, JDK 17, 21 or 25, and Maven or --kafka-home.
 
 --client runs your own Java program instead of the default clients. Faults call it "application".
 The play passes only if that program exits with 0, and none of its threads dies of an exception.
-Limits and expectations do not count its records. For a service, --feed writes its input, and
+Only the limit on records_lost counts its records. For a service, --feed writes its input, and
 --instances runs several copies, which faults call "application-1" and so on.
 "fencepost --junit-jar" prints the path of the JUnit extension (docs/guide/junit.md).
 

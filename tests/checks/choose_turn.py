@@ -27,7 +27,8 @@ COVERED = {
         *(f"tools/wire/{name}" for name in ("activity", "backlog", "drill", "habits", "sequels", "visitor", "writers")),
         *(f"tests/real_clients/{name}" for name in ("account", "drill", "python/reported_twins", "python/twins")),
     ),
-    "frameworks": ("examples/orders/", "kafka/junit/", "tests/jvm/frameworks", "tests/jvm/junit"),
+    "frameworks": ("examples/orders/", "tests/jvm/frameworks", "tests/jvm/database", "tests/jvm/junit/databases/"),
+    "junit": ("kafka/junit/", "tests/jvm/junit", "tests/jvm/maven_projects"),
     OF_CHECKS: (
         *(f"{PLAYER}{name}/" for name in ("inspection", "invariants", "kafka_files", "workloads")),
         *("kafka/history/", "kafka/verdict/", "scenarios/kafka/fixed/", "tests/jvm/scenarios/verdicts/"),

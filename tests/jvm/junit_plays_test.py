@@ -1,17 +1,12 @@
 #!/usr/bin/env python3
-"""Classes, services and databases on Kafka's code, under Maven: `junit_plays_test.py PROGRAM [TEST...]`. Speaks TAP."""
+"""Classes and services on Kafka's code, under Maven: `junit_plays_test.py PROGRAM [TEST...]`. Speaks TAP."""
 
-import re
-import socket
 import sys
-from pathlib import Path
 
-import database_servers
-from maven_projects import FILES, NEWEST, Project
+from maven_projects import NEWEST, Project
 
 import tap
-from place import ROOT
-from tap import has, same
+from tap import has
 
 LOST = '3 acknowledged records ("lost 1", "lost 2", "lost 3")'
 
@@ -45,39 +40,6 @@ def test_services():
         "drawnCopy": ["failure", "expected: <10> but was: <11>"],
     }
     project.expect(project.test(*NEWEST, "-Dtest=ServiceTest"), wanted)
-
-
-def check_database(name, url):
-    project = Project(name, FILES / "databases")
-    with socket.create_server(("127.0.0.1", 0)) as unlisted:
-        results = project.test(NEWEST[-1], f"-Ddatabase={url}", f"-Dunlisted.port={unlisted.getsockname()[1]}")
-    assert [kind for kind, _ in results.values()] == ["passed"] * 7, project.output
-    has(project.output, "note: LocksTest: this play may not repeat")
-
-
-def test_postgresql():
-    """A pool, Flyway and Hibernate use PostgreSQL, a lock outlasts a failover, and a crash rolls back"""
-    with database_servers.postgresql() as port:
-        check_database("on PostgreSQL", f"jdbc:postgresql://localhost:{port}/postgres?user=postgres")
-
-
-def test_mariadb():
-    """A pool, Flyway and Hibernate use MariaDB, a lock outlasts a failover, and a crash rolls back"""
-    with database_servers.mariadb() as port:
-        check_database("on MariaDB", f"jdbc:mariadb://localhost:{port}/test?user=root")
-
-
-def test_example_on_postgresql():
-    """The example passes on PostgreSQL, its dual write fails, and the printed seed fails in the same way"""
-    project, name = Project("the shop", Path(ROOT, "examples/orders")), "everyOrderIsShippedAfterAFailover"
-    with database_servers.postgresql() as port:
-        option = f"-Dpostgres.port={port}"
-        project.expect(project.test(option), {name: ["passed"]})
-        results = project.test(option, "-Dmistake=true")
-        project.expect(results, {name: ["error", "but was: <[first]>", 'gave up 1 record ("second") for orders']})
-        text = results[name][1]
-        has(Path(re.findall(r"logs: +(.*)", text)[0], "application.log").read_text(), "org.postgresql")
-        same(project.test(option, "-Dmistake=true", re.findall(r"-Dfencepost\.seed=[\w:.]+", text)[0]), results)
 
 
 if __name__ == "__main__":

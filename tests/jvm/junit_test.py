@@ -91,12 +91,14 @@ def test_selection():
 
 
 def test_refusals():
-    """A missing program, a build without the engine and the module path are errors that name their cure"""
+    """A missing program, a build without the engine, JUnit 4 and the module path are errors that name their cure"""
     project, one = Project("refused tests"), [*NEWEST, "-Dtest=StructureTest#inherited"]
     results = project.test(*one, FENCEPOST_PROGRAM="/no/program")
     project.expect(results, {"inherited": ["error", 'FENCEPOST_PROGRAM is "/no/program"']})
     results = project.test(*one, "-Dsurefire.includeJUnit5Engines=junit-jupiter")
     project.expect(results, {"inherited": ["error", 'only in the test engine "fencepost"']})
+    ((kind, text),) = project.test(*NEWEST, "-Dtest=VintageTest").values()
+    has(f"{kind} {text}", "error", "does not support JUnit 4")
     PLACE.write("refused tests/src/main/java/module-info.java", "module cases {}\n")
     project.expect(project.test(*one), {"inherited": ["error", "module path", "-Dsurefire.useModulePath=false"]})
 

@@ -27,6 +27,10 @@ final class Execution {
       return;
     }
     listener.executionStarted(node);
+    if (node instanceof RefusedClass refused) {
+      listener.executionFinished(node, TestExecutionResult.failed(new PlayException(refused.reason())));
+      return;
+    }
     List.copyOf(node.getChildren()).forEach(this::execute);
     Result ofClass = played.containsKey(node) ? played.remove(node).ofClass() : Result.passed();
     listener.executionFinished(node, ofClass.forJUnit());

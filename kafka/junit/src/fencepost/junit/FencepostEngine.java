@@ -17,6 +17,7 @@ import org.junit.platform.engine.TestDescriptor;
 import org.junit.platform.engine.TestEngine;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.UniqueId;
+import org.junit.platform.engine.discovery.ClassSelector;
 import org.junit.platform.engine.support.descriptor.EngineDescriptor;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 
@@ -43,6 +44,10 @@ public final class FencepostEngine implements TestEngine {
     TestEngine jupiter = Jupiter.engine();
     Root root = new Root(id, request, jupiter.getClass());
     mirror(jupiter.discover(withoutIssues(request), id), root);
+    for (ClassSelector each : request.getSelectorsByType(ClassSelector.class)) {
+      Refusals.ofJUnit4(each.getJavaClass())
+          .ifPresent(reason -> root.addChild(new RefusedClass(id, each.getJavaClass(), reason)));
+    }
     return root;
   }
 

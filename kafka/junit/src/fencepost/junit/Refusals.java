@@ -31,6 +31,14 @@ final class Refusals {
     }
   }
 
+  static Optional<String> ofJUnit4(Class<?> type) {
+    boolean isRefused = AnnotationSupport.isAnnotated(type, FencepostCluster.class) && Arrays.stream(type.getMethods())
+        .flatMap(method -> Arrays.stream(method.getAnnotations()))
+        .anyMatch(each -> each.annotationType().getName().equals("org.junit.Test"));
+    return Optional.of("@FencepostCluster does not support JUnit 4; use org.junit.jupiter.api.Test")
+        .filter(reason -> isRefused);
+  }
+
   static Optional<String> ofTest(TestDescriptor test, Options options) {
     MethodSource source = (MethodSource) test.getSource().orElseThrow();
     return ofQuarkus(test).or(() -> Optional.ofNullable(ofDeclaration(test, source, options)))
