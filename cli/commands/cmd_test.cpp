@@ -36,7 +36,7 @@ struct TestArguments {
   std::string junit;    // a report for GitLab or Jenkins beside the one of `out`; empty: none
   bool is_gate = false;
   GateOptions gate;
-  RehearseArguments kafka;  // of --on-kafka
+  RehearseArguments kafka;                  // of --on-kafka
   std::optional<std::string> test_clients;  // of --test-cluster
 };
 

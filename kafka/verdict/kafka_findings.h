@@ -33,9 +33,10 @@ struct PlayedAppend {
 
 // What the Java clients of the user's program were told, and what became of those records.
 struct ProgramRecords {
-  std::int64_t acknowledged = 0;     // with an offset, so without acks=0
-  std::int64_t lost = 0;             // the acknowledged records that their partition's log lacks
-  std::vector<std::string> story{};  // sentences about harmed records; empty if the play has neither failed nor lost any
+  std::int64_t acknowledged = 0;  // with an offset, so without acks=0
+  std::int64_t lost = 0;          // the acknowledged records that their partition's log lacks
+  std::vector<std::string>
+      story{};  // sentences about harmed records; empty if the play has neither failed nor lost any
 };
 
 struct KafkaFindings {
@@ -56,7 +57,7 @@ struct KafkaFindings {
   std::vector<std::string> unchecked{};   // for each lasting fault, a sentence about the recovery that it prevents
   ProgramRecords of_program{};
   std::vector<std::string> notes{};  // what a user must know even after a pass, such as that the play may not repeat
-  std::string first_broken{};             // the invariant that broke first, if any
+  std::string first_broken{};        // the invariant that broke first, if any
 };
 
 // Knows the invariants of the model, and those that only a play checks.

@@ -117,6 +117,34 @@ def test_topics():
     same((topic["name"], len(topic["assignment"]), topic["config"]), ("orders", 2, {"min.insync.replicas": "2"}))
 
 
+def test_test_cluster():
+    """JUnit's cluster has no topic, one controller, and the playable release that is nearest to its clients"""
+    for options, wanted in (
+        (["--test-cluster"], ("3.9", "kraft", 4)),
+        (["--test-cluster=4.1.1"], ("4.1.1", "kraft", 4)),
+        (["--test-cluster=7.6.1-ccs"], ("3.6.1", "kraft", 4)),
+        (["--test-cluster=3.9.1.redhat-00003"], ("3.9.1", "kraft", 4)),
+        (["--test-cluster=3.1.2"], ("3.1.2", "zookeeper", 3)),
+        (["--test-cluster=3.1.2", "--controllers=3"], ("3.3", "kraft", 6)),
+        (["--test-cluster=2.3.1"], ("2.6", "zookeeper", 3)),
+        (["--test-cluster=4.1.1", "--mode=zookeeper"], ("3.9", "zookeeper", 3)),
+        (["--test-cluster=4.1.1", "--kafka-version=3.7"], ("3.7", "kraft", 4)),
+    ):
+        script = seen(*options)["script"]
+        same(((script["version"], script["mode"], len(script["servers"])), script["topics"]), (wanted, []))
+
+
+def test_outside_ports():
+    """Only the command line opens a port"""
+    result = seen("--outside-port", "5432", "--outside-port=3306")
+    has(" ".join(result["words"]), "--outside-port 5432 --outside-port 3306")
+    has(result["out"], "--outside-port 5432 --outside-port 3306")
+    scenario = {"cluster": {"version": "4.4", "brokers": 3}, "on_kafka": {"outside_ports": [5432]}}
+    refused = PLACE.run("test", *CLIENT, PLACE.write("ports.json", json.dumps(scenario)))
+    same(refused.returncode, 65)
+    has(refused.out + refused.err, "outside_ports")
+
+
 def test_debugger():
     """--debug names its port to the player"""
     has(" ".join(seen("--debug")["words"]), "--debug 5005")
@@ -130,6 +158,9 @@ def test_wrong_options():
         (["--fault", "crash b1", "--instances", "2"], "--instances is for your own program"),
         (["--fault", "crash b1", "--debug"], "--debug needs --on-kafka"),
         ([*CLIENT, "--instances", "10"], "--instances"),
+        (["--fault", "crash b1", "--outside-port", "5432"], "--outside-port is for your own program"),
+        ([*CLIENT, "--outside-port", "db:5432"], "--outside-port"),
+        (["--fault", "crash b1", "--test-cluster"], "--test-cluster needs"),
         ([*CLIENT, "--debug=70000"], "--debug"),
         ([*CLIENT, "--feed", "orders=missing"], "--feed: missing"),
         ([*CLIENT, "--feed", "orders", "--rate", "fast"], "--rate"),

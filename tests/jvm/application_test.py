@@ -74,6 +74,7 @@ def test_undecided():
     ends_with(12, "opened a real socket", conduct("opens-socket"))
     ends_with(12, "opened a UDP socket and used it", conduct("uses-udp"))
     ends_with(12, "loaded native code", conduct("loads-library"))
+    ends_with(11, "UnsatisfiedLinkError: no tcnative-2 in java.library.path", conduct("lacks-library"))
 
 
 def test_check():

@@ -3,8 +3,11 @@
 
 import json
 import shlex
+import socket
 import sys
 import tempfile
+import threading
+import time
 from pathlib import Path
 
 from on_kafka import printed
@@ -79,14 +82,32 @@ def test_no_time_for_drawn_faults():
 
 
 def test_unmet_fault():
-    """A play is undecided if the program does nothing after its fault, unless it watches the cluster"""
+    """A play is undecided if no client follows its fault, unless it has no client and watches the cluster"""
     for lines, wanted in (
         (["crash b1 for 2s", "wait 3s", "end"], 12),
         (["draw faults", "wait 3s"], 12),
         (["crash b1 for 2s", "wait running(b1) = true", "end"], 0),
+        (["send", "crash c1 for 2s", "show running(c1)", "end"], 12),
     ):
         code, output, _, _ = asked(*lines)
-        same((code, "neither used nor watched" in output), (wanted, wanted == 12))
+        same((code, "no client tried to reach" in output), (wanted, wanted == 12))
+
+
+def test_outside_port():
+    """A program reaches a listed port in no time, and a slow answer says that the play may not repeat"""
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        port = server.getsockname()[1]
+
+        def answer():
+            for seconds in (0.1, 2.5):
+                with server.accept()[0] as caller:
+                    time.sleep(seconds)
+                    caller.sendall(b"real")
+
+        threading.Thread(target=answer, daemon=True).start()
+        code, output, _, (quick, slow, _) = asked(*[f"read {port}"] * 2, "end", options=("--outside-port", str(port)))
+    same((code, quick, slow[1], slow[0] > 0), (0, (0, "real"), "real", True))
+    has(output, "this play may not repeat")
 
 
 def test_expectations_after_end():

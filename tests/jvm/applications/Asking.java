@@ -1,10 +1,16 @@
+import java.io.IOException;
 import java.lang.reflect.Method;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** Takes each argument as a request, and prints the answer. "send" writes a record to "orders", and "fail" fails. */
+/**
+ * Takes each argument as a request, and prints the answer. "send" writes a record to "orders", "read PORT" reads from
+ * localhost, and "fail" fails.
+ */
 public final class Asking {
   private Asking() {}
 
@@ -20,9 +26,15 @@ public final class Asking {
       Object answer = switch (line) {
         case "send" -> producer.send(new ProducerRecord<>("orders", "order")).get().offset();
         case "fail" -> throw new AssertionError("the test fails");
-        default -> ask.invoke(null, line);
+        default -> line.startsWith("read ") ? read(Integer.parseInt(line.substring(5))) : ask.invoke(null, line);
       };
       System.out.println("ASKED\t" + line + "\t" + (System.currentTimeMillis() - before) + "\t" + answer);
+    }
+  }
+
+  private static String read(int port) throws IOException {
+    try (Socket socket = new Socket("localhost", port)) {
+      return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 }

@@ -30,7 +30,8 @@ public final class Conduct {
       case "restarts" -> restart(arguments[1]);
       case "opens-socket" -> AsynchronousSocketChannel.open().close();
       case "uses-udp" -> sendDatagram();
-      case "loads-library" -> System.loadLibrary("rocksdbjni");
+      case "loads-library" -> System.loadLibrary("zip"); // the JDK has this one
+      case "lacks-library" -> System.loadLibrary("tcnative-2");
       default -> throw new IllegalArgumentException(arguments[0]);
     }
   }

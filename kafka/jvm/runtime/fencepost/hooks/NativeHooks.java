@@ -92,6 +92,8 @@ public final class NativeHooks {
     for (String name : List.of("snappyjava", "zstd-jni", "lz4-java")) {
       if (library.contains(name)) return;
     }
+    // Netty brings its native transports along, and uses java.nio without them.
+    if (library.contains("netty_")) throw new UnsatisfiedLinkError("A play cannot load " + library);
     throw Failure.ofCaller("loaded native code, which would run outside the simulation");
   }
 }

@@ -16,14 +16,16 @@ import org.springframework.boot.test.web.client.TestRestTemplate;
 import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.kafka.test.EmbeddedKafkaBroker;
 import org.springframework.kafka.test.utils.KafkaTestUtils;
+import org.springframework.test.web.reactive.server.WebTestClient;
 
-/** Tomcat, a pool, Flyway and Hibernate start once, and use the real database through a failover. */
+/** Tomcat, Netty, a pool, Flyway and Hibernate start once, and use the real database through a failover. */
 @SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT)
 @FencepostCluster(topics = "deliveries", partitions = 1, beforePlay = Database.class)
 @TestMethodOrder(MethodOrderer.MethodName.class)
 class WarehouseTest {
   @Autowired KafkaTemplate<String, String> kafka;
   @Autowired TestRestTemplate web;
+  @Autowired WebTestClient netty;
   @Autowired EmbeddedKafkaBroker broker;
 
   @Test
@@ -35,6 +37,7 @@ class WarehouseTest {
   void bFailsOver(Cluster cluster) {
     cluster.fault("crash leader(deliveries-0)");
     deliver("second", 2);
+    netty.get().uri("/count").exchange().expectBody(Long.class).isEqualTo(2L);
   }
 
   @Test
