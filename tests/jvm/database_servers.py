@@ -7,22 +7,26 @@ import socket
 import subprocess
 import tempfile
 import time
+from collections.abc import Callable, Iterator
 from pathlib import Path
+from typing import Any
+
+_Command = Callable[[str], list[str | Path]]  # takes the server's folder
 
 
-def free_port():
+def free_port() -> int:
     with socket.create_server(("127.0.0.1", 0)) as listener:
-        return listener.getsockname()[1]
+        return int(listener.getsockname()[1])
 
 
 @contextlib.contextmanager
-def _server(initialise, serve, ready):
-    """`initialise` and `serve` take the folder. Neither server runs as root."""
+def _server(initialise: _Command, serve: _Command, ready: str) -> Iterator[None]:
+    """Neither server runs as root."""
     user = pwd.getpwnam("nobody").pw_uid if os.geteuid() == 0 else None
     with tempfile.TemporaryDirectory() as folder, tempfile.NamedTemporaryFile("w+") as log:
         if user:
             os.chown(folder, user, -1)
-        options = {"user": user, "cwd": folder, "stdout": log, "stderr": log}
+        options: dict[str, Any] = {"user": user, "cwd": folder, "stdout": log, "stderr": log}
         assert subprocess.run(initialise(folder), check=False, **options).returncode == 0, Path(log.name).read_text()
         with subprocess.Popen(serve(folder), **options) as server:
             try:
@@ -35,7 +39,7 @@ def _server(initialise, serve, ready):
 
 
 @contextlib.contextmanager
-def postgresql():
+def postgresql() -> Iterator[int]:
     """Gives the port. The user postgres needs no password."""
     port, tools = free_port(), max(Path("/usr/lib/postgresql").glob("*/bin"))
     with _server(
@@ -47,7 +51,7 @@ def postgresql():
 
 
 @contextlib.contextmanager
-def mariadb():
+def mariadb() -> Iterator[int]:
     """Gives the port. The database `test` exists, and no user needs a password."""
     port = free_port()
     with _server(

@@ -47,7 +47,8 @@ def project_of(name: str, brokers: int, folder: str) -> Path:
     project = Path(shutil.copytree(ROOT / "examples/orders", Path(folder, f"{name}-{brokers}")))
     tests, application = project / "src/test/java/shop", project / "src/main/java/shop/ShopApplication.java"
     shutil.copy(ROOT / "tests/jvm/junit/cost/Steps.java", tests)
-    (tests / "CostTest.java").write_text(f"package shop; {ANNOTATIONS[name] % brokers} class CostTest extends Steps {{}}")
+    annotation = ANNOTATIONS[name] % brokers
+    (tests / "CostTest.java").write_text(f"package shop; {annotation} class CostTest extends Steps {{}}")
     if brokers == 1:
         application.write_text(re.sub(r"replicas\(3\).*\.build", "replicas(1).build", application.read_text()))
     pom = re.sub(r"(starter-parent</artifactId>\s*<version>)[^<]*", r"\g<1>3.5.16", (project / "pom.xml").read_text())

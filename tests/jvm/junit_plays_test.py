@@ -19,6 +19,7 @@ def test_sequence():
         "cLoses": ["failure", f"truncated {LOST}", 'after "cut leader(orders-0)', "acks=1", "kafka:   4.1.1"],
         "dKillsThread": ["failure", 'the thread "worker" dies', "faults:  none"],
         "eMissesFault": ["error", 'no client tried to reach b1, b2 or b3 after the fault "crash b2'],
+        "eOnlyPolls": ["error", "ended without waiting for anything after the fault"],
         "hMissesMoment": ["error", "before a commit, but none came"],
         "iHangs": ["error", "still running after 180 s", "SequenceTest.iHangs"],
         "jComesTooLate": ["error", "did not run", "iHangs"],

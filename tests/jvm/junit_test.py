@@ -91,7 +91,7 @@ def test_selection():
 
 
 def test_refusals():
-    """A missing program, a build without the engine, JUnit 4 and the module path are errors that name their cure"""
+    """A missing program or engine, JUnit 4, Quarkus and the module path are errors that name their cure"""
     project, one = Project("refused tests"), [*NEWEST, "-Dtest=StructureTest#inherited"]
     results = project.test(*one, FENCEPOST_PROGRAM="/no/program")
     project.expect(results, {"inherited": ["error", 'FENCEPOST_PROGRAM is "/no/program"']})
@@ -99,6 +99,7 @@ def test_refusals():
     project.expect(results, {"inherited": ["error", 'only in the test engine "fencepost"']})
     ((kind, text),) = project.test(*NEWEST, "-Dtest=VintageTest").values()
     has(f"{kind} {text}", "error", "does not support JUnit 4")
+    project.expect(project.test(*NEWEST, "-Dtest=FrameworkTest"), {"inQuarkus": ["error", "not support @QuarkusTest"]})
     PLACE.write("refused tests/src/main/java/module-info.java", "module cases {}\n")
     project.expect(project.test(*one), {"inherited": ["error", "module path", "-Dsurefire.useModulePath=false"]})
 
@@ -120,7 +121,9 @@ def check_classes(name, versions):
     plays = [f"outside prepare {n}\ninside beforeAll seed {n}\ninside " + "\ninside ".join(play) for n in (1, 2)]
     has("\n".join(events), "\n".join([*plays, "outside close"]), "seed 1\ninside alone after 0")
     has("\n".join(project.events()), "asks begin test\ninside first\nasks end method\nasks end test passed")
-    has(project.calls("SharedTest")[0], "--outside-port=3306", "--outside-port=5432", "--set=num.partitions=2")
+    call = project.calls("SharedTest")[0]
+    has(call, "--outside-port=3306", "--outside-port=5432", "--partitions=2", "--set=num.partitions=2")
+    has(call, "--set=group.initial.rebalance.delay.ms=0")
     project.expect(project.test(*versions, "-Dtest=SharedTest#third", **with_fake()), {"third": ["passed"]})
     results = project.test(*versions, "-Dtest=SharedTest#third", repeat, **with_fake())
     project.expect(results, {"third": ["failure", repeat]})
@@ -156,6 +159,8 @@ def test_broken_classes():
         "BrokenTest$After": ["error", "after all"],
         "late": ["passed"],
         "BrokenTest$Late": ["failure", "no-duplicate"],
+        "deferring": ["passed"],
+        "BrokenTest$Deferring": ["error", "no test calls beginFailure()"],
         "wrong": ["error", "this option is wrong"],
         "unprepared": ["skipped", "no Docker"],
     }

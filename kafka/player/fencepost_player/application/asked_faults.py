@@ -93,8 +93,8 @@ class AskedFaults:
             if meeting := watch.take():
                 self._armed.remove((watch, steps))
                 # Of several services, the fault hits the one that has come to the moment.
-                who = [Target(meeting.host)]
-                aimed = [replace(each, who=who) if each.who == [Target(SERVICE)] else each for each in steps]
+                one = [Target(meeting.host)]
+                aimed = [replace(each, who=one) if each.who == [Target(SERVICE)] else each for each in steps]
                 self._plan(aimed, _Origin(False, meeting.moment))
         is_stopping = self._cluster.servers.is_stopping, self._cluster.application.is_stopping
         for who, answer in [*self._stopping]:

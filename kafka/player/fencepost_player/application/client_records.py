@@ -100,13 +100,13 @@ class ClientRecords:
             elif kind == "failed":
                 topic, sent, exception, label = values
                 self.given_up.append(GivenUp(t, self._time_of(sent), _text(topic), _text(exception), _text(label)))
-            elif kind == "acknowledged":
+            elif kind == "acknowledged" and _text(values[0]) in names:
                 topic, number, offset, timestamp, acks, label = values
-                partition = f"{names.get(_text(topic))}-{number}"
+                partition = f"{names[_text(topic)]}-{number}"
                 if record := self._record_at(partition, int(offset), int(timestamp)):
                     self.acknowledged.append(Acknowledged(t, partition, record, _text(acks), _text(label)))
                     self._kept.append(self.acknowledged[-1])
-            elif _text(values[1]) in names:
+            elif kind == "read" and _text(values[1]) in names:
                 group, topic, number, first, last, count = values
                 self._note_read(t, _text(group), f"{names[_text(topic)]}-{number}", int(first), int(last), int(count))
 

@@ -22,10 +22,20 @@ class Contact:
         self._drawn: _Fault | None = None  # the first one of this test
         self._unmet_drawn: _Fault | None = None  # of an earlier test
         self._has_met_drawn = self._has_watched = self._has_watched_fault = False
+        self._is_last_request = self._is_idle = False  # of the latest asked fault
+
+    def note_request(self) -> None:
+        """The test has asked for any step, which may also end a fault or wait for a moment."""
+        self._is_last_request = False
+
+    def note_idleness(self) -> None:
+        """The test has not waited for anything since its last request."""
+        self._is_idle = self._is_last_request
 
     def note_asked_fault(self, text: str, is_met: bool) -> None:
         """A fault that strikes during a request of the program has been met."""
         self._asked, self._has_watched_fault = None if is_met else _Fault(text, self._calls()), False
+        self._is_last_request, self._is_idle = True, False
 
     def note_drawn_fault(self, text: str, is_met: bool) -> None:
         self._has_met_drawn |= is_met
@@ -41,7 +51,10 @@ class Contact:
         if drawn is not None:
             self._has_met_drawn |= self._is_met(drawn)
             self._unmet_drawn = drawn
-        return None if asked is None or self._is_met(asked) else self._doubt_of(asked)
+        if asked is None or not self._is_met(asked):
+            return asked and self._doubt_of(asked)
+        what = f'the test ended without waiting for anything after the fault "{asked.text}"'
+        return Deviation("unmet-fault", what, "let it use a client after the fault") if self._is_idle else None
 
     def doubt_of_draws(self) -> Deviation | None:
         """One met fault is enough, because a class may also have tests that need no Kafka."""

@@ -14,6 +14,7 @@ end                         ends the scenario before "until"
 JUnit adds these lines. A limit is the time that one test may take, besides the lengths of its faults.
 
 play method [LIMIT]         the program is one test, and ends the scenario with that test's method
+idle since fault            the test has not waited since its last fault, so only background threads have met that
 play class LIMIT            the program has several tests, and sends the next three lines for each
 begin test
 end method                  closes the test's services, and is answered after the recovery
@@ -175,6 +176,9 @@ class Requests:
                 self._application.skip_logged_errors()
                 self._tests.restart_clock()
                 done()
+            case ["idle", "since", "fault"]:
+                self._contact.note_idleness()
+                done()
             case ["end", "method"]:
                 self._end_method(done)
             case ["end", "test", result]:
@@ -248,6 +252,7 @@ class Requests:
         if "refused" in parsed:
             raise _WrongLineError(parsed["refused"])
         if "steps" in parsed:
+            self._contact.note_request()
             self._faults.inject(request, [*map(step_of, parsed["steps"])], moment)
             return
         state = parsed.get("show") or parsed["wait"].get("condition")

@@ -1,4 +1,4 @@
-"""Runs the services of a test. Each is a process on a host of its own, so a fault can kill it while the test goes on."""
+"""Runs the services of a test. Each is a process on its own host, so a fault can kill it while the test goes on."""
 
 from __future__ import annotations
 

@@ -13,7 +13,7 @@ import org.junit.platform.engine.support.descriptor.MethodSource;
 final class Annotations {
   private Annotations() {}
 
-  /** Returns the test itself if it is a {@link FencepostTest}, or else the nearest {@link FencepostCluster} around it. */
+  /** Returns the test if it is a {@link FencepostTest}, or else the nearest {@link FencepostCluster} around it. */
   static Optional<TestDescriptor> ownerOf(TestDescriptor test) {
     for (TestDescriptor each = test; each != null; each = each.getParent().orElse(null)) {
       if (of(each).isPresent()) return Optional.of(each);

@@ -1,6 +1,5 @@
 package fencepost.junit;
 
-import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,14 +11,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.KafkaException;
+import org.springframework.aop.framework.ProxyFactory;
 
 /** Answers the methods of Spring's EmbeddedKafkaBroker that a test calls on a running broker. */
-final class BrokerCalls implements InvocationHandler {
-  private static final int DEFAULT_PARTITIONS = 3; // of a declared topic
+final class BrokerCalls implements MethodInterceptor {
   private static final int MOST_POLLS = 600;
   private static final Duration POLL = Duration.ofMillis(100);
 
@@ -27,15 +28,24 @@ final class BrokerCalls implements InvocationHandler {
   private final Set<String> topics;
   private final int partitions;
 
-  BrokerCalls(Cluster cluster) {
+  private BrokerCalls(Cluster cluster) {
     this.cluster = cluster;
     PlayOrder order = cluster.scenario().order();
     topics = new LinkedHashSet<>(order.topics());
-    partitions = order.partitions() > 0 ? order.partitions() : DEFAULT_PARTITIONS;
+    partitions = order.partitions();
+  }
+
+  static Object proxyOf(Class<?> type, Cluster cluster) {
+    ProxyFactory factory = new ProxyFactory();
+    factory.setTargetClass(type);
+    factory.addAdvice(new BrokerCalls(cluster));
+    return factory.getProxy(type.getClassLoader());
   }
 
   @Override
-  public Object invoke(Object proxy, Method method, Object[] arguments) throws InterruptedException {
+  public Object invoke(MethodInvocation call) throws InterruptedException {
+    Method method = call.getMethod();
+    Object[] arguments = call.getArguments();
     return switch (method.getName()) {
       case "getBrokersAsString", "toString" -> cluster.bootstrapServers();
       case "getTopics" -> new LinkedHashSet<>(topics);
@@ -44,8 +54,6 @@ final class BrokerCalls implements InvocationHandler {
       case "addTopics" -> requireSuccess(add((Object[]) arguments[0]));
       case "consumeFromAnEmbeddedTopic", "consumeFromEmbeddedTopics", "consumeFromAllEmbeddedTopics" ->
           consume(arguments);
-      case "equals" -> proxy == arguments[0];
-      case "hashCode" -> 0;
       default -> throw new UnsupportedOperationException("The cluster of a play has no " + method.getName()
           + "; use the annotation's elements for its settings, and Cluster.fault to stop a broker");
     };

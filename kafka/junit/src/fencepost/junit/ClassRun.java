@@ -21,6 +21,7 @@ final class ClassRun implements TestExecutionListener {
   private boolean isWhole; // so that a repetition of the class has the same earlier tests
   private String lastId = "";
   private boolean hasFailed;
+  private boolean hasPassedTest;
 
   ClassRun(Scenario scenario, Journal journal) {
     this.scenario = scenario;
@@ -43,6 +44,9 @@ final class ClassRun implements TestExecutionListener {
       launcher.execute(whole, this);
     } else {
       launcher.execute(InnerLauncher.requestFor(order.testIds()), this);
+    }
+    if (isWhole && lastId.isEmpty() && hasPassedTest && scenario.isStillDeferring()) {
+      throw new PlayException("The class defers its faults, but no test calls beginFailure()");
     }
     return hasFailed;
   }
@@ -74,6 +78,7 @@ final class ClassRun implements TestExecutionListener {
     if (status != Outcome.Status.PASSED && thrown == null) thrown = new PlayException("JUnit gives no reason");
     if (status == Outcome.Status.FAILED) thrown.printStackTrace();
     Findings findings = test.isTest() ? scenario.endTest(status == Outcome.Status.FAILED) : Findings.none();
+    hasPassedTest |= status == Outcome.Status.PASSED && test.isTest();
     hasFailed |= status == Outcome.Status.FAILED || !findings.doubts().isEmpty();
     journal.add(Outcome.of(subjectOf(test), status, thrown).with(scenario.hasMethodBegun(), findings));
     if (test.getUniqueId().equals(lastId)) scenario.skipRest();

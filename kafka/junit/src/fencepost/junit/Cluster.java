@@ -46,10 +46,10 @@ public final class Cluster {
    * @throws IllegalArgumentException if the fault is wrong, or changes nothing
    */
   public void fault(String fault) {
-    Player.ask(fault);
+    scenario.inject(fault);
   }
 
-  /** Ends all faults, including the drawn ones, and returns once the cluster and the clients have had time to recover. */
+  /** Ends all faults, including the drawn ones, and returns once the cluster and its clients can work again. */
   public void endFaults() {
     Player.ask("end faults");
   }

@@ -53,7 +53,7 @@ public @interface FencepostCluster {
   /** Topics that exist from the start, such as "orders", or "orders:6:3" with partitions and replicas. */
   String[] topic() default {};
 
-  /** The same as {@link #topic}, with the name that it has in {@code @EmbeddedKafka}. */
+  /** Like {@link #topic}, but each topic has two partitions by default, as in {@code @EmbeddedKafka}. */
   String[] topics() default {};
 
   /** The number of partitions of each topic, including those that are created on first use. */
@@ -77,7 +77,7 @@ public @interface FencepostCluster {
   /** The one-way latency between racks, such as "40ms". */
   String latency() default "";
 
-  /** Kafka's settings, such as "auto.create.topics.enable=false". */
+  /** Settings such as "auto.create.topics.enable=false". group.initial.rebalance.delay.ms defaults to 0. */
   String[] settings() default {};
 
   /** "kraft" or "zookeeper". */

@@ -35,10 +35,11 @@ record Options(Annotation own, Optional<Annotation> ofClass) {
     return valueOf(own, element, Boolean.class).orElse(false);
   }
 
-  /** Returns an array that describes what the test's class needs, so a method without its own takes that of the class. */
+  /** Returns an array that describes what the whole class needs. A method's empty array gives that of its class. */
   <T> T surroundings(String element, Class<T> type) {
     T ownValue = valueOf(own, element, type).orElseThrow();
-    return Array.getLength(ownValue) > 0 ? ownValue : ofClass.flatMap(it -> valueOf(it, element, type)).orElse(ownValue);
+    if (Array.getLength(ownValue) > 0) return ownValue;
+    return ofClass.flatMap(around -> valueOf(around, element, type)).orElse(ownValue);
   }
 
   /** An element of another type counts as missing, because `topics` has a different meaning in each annotation. */

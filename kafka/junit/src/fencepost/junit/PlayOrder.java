@@ -11,6 +11,7 @@ import java.util.List;
  * @param lastTest names the test up to which the whole class is repeated, or is ""
  * @param limit the time for one test, or "" if only the scenario's end limits it
  * @param topics the names of the declared topics
+ * @param partitions of a topic that is created on first use
  * @param java the version of the build's JVM
  */
 record PlayOrder(String classId, List<String> testIds, String lastTest, Drawing drawing, String longestFault,

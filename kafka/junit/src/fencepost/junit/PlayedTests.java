@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,7 +19,7 @@ import org.junit.platform.engine.UniqueId;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.opentest4j.TestAbortedException;
 
-/** Plays the seeds of the tests that share one annotation, and keeps the worst result of each. All ids are Jupiter's. */
+/** Plays the seeds of the tests that share one annotation, and keeps the worst result of each. Ids are Jupiter's. */
 final class PlayedTests {
   private static final String DEBUG = "fencepost.debug";
   private static final int LONGEST_NAME = 150;
@@ -28,7 +29,7 @@ final class PlayedTests {
   private final Options options;
   private final Build build;
   private final Map<String, Result> results = new LinkedHashMap<>();
-  private final Map<String, Outcome.Subject> subjects = new LinkedHashMap<>();
+  private final Map<String, List<Outcome.Subject>> children = new HashMap<>();
   private final Set<String> notes = new LinkedHashSet<>();
   private Result ofClass = Result.passed();
 
@@ -71,9 +72,7 @@ final class PlayedTests {
 
   /** Returns the invocations or the dynamic tests that any play has had directly below this id. */
   List<Outcome.Subject> childrenOf(String id) {
-    return subjects.values().stream()
-        .filter(each -> each.id().startsWith(id) && UniqueId.parse(each.id()).removeLastSegment().toString().equals(id))
-        .toList();
+    return children.getOrDefault(id, List.of());
   }
 
   static String idOf(TestDescriptor node) {
@@ -106,7 +105,8 @@ final class PlayedTests {
       ids.forEach(id -> results.merge(id, shares.resultOf(id), Result::worseOf));
       for (Outcome.Subject each : shares.subjects()) {
         if (ids.stream().noneMatch(id -> each.id().startsWith(id + "/"))) continue;
-        subjects.putIfAbsent(each.id(), each);
+        String parent = each.id().substring(0, each.id().lastIndexOf('/')); // an id encodes every other slash
+        if (!results.containsKey(each.id())) children.computeIfAbsent(parent, key -> new ArrayList<>()).add(each);
         results.merge(each.id(), shares.resultOf(each.id()), Result::worseOf);
       }
       ofClass = ofClass.worseOf(shares.ofClass(ids));
@@ -124,7 +124,7 @@ final class PlayedTests {
   /** A template's own result says nothing about its invocations. */
   private boolean isOpen() {
     return ofClass.isOpen()
-        && results.entrySet().stream().anyMatch(each -> each.getValue().isOpen() && childrenOf(each.getKey()).isEmpty());
+        && results.entrySet().stream().anyMatch(it -> it.getValue().isOpen() && !children.containsKey(it.getKey()));
   }
 
   private void giveAll(Result result) {
@@ -136,8 +136,9 @@ final class PlayedTests {
         : options.flag("deferred") ? PlayOrder.Drawing.DEFERRED : PlayOrder.Drawing.WITH_METHOD;
     List<String> ids = tests.stream().flatMap(test -> build.selection().idsWithin(test).stream()).toList();
     List<String> topics = Arrays.stream(ScenarioOptions.topicsOf(options)).map(each -> each.split(":")[0]).toList();
+    int partitions = (int) Math.max(ScenarioOptions.partitionsOf(options), 1);
     return new PlayOrder(options.isOfClass() ? idOf(owner) : "", ids, lastTest, drawing, options.text("longestFault"),
-        ScenarioOptions.limitOf(options), topics, (int) options.number("partitions"), Runtime.version().toString());
+        ScenarioOptions.limitOf(options), topics, partitions, Runtime.version().toString());
   }
 
   /** Maven gives a property without a value the value "true". */

@@ -10,6 +10,7 @@ final class Scenario {
   private volatile boolean hasDrawn;
   private volatile boolean hasMethodBegun;
   private volatile boolean skipsRest;
+  private volatile Long lastFault; // as System.nanoTime
 
   Scenario(PlayOrder order) {
     this.order = order;
@@ -38,7 +39,14 @@ final class Scenario {
     if (order.drawing() == PlayOrder.Drawing.DEFERRED) drawFaults();
   }
 
+  void inject(String fault) {
+    Player.ask(fault);
+    lastFault = System.nanoTime();
+  }
+
   void endMethod() {
+    // Computing takes no time, so the method has not waited for anything since its fault.
+    if (lastFault != null && lastFault == System.nanoTime()) Player.askDespiteInterrupt("idle since fault");
     if (order.isOfClass()) {
       Player.askDespiteInterrupt("end method");
     } else {

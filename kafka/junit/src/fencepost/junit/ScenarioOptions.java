@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 final class ScenarioOptions {
   private static final String DEFAULT_LIMIT = "10m";
   private static final String LATEST_END = "86400s"; // that a scenario can have
+  private static final long PARTITIONS_OF_SPRING = 2; // the default of @EmbeddedKafka
 
   private final Options test;
   private final List<String> words = new ArrayList<>();
@@ -42,6 +43,12 @@ final class ScenarioOptions {
   /** Each is a name, which numbers of partitions and replicas may follow. */
   static String[] topicsOf(Options test) {
     return Stream.of(test.texts("topic"), test.texts("topics")).flatMap(Arrays::stream).toArray(String[]::new);
+  }
+
+  /** Returns 0 if the program's defaults apply. */
+  static long partitionsOf(Options test) {
+    boolean isAsInSpring = test.number("partitions") == 0 && test.texts("topics").length > 0;
+    return isAsInSpring ? PARTITIONS_OF_SPRING : test.number("partitions");
   }
 
   /** Reads the file that the client's own AppInfoParser reads, so no code of the test runs. */
@@ -73,14 +80,23 @@ final class ScenarioOptions {
   private void addCluster(String clients) {
     words.add(clients.isEmpty() ? "--test-cluster" : "--test-cluster=" + clients);
     if (test.flag("combined")) words.add("--combined");
-    for (String name : List.of("controllers", "brokers", "partitions", "replicas", "racks")) add(name, test.number(name));
+    List.of("controllers", "brokers", "replicas", "racks").forEach(name -> add(name, test.number(name)));
     add("topic", topicsOf(test));
     add("broker-racks", test.text("brokerRacks"));
     add("latency", test.text("latency"));
     add("mode", test.text("mode"));
     add("kafka-version", test.text("kafkaVersion"));
-    if (test.isOfClass() && test.number("partitions") > 0) add("set", "num.partitions=" + test.number("partitions"));
+    add("partitions", partitionsOf(test));
+    if (test.isOfClass()) addSettingsOfTestBrokers();
     add("set", test.texts("settings"));
+  }
+
+  /** The tests of a converted class rely on what @EmbeddedKafka and Kafka's containers set. A later --set wins. */
+  private void addSettingsOfTestBrokers() {
+    if (partitionsOf(test) > 0) add("set", "num.partitions=" + partitionsOf(test));
+    if (test.text("scenario").isEmpty() && test.texts("from").length == 0) {
+      add("set", "group.initial.rebalance.delay.ms=0");
+    }
   }
 
   private void addRun() {

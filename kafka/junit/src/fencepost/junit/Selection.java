@@ -20,10 +20,10 @@ record Selection(List<DiscoverySelector> selectors) {
       if (each instanceof UniqueIdSelector selector) {
         if (method.getUniqueId().hasPrefix(selector.getUniqueId())) return whole;
         if (selector.getUniqueId().hasPrefix(method.getUniqueId())) parts.add(selector.getUniqueId());
-      } else if (each instanceof IterationSelector selector && selector.getParentSelector() instanceof MethodSelector of) {
+      } else if (each instanceof IterationSelector some && some.getParentSelector() instanceof MethodSelector of) {
         if (!names(of, method)) continue;
         if (!method.getUniqueId().getLastSegment().getType().equals("test-template")) return whole;
-        selector.getIterationIndices()
+        some.getIterationIndices()
             .forEach(index -> parts.add(method.getUniqueId().append("test-template-invocation", "#" + (index + 1))));
       } else {
         return whole;

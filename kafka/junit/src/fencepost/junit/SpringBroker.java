@@ -15,7 +15,7 @@ public final class SpringBroker implements ContextCustomizerFactory {
   public SpringBroker() {}
 
   @Override
-  public ContextCustomizer createContextCustomizer(Class<?> testClass, List<ContextConfigurationAttributes> attributes) {
+  public ContextCustomizer createContextCustomizer(Class<?> testClass, List<ContextConfigurationAttributes> unused) {
     if (!Cluster.isOpen()) return null;
     return EmbeddedBroker.typeFor(testClass).map(Registration::new).orElse(null);
   }

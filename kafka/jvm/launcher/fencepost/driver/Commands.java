@@ -26,6 +26,7 @@ import java.util.HexFormat;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -96,8 +97,10 @@ final class Commands {
       case "watch" -> {
         List<InetAddress> hosts = new ArrayList<>();
         for (long count = words.number(); count > 0; count--) hosts.add(words.address());
-        network.requestWatches().add(id, new RequestWatches.Watch(hosts, words.flag(), words.flag(), words.number(),
-            (client, server) -> notices.add("met", id, client.getHostAddress() + "," + server.getHostAddress() + ";")));
+        BiConsumer<InetAddress, InetAddress> onMet = (client, server) ->
+            notices.add("met", id, client.getHostAddress() + "," + server.getHostAddress() + ";");
+        var watch = new RequestWatches.Watch(hosts, words.flag(), words.flag(), words.number(), onMet);
+        network.requestWatches().add(id, watch);
       }
       case "cancel" -> network.requestWatches().cancel(id);
       default -> throw new IllegalArgumentException(verb);
@@ -141,11 +144,15 @@ final class Commands {
     long delay = words.number();
     String classPath = words.text();
     if (isApplication) {
-      process.setApplication(applicationLoaders.next(process.name(), classPath, words,
-          death -> notices.add("death", idsOfProcesses.get(VirtualProcess.current()), hexOf(death + "\0"))));
+      process.setApplication(applicationLoaders.next(process.name(), classPath, words, this::noteDeath));
     }
     ClassLoader loader = isApplication ? process.application().loader() : loaderOf(classPath);
     process.launch(loader, words.text(), words.rest(), delay);
+  }
+
+  /** A service that runs offered work shares its Application with another process. */
+  private void noteDeath(String sentence) {
+    notices.add("death", idsOfProcesses.get(VirtualProcess.current()), hexOf(sentence + "\0"));
   }
 
   /** Reads NAME HOST LOG. */

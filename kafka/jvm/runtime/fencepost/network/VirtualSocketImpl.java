@@ -91,7 +91,7 @@ public final class VirtualSocketImpl extends SocketImpl implements PlatformSocke
       client.finishConnect();
     } catch (ConnectException error) {
       // The user may expect a real server there, such as a database.
-      String cure = address.isLoopbackAddress() ? "; for a real server there, list " + port + " as an outside port" : "";
+      String cure = address.isLoopbackAddress() ? "; for a real server, list " + port + " as an outside port" : "";
       throw new ConnectException(error.getMessage() + " (a play reaches only its own servers, and none answers at "
           + remote.getHostString() + ":" + port + ")" + cure);
     } finally {

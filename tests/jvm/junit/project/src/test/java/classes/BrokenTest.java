@@ -74,6 +74,13 @@ class BrokenTest {
     void unprepared() {}
   }
 
+  @Nested
+  @FencepostCluster(drawFaults = true, deferred = true)
+  class Deferring {
+    @Test
+    void deferring() {}
+  }
+
   static class Absent implements BeforePlay {
     @Override
     public void prepare(PlaySetup play) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every kind of test shares one play for each seed. `third` fails only in the second play, and only after `first`. */
-@FencepostCluster(seeds = 2, beforePlay = SharedTest.Preparing.class, outsidePorts = 5432, topics = "a", partitions = 2)
+@FencepostCluster(seeds = 2, beforePlay = SharedTest.Preparing.class, outsidePorts = 5432, topics = "a")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SharedTest {
   private static int earlier;

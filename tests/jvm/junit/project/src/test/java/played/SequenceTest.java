@@ -8,6 +8,8 @@ import fencepost.junit.FencepostCluster;
 import fencepost.junit.FencepostTest;
 import java.net.ConnectException;
 import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Test;
@@ -49,6 +51,17 @@ class SequenceTest {
   @Test
   void eMissesFault(Cluster cluster) {
     cluster.fault("crash b2 for 5s");
+  }
+
+  @Test
+  void eOnlyPolls(Cluster cluster) throws InterruptedException {
+    cluster.startService(() -> {
+      var consumer = Clients.member("idle");
+      consumer.subscribe(List.of("orders"));
+      while (true) consumer.poll(Duration.ofSeconds(1));
+    });
+    Thread.sleep(5000);
+    cluster.fault("stop leader(orders-0) for 5s");
   }
 
   @Test
