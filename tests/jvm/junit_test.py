@@ -97,7 +97,7 @@ def test_refusals():
     project.expect(results, {"inherited": ["error", 'FENCEPOST_PROGRAM is "/no/program"']})
     results = project.test(*one, "-Dsurefire.includeJUnit5Engines=junit-jupiter")
     project.expect(results, {"inherited": ["error", 'only in the test engine "fencepost"']})
-    ((kind, text),) = project.test(*NEWEST, "-Dtest=VintageTest").values()
+    kind, text = project.test(*NEWEST, "-Dtest=VintageTest")["VintageTest"]
     has(f"{kind} {text}", "error", "does not support JUnit 4")
     project.expect(project.test(*NEWEST, "-Dtest=FrameworkTest"), {"inQuarkus": ["error", "not support @QuarkusTest"]})
     PLACE.write("refused tests/src/main/java/module-info.java", "module cases {}\n")
