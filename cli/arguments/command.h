@@ -20,8 +20,8 @@ enum class Task : std::uint8_t {
   write_scenarios,
   investigate,
   learn,
-  check_the_model,
-  set_up
+  set_up,
+  check_the_model
 };
 
 struct CommandHelp {

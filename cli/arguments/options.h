@@ -15,6 +15,9 @@ namespace cli {
 // The kind of file that a value names. A scenario or a recording may be given by its bare name (cli/paths.h).
 enum class FileKind : std::uint8_t { none, any, scenario, recording };
 
+// The heading of the options that only the developers of the model need. The help lists them last.
+inline constexpr const char* kDeveloperOptions = "Developer options";
+
 struct Option {
   std::string names;  // "--out,-o"; a name without a dash, such as "FILE", is a positional argument
   // The parser writes here. A bool makes a flag. An optional makes an option whose value may be left out.

@@ -24,18 +24,18 @@ namespace cli {
 namespace {
 
 constexpr const char* kAbout =
-    "Fencepost simulates a Kafka cluster, with KRaft or with ZooKeeper. It injects the faults of a JSON\n"
-    "scenario and checks the protocol's invariants. The same scenario and seed always give the same run.\n"
-    "With --on-kafka, run, test, why and find use Kafka's own code instead of the model.\n";
+    "Fencepost simulates a Kafka cluster, with KRaft or with ZooKeeper. Describe a failure with --fault\n"
+    "or in a scenario file, and it tells you how long clients stall, whether records are lost, and what\n"
+    "helps. With --on-kafka, run, test, why and find use Kafka's own code instead of the model.\n";
 constexpr const char* kFirstSteps =
     "\nFirst steps:\n"
     "  fencepost run --fault 'crash b1 for 20s'       see what a failure costs, at any moment\n"
     "  fencepost why --fault 'crash b1 for 20s'       see why, and what helps\n"
-    "  fencepost test scenarios/library               test the whole library, as CI does\n"
+    "  fencepost audit --from server.properties       check whether your cluster can lose data\n"
     "  fencepost find leader-crash --lost             search for faults that lose records\n"
     "  fencepost list                                 list the scenarios of the library\n"
     "  fencepost new mine && fencepost run mine.json  write a scenario of your own\n"
-    "  fencepost audit --from server.properties       check whether your cluster can lose data\n"
+    "  fencepost test mine.json                       check its limits, as a job in CI does\n"
     "  fencepost COMMAND --help                       show the options and examples of a command";
 constexpr const char* kVersionFlagAbout = "print the version";
 constexpr const char* kHelpFlagAbout = "print this help; -h prints a short one";
@@ -43,7 +43,7 @@ constexpr const char* kHelpFlagAbout = "print this help; -h prints a short one";
 // In the order of Task.
 constexpr auto kTaskHeadings =
     std::to_array<const char*>({"Everyday commands", "Check a cluster or an application", "Write scenarios",
-                                "Investigate", "Learn", "Check the model", "Set up editor and shell"});
+                                "Investigate", "Learn", "Set up editor and shell", "Check the model"});
 
 std::string exit_code_table() {
   std::string text = "Exit codes:\n";
@@ -186,7 +186,10 @@ std::optional<int> parse(const CommandHelp& help, const Call& call, const Option
   set_up_program(app);
   CLI::App* command = app.add_subcommand(help.name, help.summary);
   command->footer(help.text);
-  for (const Option& option : options.all) declare(*command, option);
+  // The help has the headings in the order of their first options.
+  std::vector<Option> listed = options.all;
+  std::ranges::stable_partition(listed, [](const Option& option) { return option.heading != kDeveloperOptions; });
+  for (const Option& option : listed) declare(*command, option);
   Call own = call;
   if (const auto dashes = std::ranges::find(own.words, "--"); options.command != nullptr && dashes != own.words.end()) {
     options.command->assign(dashes + 1, own.words.end());

@@ -39,8 +39,10 @@ void add_invariants(Options& options, RunArguments& run) {
 }
 
 void add_baseline(Options& options, std::string& program) {
-  options.add({"--baseline", &program, "PROGRAM",
-               "an earlier build; a hit that it has too is listed, but is no failure", FileKind::any});
+  options
+      .add({"--baseline", &program, "PROGRAM", "an earlier build; a violation that it has too is no failure",
+            FileKind::any})
+      .heading = kDeveloperOptions;
 }
 
 void add_expectations(Options& options, RunArguments& run) {
@@ -50,8 +52,8 @@ void add_expectations(Options& options, RunArguments& run) {
 }
 
 void add_defect(Options& options, std::vector<std::string>& defects) {
-  options.add({"--defect", &defects, "NAME", "plant a bug in the protocol (fencepost describe defects)"}).choices =
-      defect_names();
+  const char* about = "plant a bug in the protocol (fencepost describe defects)";
+  options.add({"--defect", &defects, "NAME", about, FileKind::none, defect_names()}).heading = kDeveloperOptions;
 }
 
 Option& add_version(Options& options, const char* name, std::string& version, const std::string& about) {
@@ -59,7 +61,10 @@ Option& add_version(Options& options, const char* name, std::string& version, co
 }
 
 Option& add_without(Options& options, const char* name, RunArguments& run, const std::string& whose) {
-  return options.add({name, &run.without, "CHANGE", "undo a Kafka change in " + whose, FileKind::none, change_ids()});
+  Option& option =
+      options.add({name, &run.without, "CHANGE", "undo a Kafka change in " + whose, FileKind::none, change_ids()});
+  option.heading = kDeveloperOptions;
+  return option;
 }
 
 Option& add_set(Options& options, const char* name, RunArguments& run, const std::string& whose) {
@@ -68,7 +73,9 @@ Option& add_set(Options& options, const char* name, RunArguments& run, const std
 }
 
 Option& add_defect(Options& options, const char* name, RunArguments& run, const std::string& whose) {
-  return options.add({name, &run.defects, "NAME", "plant a bug in " + whose, FileKind::none, defect_names()});
+  Option& option = options.add({name, &run.defects, "NAME", "plant a bug in " + whose, FileKind::none, defect_names()});
+  option.heading = kDeveloperOptions;
+  return option;
 }
 
 void add_scenario_options(Options& options, RunArguments& run) {
@@ -104,7 +111,9 @@ void add_scenario_options(Options& options, RunArguments& run) {
   for (const char* name : {"--acks", "--brokers", "--client-version", "--controllers", "--kafka-version", "--racks",
                            "--replicas", "--until"})
     options.named(name).takes_last = true;
-  for (std::size_t i = first; i < options.all.size(); ++i) options.all[i].heading = "Scenario options";
+  for (std::size_t i = first; i < options.all.size(); ++i) {
+    if (options.all[i].heading.empty()) options.all[i].heading = "Scenario options";
+  }
 }
 
 void add_runs(Options& options, RunArguments& run, const char* files, const char* about) {

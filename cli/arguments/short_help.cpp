@@ -53,7 +53,7 @@ std::string short_help(std::span<const Command* const> commands) {
          "fencepost find leader-crash --lost\n\n"
          "Fencepost simulates a Kafka cluster: how bad a failure can get, and what helps.\n\n"
          "These use the model, or Kafka's own code with --on-kafka:\n" +
-         rows({"run", "test", "why", "find"}) + "\nAlso:\n" + rows({"audit", "serve", "describe", "rehearse"}) +
+         rows({"run", "test", "why", "find"}) + "\nAlso:\n" + rows({"audit", "serve", "describe", "compare"}) +
          "\n\"fencepost COMMAND -h\" shows a command, and --help shows all commands.\n";
 }
 
@@ -67,6 +67,7 @@ std::string short_help(const CommandHelp& help, const Options& options) {
         option.names == "--quiet,-q" || std::string_view(help.text).find(option.names + " ") != std::string_view::npos;
     if (is_shown && std::ranges::count(kEveryday, option.names) > 0) return 1;
     if (option.names == "--color" || option.names == "--invariants" || option.names == "--trace") return 5;
+    if (option.heading == kDeveloperOptions) return 6;
     if (option.heading.empty()) return 2;
     return option.names == "--brokers" || option.names == "--kafka-version" ? 3 : 4;
   });

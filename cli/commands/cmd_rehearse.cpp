@@ -225,7 +225,8 @@ void add_rehearse_options(Options& options, RehearseArguments& rehearse) {
   options.add({"--virtual", &rehearse.is_virtual, "", "run Kafka's code on a virtual clock, repeatably"});
   add_kafka_options(options, rehearse);
   options.add({"--client", &rehearse.client, "COMMAND", "run this shell command against the real cluster"});
-  add_version(options, "--model-version", rehearse.model_version, "judge by the rules of this Kafka version");
+  add_version(options, "--model-version", rehearse.model_version, "judge by the rules of this Kafka version").heading =
+      kDeveloperOptions;
   options.named("--defect").about = "judge by a model with this bug (fencepost describe defects)";
   options.add({"--repeat", &rehearse.repeat_text, "N",
                "play each scenario N times; --virtual takes the following seeds (default 1)"});

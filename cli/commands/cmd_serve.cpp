@@ -195,14 +195,12 @@ why and report replay the saved session.
 
 --drill runs the command without a failure, and then strictly under each standard failure that
 applies: crash, zombie, no-reply, outage, exit, coordinator, kill-before-commit, kill-after-commit,
-kill-while-writing, restart, rebalance. A service is restarted after an error, and gets SIGTERM once
-it has caught up, but not before --until. A row that ends with a lag, or with less output than the
-first row, passes only if --check accepts it. The command and --check share an empty folder in
+kill-while-writing, restart, rebalance. The command and --check share an empty folder in
 FENCEPOST_DIR, and FENCEPOST_FED names a file with the fed values for --check.
 
-Transactions, SASL, TLS and the new group protocol are refused, which makes the session vacuous.
-Calls that alter topics or delete groups are refused too, but the session can still pass.
-docs/guide/applications.md has an example, the pytest fixture and the limits.
+Transactions, SASL, TLS, the new group protocol, and calls that alter topics or delete groups are
+refused, which makes the session vacuous. docs/reference/applications.md has all rules and limits.
+docs/guide/applications.md has an example and the pytest fixture.
 
 Examples:
   fencepost serve --drill --feed orders -- ./my-service

@@ -205,18 +205,13 @@ A limit whose race no run has met is undecided. A large cluster may be ranked on
 --format junit is for GitLab and Jenkins, and --format github writes annotations for GitHub Actions.
 With --out FILE, the report goes to that file and the text goes to standard output.
 
---never record_lost fails every scenario that loses an acknowledged record, even if the scenario
-allows the loss. --never 'record_lost producer=p1' guards only that producer. --never accepts every
-fact that "fencepost describe facts" lists.
-
---protocol is the regression test of the model, which docs/develop/gate.md describes. It stops at
-the first failure, and writes a shrunk scenario to protocol-found/.
+--never accepts every fact that "fencepost describe facts" lists, with its fields. For example,
+--never 'record_lost producer=p1' guards that producer even if the scenario allows losses.
 
 --on-kafka plays the scenarios as written on Kafka's own code, with a virtual clock. It checks the
 expectations and the invariants on what Kafka stored and answered; the model has no part in the
 verdict. The default is one seed, or three moments of a window. A play that does not pass keeps its
-logs in rehearsals/. With --protocol, it plays a suite of elections and of Kafka's known bugs.
-It needs Python, JDK 17, 21 or 25, and Maven or --kafka-home.
+logs in rehearsals/. It needs Python, JDK 17, 21 or 25, and Maven or --kafka-home.
 
 --client runs your own Java program instead of the default clients. Faults call it "application".
 The play passes only if that program exits with 0, and none of its threads dies of an exception.
@@ -226,8 +221,7 @@ Only the limit on records_lost counts its records. For a service, --feed writes 
 
 Examples:
   fencepost test --fault 'crash leader(t-0)' --expect 'writes_stopped <= 15s'
-  fencepost test --protocol --defect votes-twice
-  fencepost test --protocol --on-kafka --kafka-version 4.4 --classpath my-change
+  fencepost test --from kafka/ --fault 'crash b1' --expect 'writes_stopped <= 15s'
   fencepost test --on-kafka --kafka-version 3.9 --fault 'upgrade cluster to 4.4'
   fencepost test scenarios/library --jobs 0
   fencepost test scenarios/library --seeds 1:20 --junit junit.xml
@@ -236,14 +230,16 @@ Examples:
 
 void add_test_options(Options& options, TestArguments& test) {
   add_runs(options, test.run, "DIR|FILE", "scenarios, or folders with scenarios");
-  options.add({"--protocol", &test.is_gate, "", "test the protocol with the library and with searches"});
+  options.add({"--protocol", &test.is_gate, "", "run the protocol's regression tests (docs/develop/gate.md)"}).heading =
+      kDeveloperOptions;
   add_baseline(options, test.gate.baseline);
-  options.add(
-      {"--no-baseline", &test.gate.has_no_baseline, "", "do not compare --defect with this build without the defect"});
+  options
+      .add({"--no-baseline", &test.gate.has_no_baseline, "",
+            "do not compare --defect with this build without the defect"})
+      .heading = kDeveloperOptions;
   add_on_kafka(options, test.run, test.kafka, "test Kafka's own code instead of the model");
   options
-      .add({"--test-cluster", &test.test_clients, "",
-            "use JUnit's default cluster; =VERSION names the release of kafka-clients"})
+      .add({"--test-cluster", &test.test_clients, "", "use JUnit's default cluster; =VERSION is that of kafka-clients"})
       .needs_equals = true;
   add_expectations(options, test.run);
   add_invariants(options, test.run);

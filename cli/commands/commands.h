@@ -14,9 +14,9 @@ extern const Command kRunCommand, kTestCommand, kServeCommand, kTwiceCommand, kN
 
 // In the order of `fencepost --help`.
 inline constexpr std::array kCommands{
-    &kRunCommand,      &kTestCommand,     &kFindCommand,    &kWhyCommand,      &kAuditCommand,  &kCompareCommand,
-    &kServeCommand,    &kNewCommand,      &kListCommand,    &kValidateCommand, &kShrinkCommand, &kStepCommand,
-    &kDiffCommand,     &kReportCommand,   &kExportCommand,  &kMergeCommand,    &kLabCommand,    &kPlaygroundCommand,
-    &kDescribeCommand, &kRehearseCommand, &kConformCommand, &kTwiceCommand,    &kSchemaCommand, &kCompletionCommand};
+    &kRunCommand,      &kTestCommand,   &kFindCommand,       &kWhyCommand,      &kAuditCommand,   &kCompareCommand,
+    &kServeCommand,    &kNewCommand,    &kListCommand,       &kValidateCommand, &kShrinkCommand,  &kStepCommand,
+    &kDiffCommand,     &kReportCommand, &kExportCommand,     &kMergeCommand,    &kLabCommand,     &kPlaygroundCommand,
+    &kDescribeCommand, &kSchemaCommand, &kCompletionCommand, &kRehearseCommand, &kConformCommand, &kTwiceCommand};
 
 }  // namespace cli

@@ -21,7 +21,8 @@ Table fidelity_table() {
       "fidelity",
       "The differences between the model and a real cluster. The model runs none of Kafka's code, so it finds only "
       "bugs in the logic that it models. The entries named gap-* are situations in which Kafka itself, and so the "
-      "model, does not keep some invariants. Kafka's source was read up to release 4.3.1.",
+      "model, does not keep some invariants. The rules cover Kafka up to 4.4. Its source was read up to 4.3.1, and "
+      "4.4.0 was checked against its classes and real clusters.",
       {}};
   for (const fidelity::Deviation& row : fidelity::deviations())
     table.rows.push_back({row.name, row.what, row.why, relevance_text(row)});

@@ -424,6 +424,17 @@ def test_help_groups():
     has(text, "fencepost audit --")
 
 
+def test_help_for_developers():
+    """The help lists last what only the developers of the model need"""
+    same(commands_in(run("--help").out)[-3:], ["rehearse", "conform", "twice"])
+    for_users, for_developers = run("test", "--help").out.split("Developer options:\n")
+    options, _, prose = for_developers.partition("\n\n")
+    names = re.findall(r"^  (--[\w-]+)", options, re.M)
+    same(sorted(names), ["--baseline", "--defect", "--no-baseline", "--protocol", "--without"])
+    same([name for name in names if name in for_users + prose], [])
+    same(re.findall(r"^\w* ?[Oo]ptions:", prose, re.M), [])
+
+
 def test_documented_exit_codes():
     """The docs and the manual page have the exit codes of the help, with the same names and meanings"""
     lines = run("--help").out.split("Exit codes:\n")[1].split("\n\n")[0].splitlines()

@@ -61,7 +61,7 @@ def test_options():
     for command in commands():
         text = subprocess.run([PROGRAM, command, "--help"], capture_output=True, text=True, check=True).stdout
         wanted = set()
-        listed = "".join(part.split("\n\n")[0] for part in re.split("Options:|Scenario options:", text)[1:])
+        listed = "".join(part.split("\n\n")[0] for part in re.split(r"(?m)^(?:\w+ o|O)ptions:", text)[1:])
         for names in re.findall(r"^  (-\S+)", listed, re.M):
             wanted.update(names.split(","))
         same(complete("fencepost", command, "-"), sorted(wanted))

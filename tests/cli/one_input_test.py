@@ -133,7 +133,9 @@ def test_tables_are_complete():
     """This test knows every command and every scenario option, and each option changes the saved scenario"""
     same(set(commands_in(PLACE.run("--help").out)), {"new", "serve", *COMMANDS, *WITHOUT_SCENARIO_OPTIONS})
     for command in ["new", "serve", *COMMANDS]:
-        listed = PLACE.run(command, "--help").out.split("Scenario options:")[1].split("\n\n")[0]
+        text = PLACE.run(command, "--help").out
+        listed = text.split("Scenario options:")[1].split("\n\n")[0]
+        listed += "".join(re.findall(r"\n  --(?:without|defect) ", text.split("Developer options:")[1]))
         lacking = {"--fault", "--rate", "--consumers", "--until", "--shift-writes"} if command == "audit" else set()
         same({"no file", *re.findall(r"^  (--[\w-]+)", listed, re.M)}, set(CASES) - lacking)
     runs = [PLACE.run("run", "-", commands=PLACE.read(name)).out for name in ["base.json", *map(save, CASES)]]
