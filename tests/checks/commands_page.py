@@ -12,6 +12,7 @@ import re
 import subprocess
 import sys
 import textwrap
+from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -35,6 +36,9 @@ CODE = re.compile(
 )
 MANUAL_PAGE = re.compile(r"\bdocs/([\w/.-]+\.md)")
 
+SCENARIO_OPTIONS = "Scenario options"
+NEEDS_NO_ROW = {("FILE", "a scenario"), ("FILE ...", "scenarios")}  # the page's introduction explains them
+
 Row = tuple[str, ...]
 
 
@@ -42,7 +46,6 @@ Row = tuple[str, ...]
 class Help:
     """The parts of a command's help."""
 
-    purpose: str
     usage: str
     sections: dict[str, list[str]]  # the lines below each heading, such as "Options"
     paragraphs: list[str]
@@ -53,11 +56,25 @@ class Help:
         lines = [line if "  " in line.strip() else f"{line[:NAME_WIDTH]} {line[NAME_WIDTH:]}" for line in lines]
         return [tuple(re.split(r"\s{2,}", line.strip())) for line in lines]
 
+    def options(self) -> list[Row]:
+        """Returns the options of all headings, without --help."""
+        rows = [row for heading in self.sections if heading.lower().endswith("options") for row in self.rows(heading)]
+        return [row for row in rows if name_of(row) != "--help"]
+
+
+def name_of(option: Row) -> str:
+    """Returns the long name, such as "--jobs" for the row of "-j,--jobs N"."""
+    return option[0].split()[0].split(",")[-1]
+
+
+def listed(words: Sequence[str]) -> str:
+    return " and ".join(filter(None, [", ".join(words[:-1]), words[-1]]))
+
 
 def help_of(program: str, *command: str) -> Help:
     environment = {**os.environ, "LC_ALL": "C.UTF-8", "COLUMNS": "100"}
     text = subprocess.check_output([program, *command, "--help"], encoding="utf-8", env=environment, timeout=60)
-    purpose, _, rest = text.partition("Usage: ")
+    rest = text.partition("Usage: ")[2]
     usage, *blocks = re.split(r"\n{2,}", rest.strip())
     sections, paragraphs = {}, []
     for block in blocks:
@@ -66,7 +83,7 @@ def help_of(program: str, *command: str) -> Help:
             sections[heading[1]] = lines
         else:
             paragraphs.append(block)
-    return Help(purpose.strip(), usage, sections, paragraphs)
+    return Help(usage, sections, paragraphs)
 
 
 def marked_up(text: str) -> str:
@@ -101,7 +118,11 @@ class Parts:
         self.top = help_of(program)
         self.groups = {name: self.top.rows(name) for name in self.top.sections if name not in NOT_COMMANDS}
         self.helps = {name: help_of(program, name) for rows in self.groups.values() for name, _ in rows}
-        self.shared = self.helps["run"].rows("Scenario options")
+        self.of_scenarios = self.helps["run"].rows(SCENARIO_OPTIONS)
+        # Commands can give one name different meanings. Only its most common meaning is shared.
+        counts = Counter(row for said in self.helps.values() for row in said.options() if row not in self.of_scenarios)
+        usual = {name_of(row): row for row, count in reversed(counts.most_common()) if count > 1}
+        self.shared = [row for row in counts if row in usual.values()]
 
     def overview(self) -> str:
         rows = [
@@ -115,24 +136,37 @@ class Parts:
         return table(("exit code", "name", "meaning"), self.top.rows("Exit codes"))
 
     def scenario_options(self) -> str:
+        return option_table("option", self.of_scenarios)
+
+    def shared_options(self) -> str:
         return option_table("option", self.shared)
 
     def commands(self) -> str:
         return "\n\n".join(part for name, said in self.helps.items() for part in self._command(name, said))
 
     def _command(self, name: str, said: Help) -> list[str]:
-        purpose = marked_up(said.purpose[0].upper() + said.purpose[1:])
-        parts = [f"## {name}", f"{purpose}.", f"Usage: `{said.usage}`", *map(paragraph, said.paragraphs)]
-        for heading in (heading for heading in said.sections if not heading.startswith("Example")):
-            rows = [row for row in said.rows(heading) if row[0] != "-h,--help"]
-            if heading == "Scenario options" and set(self.shared) <= set(rows):
-                own = [row for row in rows if row not in self.shared]
-                parts += [option_table("option", own)] if own else []
-                parts.append(f"`{name}` also takes the [scenario options](#scenario-options).")
-            elif rows:
-                kind = "argument" if heading == "Positionals" else heading.lower().removesuffix("s")
-                parts.append(option_table(kind, rows))
+        parts = [f"## {name}", f"Usage: `{said.usage}`", *map(paragraph, said.paragraphs)]
+        if arguments := [row for row in said.rows("Positionals") if row not in NEEDS_NO_ROW]:
+            parts.append(option_table("argument", arguments))
+        if own := [row for row in said.options() if row not in self.shared and row not in self.of_scenarios]:
+            parts.append(option_table("option", own))
+        if sentences := self._shared_by(name, said):
+            parts.append(textwrap.fill(" ".join(sentences), 120, break_long_words=False, break_on_hyphens=False))
         return parts
+
+    def _shared_by(self, name: str, said: Help) -> list[str]:
+        """Returns the sentences that name the command's options whose rows are in the shared tables."""
+        sentences = []
+        if SCENARIO_OPTIONS in said.sections:
+            names = set(map(name_of, said.options()))
+            lacking = [f"`{name_of(row)}`" for row in self.of_scenarios if name_of(row) not in names]
+            exceptions = f", except {listed(lacking)}" if lacking else ""
+            sentences.append(f"`{name}` takes the [scenario options](#scenario-options){exceptions}.")
+        if shared := [f"`{name_of(row)}`" for row in said.options() if row in self.shared]:
+            subject = "It also" if sentences else f"`{name}`"
+            noun = "shared options" if len(shared) > 1 else "shared option"
+            sentences.append(f"{subject} takes the [{noun}](#other-shared-options) {listed(shared)}.")
+        return sentences
 
 
 def main() -> int:
