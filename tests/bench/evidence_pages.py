@@ -147,6 +147,9 @@ PARTS = {
 
 def with_part(content: str, name: str, text: str, measured_on: str) -> str:
     """Replaces a part of a page. All other parts keep their machines, even if the page's usual machine changes."""
+    cell = re.compile(rf"(?<=<!-- measured: {name} -->)[^\n]*?(?=<!-- end -->)")
+    if cell.search(content):  # a part within a row of a table
+        return cell.sub(lambda _: text, content)
     pattern = re.compile(r"(?<=<!-- measured: )(\w+) -->\n(.*?)\n*(?:\*Machine: ([^\n]*)\.\*\n)?(?=<!-- end -->)", re.S)
     parts = {key: (body, own) for key, body, own in pattern.findall(content)} | {name: (text, measured_on)}
     written = {key: body for key, (body, _) in parts.items()}

@@ -1,4 +1,6 @@
-"""Measures the figures of docs/evidence/validation.md for evidence_pages.py. None depends on the machine's speed."""
+"""Measures the figures of docs/evidence/validation.md for evidence_pages.py. None depends on the machine's speed.
+
+Each function returns one cell of that page's table."""
 
 from __future__ import annotations
 
@@ -42,7 +44,7 @@ def matches(program: str) -> str:
     results = json.loads(output_of(program, "conform", ROOT / "tests/recordings", *options, also=FAILED))["recordings"]
     rates = {one["name"]: one["share"] / 10 for one in results if one["status"] in ("reproduced", "refuted")}
     return (
-        f"{sum(rate > 0 for rate in rates.values())} of {len(rates)} recordings are reproduced. The median recording "
+        f"{sum(rate > 0 for rate in rates.values())} of {len(rates)} are reproduced. The median recording "
         f"matches with {statistics.median(rates.values()):.0f} % of the seeds, "
         f"and the worst with {min(rates.values())} %."
     )
@@ -50,9 +52,7 @@ def matches(program: str) -> str:
 
 def noticed(program: str) -> str:
     script = "tests/random/noticed_defects.py"
-    return (
-        f"The comparison can fail: {output_of(sys.executable, ROOT / script, program).splitlines()[-1]} (`{script}`)."
-    )
+    return output_of(sys.executable, ROOT / script, program).splitlines()[-1] + "."
 
 
 def defect_names(program: str) -> list[str]:
@@ -66,10 +66,7 @@ def defects(program: str) -> str:
         output = output_of(program, "test", *options, also=(*FAILED, 12), folder=FOUND / "defects")
         if not re.search(r"^FAIL ", output, re.M):
             missed.append(f"`{name}`")
-    return (
-        f"**`fencepost test --protocol --defect NAME --no-baseline` fails for all but {len(missed)} of "
-        f"them.**\nThe gate misses {', '.join(missed) or 'none'}."
-    )
+    return f"It fails for all but {len(missed)} of them, and misses {', '.join(missed) or 'none'}."
 
 
 def alarms(program: str) -> str:
@@ -85,8 +82,7 @@ def alarms(program: str) -> str:
     runs = sum(int(count.replace(",", "")) for count in counts)
     absolute = text.count("No baseline excuses an absolute invariant")
     return (
-        f"Without a baseline, `fencepost test --protocol` failed on the unchanged model with **{failures} of "
-        f"{len(seeds)}** fresh seeds.\nIt listed {findings} more alarms in {runs:,} random "
+        f"It failed with {failures} of {len(seeds)} seeds. It listed {findings} more alarms in {runs:,} random "
         f"runs, and {absolute} breaches of absolute invariants."
     )
 
@@ -97,14 +93,14 @@ def suspended(program: str) -> str:
     options = ["--out", f"random-{fresh_seed(program)}", "--format", "json"]
     checked = json.loads(output_of(program, *command.split(), *options, also=(*FAILED, 14)))["checked"]
     percent = 100 * checked["suspended_runs"] / checked["runs"]
-    return f"Gaps suspend a safety invariant in {percent:.0f} % of the runs of `fencepost {command}`."
+    return f"They do in {percent:.0f} % of the runs."
 
 
 def audits(program: str) -> str:
     script = "tests/random/audits.py"
     output = output_of(sys.executable, ROOT / script, program, *AUDITED_CLUSTERS, also=(1,))
     (result,) = re.findall(r"^\d+ clusters, .*", output, re.M)
-    return f"`{script}` compares audits with ordinary runs: {result}."
+    return f"{result}."
 
 
 def mutations(program: str) -> str:
@@ -114,7 +110,7 @@ def mutations(program: str) -> str:
     (FOUND / "mutations.txt").write_text(output, encoding="utf-8")
     rows = re.findall(r"(\d+) of +(\d+) noticed$", output, re.M)
     caught, tried = (sum(int(row[column]) for row in rows) for column in (0, 1))
-    return f"The tests noticed {caught} of {tried} random one-line changes of the protocol (`tests/mutations`)."
+    return f"They noticed {caught} of {tried} random changes."
 
 
 PARTS = {part.__name__: part for part in (matches, alarms, suspended, audits, defects, noticed, mutations)}
