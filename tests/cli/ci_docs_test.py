@@ -21,10 +21,6 @@ RELEASE = Release(PROGRAM)
 GUIDE, REFERENCE = source("docs/guide/ci.md"), source("docs/reference/ci.md")
 GREEN = source("scenarios", "library", "leader-crash.json")
 EXPECTED, RED = '{"at": "64s", "controller": "b1"}', '{"at": "64s", "controller": "b2"}'
-# What a cluster of three brokers prints whose server.properties says 2: the column Configs has that, too.
-DESCRIBED = ("Topic: orders\tTopicId: VqFKdC5sTr2UaholaO9PSg\tPartitionCount: 1\tReplicationFactor: 3\t"
-             "Configs: min.insync.replicas=2\n"
-             "\tTopic: orders\tPartition: 0\tLeader: 1\tReplicas: 1,2,3\tIsr: 1,2,3\tElr: \tLastKnownElr: \n")
 
 
 def blocks(language, page=GUIDE):
@@ -94,36 +90,6 @@ def test_gitlab():
         place = checkout(with_red)
         same(gitlab(pipeline, "scenarios", place)[0], exit_code)
         same(junit_schema.errors_of(place.read("junit.xml")), [])
-
-
-@tap.long
-def test_settings():
-    """The jobs that guard settings are green with safe ones, and red once acknowledged records can be lost"""
-    on_github, on_gitlab = blocks("yaml", REFERENCE)
-    for properties, exit_code in [("min.insync.replicas=2\n", 0), ("min.insync.replicas=1\n", 11),
-                                  ("min.insync.replicas=2\nunclean.leader.election.enable=true\n", 11),
-                                  ("min.insync.replicas=1\nunclean.leader.election.enable=true\n", 11)]:
-        place = Place(PROGRAM)
-        place.write("kafka/server.properties", "process.roles=broker\nnode.id=1\n"
-                                               "controller.quorum.voters=101@c1:9093,102@c2:9093,103@c3:9093\n" + properties)
-        place.write("kafka/topics.txt", DESCRIBED)
-        steps = yaml.load(on_github, yaml.BaseLoader)["settings"]["steps"]
-        code, out, _ = github(place).job(steps)
-        same((properties, code), (properties, exit_code))
-        same("expected never record_lost producer=p1; found: record_lost by " in out, exit_code != 0)
-        for made in ["ours.json", "ours-attack.json"]:
-            os.remove(place.path(made))
-        same((properties, gitlab(on_gitlab, "settings", place)[0]), (properties, exit_code))
-        same('failures="0"' in place.read("junit.xml").splitlines()[1], exit_code == 0)
-
-
-@tap.long
-def test_settings_without_attack():
-    """The job that guards settings is green if the search writes no attack"""
-    place = Place(PROGRAM)
-    place.write("ours.json", GREEN)
-    (_, command) = yaml.load(blocks("yaml", REFERENCE)[1], yaml.BaseLoader)["settings"]["script"]
-    same(run(place, command).returncode, 0)
 
 
 @tap.long

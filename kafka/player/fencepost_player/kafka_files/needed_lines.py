@@ -1,7 +1,7 @@
 """The log lines without which a check would pass or fail wrongly, and whether changed code still has them.
 
 A line's words are constants of the class that logs it, so a missing line shows before the play. A line that only helps
-a search to recognise a known bug is not listed, because the search then reports that bug. The guide has the same list.
+a search to recognise a known bug is not listed, because the search then reports that bug.
 """
 
 from __future__ import annotations
