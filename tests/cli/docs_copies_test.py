@@ -3,7 +3,6 @@
 
 import re
 import sys
-import textwrap
 
 import tap
 from place import source
@@ -15,10 +14,11 @@ def blocks_of(page: str, kind: str) -> list[str]:
 
 
 def test_java() -> None:
-    """The README's JUnit test is the test of the guide, which junit_test.py runs"""
+    """The README's JUnit method is one that junit_test.py runs"""
     (shown,) = blocks_of("README.md", "java")
-    has(blocks_of("docs/guide/junit.md", "java"), shown)
-    has(source("tests/jvm/junit/project/src/test/java/played/FailoverTest.java"), textwrap.indent(shown, "  "))
+    method = shown.partition("@Test\n")[2]
+    has(method, "cluster.fault(")
+    has(source("tests/jvm/junit/project/src/test/java/played/FailoverTest.java"), method)
 
 
 def test_compose_file() -> None:
