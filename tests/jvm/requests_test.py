@@ -46,9 +46,10 @@ def test_failover():
         "crash leader(typo-0)",
         "crash application",
         "show hw(orders-0, b1)",
+        "send",
         "end",
     )
-    _, (_, first), (_, crash), timeout, (stall, _), (_, second), (_, isr), _, pause, (_, third), *refusals, _ = answers
+    _, (_, first), (_, crash), timeout, (stall, _), (_, second), (_, isr), _, pause, (_, third), *refusals = answers
     same((code, crash, pause, third), (0, "done", (1500, "done"), first))
     same(timeout, (2000, f"timeout leader(orders-0) = none did not come true in time; the value is {first[5:]}"))
     assert second != first
@@ -64,7 +65,7 @@ def test_failover():
 
 def test_drawn_faults():
     """The seed decides the drawn faults, which strike while the program writes"""
-    lines = ["send", "draw faults", *["send"] * 30, "end"]
+    lines = ["send", "draw faults 30s", *["send"] * 30, "end"]
     plays = [asked(*lines, options=("--seed", seed)) for seed in ("1", "1", "2")]
     same([code for code, *_ in plays], [0, 0, 0])
     first, again, other = (recording["faults"] + recording["application"] for _, _, recording, _ in plays)

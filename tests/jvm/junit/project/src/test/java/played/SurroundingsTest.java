@@ -62,6 +62,7 @@ class SurroundingsTest {
     cluster.beginFailure();
     orders.place("during");
     LockSupport.parkNanos(Duration.ofSeconds(5).toNanos());
+    cluster.endFaults();
     assertEquals(List.of(), orders.readAll());
   }
 
