@@ -100,13 +100,18 @@ void judge_row(const sim::Plan& plan, const sim::Outcome& outcome, DrilledRow& r
     if (!has_passed && check.name == "abandoned" && outcome.impact.application.left_at_end > 0)
       parts.push_back(check.reason);
   }
-  row.needs_check = has_passed && may_lack_records && !has_whole_output && !session.has_check &&
-                    std::ranges::count(session.application_faults, Kind::crash, &sim::ApplicationFault::kind) > 0;
+  // A killed program may have committed records that it has not processed, and the wire does not show that.
+  const bool needs_check =
+      has_passed && may_lack_records && !has_whole_output && !session.has_check &&
+      std::ranges::count(session.application_faults, Kind::crash, &sim::ApplicationFault::kind) > 0;
   if (sim::ends_with_breach(plan, outcome)) parts.push_back(invariants_in_brief(outcome));
   for (std::string& more :
        has_passed ? remarks_on_passed_row(plan, outcome) : complaints_of(plan, outcome, row.session))
     parts.push_back(std::move(more));
-  if (row.needs_check) parts = {"not visible on the wire; add --check"};
+  if (needs_check) {
+    row.verdict = sim::Verdict::vacuous;
+    parts = {"the wire does not show whether the killed program has lost work; add --check"};
+  }
   parts.push_back(restarts_text(session));
   std::erase(parts, "");
   row.text = one_line(joined(parts, " · "));
@@ -129,10 +134,6 @@ sim::Verdict verdict_of(const DrillReport& report) {
 std::string text_of_row(const DrilledRow& row, bool colour, std::size_t columns) {
   constexpr std::size_t kTitleWidth = 32, kResultWidth = 10;
   std::string text = padded(row.title, kTitleWidth);
-  if (row.needs_check) {
-    append_wrapped(text, row.text, kTitleWidth, columns);
-    return text;
-  }
   const std::string_view result = result_of(row) == "failed" ? "FAILED" : result_of(row);
   text += paint(result, ink_of_word(word_of(row.verdict, 0, false)), colour);
   if (row.text.empty()) return text + "\n";
@@ -170,12 +171,11 @@ std::string text_after_rows(const DrillReport& report, bool colour, std::size_t 
   const std::string_view word = word_of(verdict_of(report), 0, false);
   text = with_broken_lines(text, columns) + paint(word, ink_of_word(word), colour);
   if (verdict_of(report) != worst.verdict) return text + "  no failure was tried\n";
-  const auto blind = std::ranges::count(report.rows, true, &DrilledRow::needs_check);
   const auto alike = std::ranges::count(report.rows, result_of(worst), result_of);
   if (worst.verdict != sim::Verdict::passed)
     return text + fmt::format("  {} of {}{} · again: {}\n", alike, report.rows.size(), unseen, one_line(worst.again));
   const std::string limits = worst.has_expectations ? "" : fmt::format("{} · ", kNoLimit);
-  return text + fmt::format("  {}{} of {}{}\n", limits, alike - blind, report.rows.size(), unseen);
+  return text + fmt::format("  {}{} of {}{}\n", limits, alike, report.rows.size(), unseen);
 }
 
 std::string json_of_drill(const DrillReport& report, int exit) {

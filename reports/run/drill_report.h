@@ -15,7 +15,6 @@ struct DrilledRow {
   std::string again{};           // a command
   sim::Verdict verdict = sim::Verdict::vacuous;
   std::string text{};                    // the harms, or why the row is undecided
-  bool needs_check = false;              // it has passed, but the wire does not show the harm that it tries
   bool is_slow = false;                  // only a slow start, a slow stop or a late simulation has kept it from passing
   std::vector<std::size_t> invisible{};  // rows of sim::kApplicationRules
   std::string checks = "[]";             // JSON

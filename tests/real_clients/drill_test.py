@@ -20,6 +20,7 @@ DRILL_SECONDS_MAX = 720
 FEED = ["--feed", "t"]
 # grep prints the fed values that the database lacks, and exits with 1 if there are none.
 ALL_STORED = 'grep -vxFf "$FENCEPOST_DIR/database" "$FENCEPOST_FED"; test $? = 1'
+NEEDS_CHECK = "whether the killed program has lost work"
 # Each bug has the check that it must break, and the options of its drill.
 BUGS = {
     "slow-poll": ("commits", FEED),
@@ -48,12 +49,14 @@ def broken_checks(row):
 
 
 def drill(folder, options, command, must_break=None):
-    """The drill fails with the named check broken, or passes if no check is named. The healthy row always passes."""
+    """The drill fails with the named check broken. Otherwise it passes, except for the kills that need a --check."""
     words = [PROGRAM, "serve", "--drill", *options, "--out", folder / "rows", "--format", "json", "--", *command]
     code, result = run_serve(words, folder, DRILL_SECONDS_MAX)
     rows = result["rows"]
     table = "".join(f"\n{row['name']:19} {row['result']:10} {row['text']} {broken_checks(row) or ''}" for row in rows)
-    wanted = 11 if must_break else 0
+    blind = {row["name"] for row in rows if row["result"] == "undecided" and NEEDS_CHECK in row["text"]}
+    assert not blind or ("--feed" in options and "--check" not in options), table
+    wanted = 11 if must_break else 12 if blind else 0
     assert code == result["exit"] == wanted, f"exit code {code} ({result['exit']} in JSON), wanted {wanted}{table}"
     results = {row["name"]: row["result"] for row in rows}
     assert results["healthy"] == "ok", f"the healthy row did not pass{table}"
@@ -64,7 +67,7 @@ def drill(folder, options, command, must_break=None):
         broken = [name for row in rows if row["result"] == "failed" for name in broken_checks(row)]
         assert must_break in broken, f"no row failed the check '{must_break}'{table}"
     else:
-        assert set(results.values()) == {"ok"}, f"a row did not pass{table}"
+        assert {results[name] for name in results.keys() - blind} == {"ok"}, f"a row did not pass{table}"
 
 
 def twin(name, kind, folder):
@@ -82,6 +85,14 @@ def one_row(name, kind, expected, folder):
     last = run_serve([*words, "--format", "json", "--", *command], folder, DRILL_SECONDS_MAX)[1]["rows"][-1]
     assert (last["name"], last["result"]) == (row, wanted), last
     assert text in last["text"], last
+
+
+def unchecked(folder):
+    """A consumer that commits before it works cannot pass without a check."""
+    words = [PROGRAM, "serve", "--drill=kill-after-commit", *FEED, "--out", folder / "rows", "--format", "json", "--"]
+    command = [*python_command(CACHE, "twins.py"), "commits-first", "bad"]
+    code, result = run_serve([*words, *command], folder, DRILL_SECONDS_MAX)
+    assert (code, NEEDS_CHECK in result["rows"][-1]["text"]) == (12, True), result
 
 
 def correct(name, folder):
@@ -122,7 +133,7 @@ def main():
     twins |= {f"drill-{name}-good": partial(correct, name) for name in ("queue-full", "relay")}
     restarted = ("outage", "ok", "after exit code 1: the connection broke")
     twins |= {"drill-quits-good": partial(one_row, "quits", "good", restarted), "drill-slow-stop": slow_stop}
-    cases = select(twins | {"drill-streams": streams}, sys.argv[3:])
+    cases = select(twins | {"drill-unchecked": unchecked, "drill-streams": streams}, sys.argv[3:])
     install(CACHE, ("frameworks", "python"))
     return report(len(cases), failures_of(cases))
 
