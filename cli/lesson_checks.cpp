@@ -10,6 +10,9 @@
 #include "cli/output.h"
 #include "model/base/lower_case.h"
 #include "playground/scenario_limits.h"
+#include "reports/lesson/glossary.h"
+#include "scenarios/json/decode.h"
+#include "scenarios/json/suggest.h"
 #include "scenarios/lab/answer_key.h"
 #include "scenarios/lab/translation.h"
 
@@ -113,6 +116,22 @@ scenarios::Result<playground::EmbeddedTranslation> load_translation(const std::s
   return loaded;
 }
 
+void check_introduced_terms(const scenarios::Lesson& lesson, scenarios::Problems& problems) {
+  std::vector<std::string_view> known;
+  for (const reports::Term& term : reports::glossary()) known.push_back(term.name);
+  for (const auto& own : lesson.terms) known.push_back(own.first);
+  const auto check = [&](const scenarios::Show& show) {
+    for (const scenarios::Value& name : show.introduces) {
+      if (std::ranges::count(known, name.text) > 0) continue;
+      const std::string hint = scenarios::did_you_mean(name.text, known);
+      problems.error("bad-value", name, scenarios::describe(name) + " is not a term",
+                     hint.empty() ? R"(explain it under "terms", or see "fencepost describe terms")" : hint);
+    }
+  };
+  std::ranges::for_each(lesson.openings, check);
+  std::ranges::for_each(lesson.questions, check, &scenarios::Question::show);
+}
+
 }  // namespace
 
 bool holds_translation(const std::string& path) { return translation_content(path) == TranslationContent::texts; }
@@ -154,6 +173,7 @@ std::vector<scenarios::Problem> answer_key_errors(const std::string& path, const
   const scenarios::Source source(path, text);
   scenarios::Problems problems(source);
   scenarios::check_answer_key(*lesson.value, problems);
+  check_introduced_terms(*lesson.value, problems);
   return problems.finish(0).errors;
 }
 

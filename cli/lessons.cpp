@@ -111,7 +111,7 @@ std::string scenario_text(const LoadedSheet& loaded, const scenarios::JudgedRun&
 std::vector<std::string> lesson_files() {
   const std::string folder = lessons_folder();
   std::vector<std::string> files = folder.empty() ? std::vector<std::string>() : find_scenarios({folder}).files;
-  std::ranges::stable_sort(files, {}, [](const std::string& file) { return scenarios::lesson_number(name_of(file)); });
+  std::ranges::stable_sort(files, {}, [](const std::string& file) { return scenarios::lesson_id(name_of(file)); });
   return files;
 }
 
@@ -138,8 +138,7 @@ std::vector<std::string> own_lesson_files(const std::vector<std::string>& paths,
       std::erase_if(found, [](const std::string& file) { return !is_lesson_file(file); });
       if (found.empty()) wrong = "the folder " + path + " has no lesson";
     }
-    std::ranges::stable_sort(found, {},
-                             [](const std::string& file) { return scenarios::lesson_number(name_of(file)); });
+    std::ranges::stable_sort(found, {}, [](const std::string& file) { return scenarios::lesson_id(name_of(file)); });
     for (const std::string& file : found) {
       const auto same =
           std::ranges::find_if(files, [&](const std::string& one) { return name_of(one) == name_of(file); });
@@ -151,6 +150,18 @@ std::vector<std::string> own_lesson_files(const std::vector<std::string>& paths,
     }
   }
   return files;
+}
+
+std::string lesson_file_to_open(const std::string& word, const std::vector<std::string>& own, std::string& wrong) {
+  const auto number = scenarios::whole_number<int>(word);
+  const auto has_that_id = [&](const std::string& file) { return number == scenarios::lesson_id(name_of(file)); };
+  if (number && std::ranges::none_of(own, has_that_id)) {
+    for (const std::string& file : lesson_files()) {
+      const auto lesson = scenarios::load_lesson_file(file);
+      if (lesson.value && lesson.value->number == *number) return lesson_file_of(name_of(file), own, wrong);
+    }
+  }
+  return lesson_file_of(word, own, wrong);
 }
 
 std::string lesson_file_of(const std::string& word, const std::vector<std::string>& own, std::string& wrong) {
@@ -172,7 +183,7 @@ std::string lesson_file_of(const std::string& word, const std::vector<std::strin
     const std::string name = name_of(file);
     const std::size_t dash = name.find('-');
     const std::string rest = dash == std::string::npos ? name : name.substr(dash + 1);
-    if (name == word || rest == word || number == scenarios::lesson_number(name)) return file;
+    if (name == word || rest == word || number == scenarios::lesson_id(name)) return file;
     names.push_back(name);
     names.push_back(rest);
   }

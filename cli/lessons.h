@@ -14,15 +14,17 @@
 
 namespace cli {
 
-// The files of scenarios/lessons in their order; empty: there are none.
+// The files of scenarios/lessons in the order of their ids; empty: there are none.
 std::vector<std::string> lesson_files();
 // Whether the file is a scenario with the member "lesson".
 bool is_lesson_file(const std::string& path);
 // Returns the named files and the lessons in the named folders. If a folder has none, `wrong` gets a sentence.
 std::vector<std::string> own_lesson_files(const std::vector<std::string>& paths, std::string& wrong);
-// `word` is a path, "5", "05", "unclean" or "05-unclean". The files of `own` come before the program's lessons. If
-// there is no such lesson, the result is empty and `wrong` gets a sentence.
+// `word` is a path, an id such as "5", "unclean" or "05-unclean". The files of `own` come before the program's lessons.
+// If there is no such lesson, the result is empty and `wrong` gets a sentence.
 std::string lesson_file_of(const std::string& word, const std::vector<std::string>& own, std::string& wrong);
+// The same for a word of the command line, where a number is first the number that the page shows.
+std::string lesson_file_to_open(const std::string& word, const std::vector<std::string>& own, std::string& wrong);
 
 // A sheet with its lesson. `problems` are of the sheet, or of the lesson if that is bad.
 struct LoadedSheet {

@@ -113,10 +113,22 @@ void write_modes(reports::JsonWriter& json) {
 
 }  // namespace
 
+void write_term(reports::JsonWriter& json, const reports::Term& term) {
+  json.begin_object();
+  json.member("name", term.name);
+  json.member("meaning", term.meaning);
+  json.list("words", reports::words_of_term(term));
+  json.end_object();
+}
+
 void write_catalogue(reports::JsonWriter& json) {
   write_fault_kinds(json);
   write_modes(json);
   write_setting_choices(json);
+  json.key("terms");
+  json.begin_array();
+  for (const reports::Term& term : reports::glossary()) write_term(json, term);
+  json.end_array();
   json.key("limits");
   json.begin_object();
   json.member("text_bytes", kScenarioBytesMax);

@@ -2,8 +2,11 @@
 #pragma once
 
 #include "playground/request.h"
+#include "reports/lesson/glossary.h"
 
 namespace playground {
+
+void write_term(reports::JsonWriter& json, const reports::Term& term);
 
 // Writes the members of `Catalogue` in requests.ts.
 void write_catalogue(reports::JsonWriter& json);

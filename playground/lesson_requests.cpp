@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
+#include "playground/catalogue.h"
 #include "playground/scenario_limits.h"
 #include "reports/lesson/evidence_words.h"
-#include "reports/lesson/glossary.h"
 #include "reports/page/comparison_data.h"
 #include "reports/page/page_focus.h"
 #include "reports/text/words.h"
@@ -268,26 +268,6 @@ void write_lesson_part(JsonWriter& json, Lesson& lesson, int part) {
   json.end_object();
 }
 
-void write_term(JsonWriter& json, std::string_view name, std::string_view meaning,
-                const std::vector<std::string_view>& words) {
-  json.begin_object();
-  json.member("name", name);
-  json.member("meaning", meaning);
-  json.list("words", words);
-  json.end_object();
-}
-
-// The lesson's own terms come first, so that they replace the usual ones.
-void write_glossary(JsonWriter& json, const Lesson& lesson) {
-  json.key("terms");
-  json.begin_array();
-  for (const auto& [name, meaning] : lesson.terms) write_term(json, name, meaning, {name});
-  for (const reports::Term& term : reports::glossary()) {
-    if (lesson.language == "en") write_term(json, term.name, term.meaning, reports::words_of_term(term));
-  }
-  json.end_array();
-}
-
 // What the run shows about each expectation of a right answer, or about the first one that a wrong answer misses.
 void write_shown(JsonWriter& json, const JudgedRun& run, const JudgedAnswer& shown) {
   const bool is_wrong = shown.mark == Mark::wrong;
@@ -356,7 +336,6 @@ ProblemList answer_lesson(const Value& request, Session& /*session*/, JsonWriter
   auto loaded = requested_lesson(request);
   if (!loaded.value) return loaded.errors;
   Lesson& lesson = *loaded.value;
-  json.member("number", lesson.number());
   json.member("title", lesson.plan.title);
   json.member("story", lesson.plan.story);
   json.member("language", lesson.language);
@@ -372,7 +351,10 @@ ProblemList answer_lesson(const Value& request, Session& /*session*/, JsonWriter
   json.begin_array();
   for (const int part : {1, 2}) write_lesson_part(json, lesson, part);
   json.end_array();
-  write_glossary(json, lesson);
+  json.key("terms");
+  json.begin_array();
+  for (const auto& [name, meaning] : lesson.terms) write_term(json, {name, meaning});
+  json.end_array();
   return {};
 }
 

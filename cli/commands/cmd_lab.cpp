@@ -1,3 +1,4 @@
+#include <algorithm>
 #include <optional>
 
 #include "cli/arguments/shared_options.h"
@@ -25,6 +26,11 @@ std::optional<scenarios::Lesson> load(const std::string& path) {
   return std::move(lesson.value);
 }
 
+// A teacher's lesson may be a copy of one of ours, so only the name of its file can number it.
+int number_of(const scenarios::Lesson& lesson, const std::string& path) {
+  return model::is_among(lesson_files(), path) ? static_cast<int>(lesson.number) : lesson.id();
+}
+
 int list_lessons(const LabArguments& arguments) {
   const std::vector<std::string> files = arguments.lessons.empty() ? lesson_files() : arguments.lessons;
   if (files.empty()) return refuse(std::string("the lessons are missing; ") + kDataHint);
@@ -32,13 +38,14 @@ int list_lessons(const LabArguments& arguments) {
   for (const std::string& file : files) {
     const auto lesson = load(file);
     if (!lesson) return kBadScenario;
-    lessons.push_back({lesson->number(), lesson->name, lesson->plan.title, lesson->minutes, lesson->is_topic(),
-                       lesson->extends, lesson->plan.mode, lesson->plan.version});
+    lessons.push_back({number_of(*lesson, file), lesson->id(), lesson->name, lesson->plan.title, lesson->minutes,
+                       lesson->is_topic(), lesson->extends, lesson->plan.mode, lesson->plan.version});
   }
+  std::ranges::stable_sort(lessons, {}, &reports::ListedLesson::number);
   const std::string text = arguments.format == Format::json
                                ? reports::json_of_lessons(lessons)
                                : reports::text_of_lessons(lessons) + "begin: " + shell_word(arguments.run.program) +
-                                     " lab start " + (arguments.lessons.empty() ? "100" : shell_word(files.front())) +
+                                     " lab start " + (arguments.lessons.empty() ? "1" : shell_word(files.front())) +
                                      "\n";
   return print(text) ? kGood : kUsage;
 }
@@ -46,7 +53,7 @@ int list_lessons(const LabArguments& arguments) {
 reports::LessonPage page_of(const scenarios::Lesson& lesson, const std::string& path, const std::string& sheet,
                             const std::string& program) {
   reports::LessonPage page;
-  page.number = lesson.number();
+  page.number = number_of(lesson, path);
   // With the path in the sheet, `lab check` finds a teacher's lesson again.
   page.name = model::is_among(lesson_files(), path) ? lesson.name : path;
   page.title = lesson.plan.title;
@@ -67,7 +74,7 @@ reports::LessonPage page_of(const scenarios::Lesson& lesson, const std::string& 
 
 int open_lesson(const LabArguments& arguments) {
   std::string wrong;
-  const std::string path = lesson_file_of(arguments.which.front(), arguments.lessons, wrong);
+  const std::string path = lesson_file_to_open(arguments.which.front(), arguments.lessons, wrong);
   if (path.empty()) return refuse(wrong);
   const auto lesson = load(path);
   if (!lesson) return kBadScenario;
@@ -89,8 +96,8 @@ int lab_command(const LabArguments& arguments) {
 }
 
 constexpr const char* kLabHelp = R"(
-"lab list" shows the short units of a first course, which are numbered from 100, and fourteen
-longer lessons.
+"lab list" shows the short course and the longer lessons, with the numbers that the playground
+gives them.
 
 "lab start" writes an answer sheet, which has a story and questions with a blank for each
 prediction. It also takes the path of your own lesson.
@@ -107,7 +114,7 @@ Between them, the playground can add screens from the run's story.
 
 Examples:
   fencepost lab list
-  fencepost lab start 1 && fencepost lab check lab-01-a-log-and-its-leader.json
+  fencepost lab start 1 && fencepost lab check lab-100-writing-a-record.json
   fencepost lab start 5 --page
   fencepost lab grade class --format json)";
 

@@ -110,7 +110,7 @@ library. In the playground you can answer the lessons' questions, inject faults 
 settings and share a scenario as a link. The file works from a disk or from any static web host, and
 it needs no network.
 
-With a scenario, the page opens on that scenario instead of the list of topics. Lesson files and
+With a scenario, the page opens on that scenario instead of the first screen. Lesson files and
 folders add your own lessons. A file replaces the lesson of the same name. If the run contradicts
 an answer, the command warns, and the page shows the run's answer.
 

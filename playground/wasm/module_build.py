@@ -38,7 +38,7 @@ COMPILE = [
 ]  # fmt: skip
 # A run spends most of its time in these groups, so they are optimised for speed and the others for size.
 HOT_GROUPS = ("model-broker", "model-client", "model-data", "sim-kernel", "sim-run", "reports-scene", "reports-text")
-# These groups run once for each request, so only their size matters. The page must stay below 3 MB.
+# These groups run once for each request, so only their size matters.
 COLD_GROUPS = (
     "scenarios", "tools", "reports-run", "reports-why", "reports-export", "reports-state", "sim-why",
     "reports-story", "reports-describe", "reports-fidelity", "reports-lesson", "sim-run-impact", "sim-run-fidelity",

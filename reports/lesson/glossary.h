@@ -1,4 +1,5 @@
 // The terms that lessons use. The answer sheets, the page and the manual all take their definitions from here.
+// A meaning uses only terms that the course introduces no later than its own term.
 #pragma once
 
 #include <span>

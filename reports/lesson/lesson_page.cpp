@@ -190,7 +190,7 @@ std::string text_of_lessons(const std::vector<ListedLesson>& lessons) {
                        indent, one_line(lesson.title));
   };
   const auto is_under = [](const ListedLesson& lesson, const ListedLesson& topic) {
-    return topic.is_topic && !lesson.is_topic && lesson.extends != 0 && lesson.extends == topic.number;
+    return topic.is_topic && !lesson.is_topic && lesson.extends != 0 && lesson.extends == topic.id;
   };
   std::string course, others;
   for (const ListedLesson& lesson : lessons) {
@@ -215,6 +215,7 @@ std::string json_of_lessons(const std::vector<ListedLesson>& lessons) {
   for (const ListedLesson& lesson : lessons) {
     json.begin_object();
     json.member("number", lesson.number);
+    json.member("id", lesson.id);
     json.member("name", lesson.name);
     json.member("title", lesson.title);
     json.member("minutes", lesson.minutes);

@@ -35,11 +35,11 @@ std::string sheet_of_page(const LessonPage& page);
 std::string cluster_picture(const sim::Plan& plan, std::size_t columns);
 
 struct ListedLesson {
-  int number = 0;
+  int number = 0, id = 0;
   std::string name, title;
   std::int64_t minutes = 0;
   bool is_topic = false;      // of the first course
-  std::int64_t extends = 0;   // the number of a topic, or 0
+  std::int64_t extends = 0;   // the id of a topic, or 0
   std::string mode, version;  // of part 1
 };
 // Lists each topic with the lessons that extend it, and then the other lessons.

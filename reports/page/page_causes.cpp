@@ -67,13 +67,14 @@ class LineFinder {
   }
 
   // The most telling lines come first: the two latest faults, and then the other steps, from the latest one back.
+  // The end of a fault counts as another step, so that it cannot push out the fault itself.
   std::vector<std::size_t> of(const sim::Slice& slice) const {
     std::vector<std::size_t> found;
     for (const bool wants_faults : {true, false}) {
       for (auto step = slice.steps.rbegin();
            step != slice.steps.rend() && found.size() < (wants_faults ? 2 : kStepsShown); ++step) {
         const auto told = lines_.find(run_.order(*step));
-        if (told == lines_.end() || (wants_faults && !step->is_fault())) continue;
+        if (told == lines_.end() || (wants_faults && !begins_fault(*step))) continue;
         std::ranges::copy_if(told->second, std::back_inserter(found),
                              [&](std::size_t line) { return !model::is_among(found, line); });
       }
@@ -82,6 +83,8 @@ class LineFinder {
   }
 
  private:
+  bool begins_fault(Cause step) const { return step.is_fault() && !run_.outcome.faults[step.fault() - 1].applied.undo; }
+
   const sim::CausalRun& run_;
   std::map<std::size_t, std::set<std::size_t>> lines_;  // by CausalRun::order
 };

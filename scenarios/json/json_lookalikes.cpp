@@ -20,6 +20,16 @@ std::string as_json_string(std::string_view words) {
   return is_plain ? "write \"" + std::string(words) + "\"" : "put it between \" and \"";
 }
 
+// 60O0 and 1l0 have letters that look like digits. No unit consists of these letters.
+std::optional<std::string> with_digits_for_letters(std::string_view words) {
+  constexpr std::size_t kDigitsMax = 20;
+  const bool fits = words.size() <= kDigitsMax && words.find_first_not_of("0123456789OoIl") == std::string_view::npos;
+  if (!fits || !is_of_number(words.front())) return std::nullopt;
+  std::string number(words);
+  for (char& c : number) c = c == 'O' || c == 'o' ? '0' : c == 'I' || c == 'l' ? '1' : c;
+  return number;
+}
+
 // Signs that are seen as something else, or not at all.
 struct Sign {
   std::string_view sign, message, hint;
@@ -125,6 +135,9 @@ std::optional<Lookalike> lookalike_at(std::string_view text, std::size_t at) {
   for (const OtherWord& row : kOtherWords) {
     if (row.word != words) continue;
     return Lookalike{begin, begin + words.size(), "JSON does not know " + std::string(words), std::string(row.hint)};
+  }
+  if (const std::optional<std::string> number = with_digits_for_letters(words)) {
+    return Lookalike{begin, begin + words.size(), "this number has a letter in it", "write " + *number};
   }
   return Lookalike{begin, begin + words.size(),
                    is_digit(words.front()) ? "a number with a unit needs quotes" : "a word needs quotes",

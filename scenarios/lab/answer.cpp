@@ -83,6 +83,9 @@ Value with_usual_spelling(const Question& question, Value answer) {
   if (choice != question.choices.end()) return answer;
   choice = std::ranges::find(question.choices, words, [](const Choice& one) { return words_of_answer(one.word); });
   if (choice != question.choices.end()) answer.text = choice->word;
+  for (const auto& [former, present] : question.renamed) {
+    if (words_of_answer(former) == words) answer.text = present;
+  }
   if (holed_word(question) && words.size() == 1) answer.text = words.front();
   return answer;
 }

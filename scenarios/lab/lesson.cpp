@@ -23,15 +23,15 @@
 namespace scenarios {
 namespace {
 
-constexpr auto kLessonKeys =
-    std::to_array<std::string_view>({"conclusion", "course", "extends", "goal", "kafka4", "language", "measure",
-                                     "minutes", "note", "questions", "show", "switch", "teacher", "terms"});
+constexpr auto kLessonKeys = std::to_array<std::string_view>(
+    {"conclusion", "course", "covers", "extends", "goal", "kafka4", "language", "measure", "minutes", "note", "number",
+     "questions", "show", "switch", "teacher", "terms"});
 constexpr auto kSwitchKeys =
     std::to_array<std::string_view>({"ask", "change", "defect", "detail", "label", "note", "questions", "show"});
 constexpr auto kCourseKeys = std::to_array<std::string_view>({"note", "precisely", "usually"});
 constexpr auto kQuestionKeys =
     std::to_array<std::string_view>({"answer", "ask", "because", "budget", "change", "choices", "curtain", "id",
-                                     "kafka4", "note", "picture", "predict", "show"});
+                                     "kafka4", "note", "picture", "predict", "renamed", "show"});
 constexpr auto kWrongKeys = std::to_array<std::string_view>({"answer", "because", "note"});
 constexpr std::int64_t kMinutesMax = 240, kBudgetMax = 100, kLessonNumberMax = 999;
 constexpr DurationRange kCurtainRange{{}, model::seconds(86'400)};
@@ -66,6 +66,18 @@ void read_choices(const Value& value, Question& question, Problems& problems) {
   if (value.members.size() > kChoicesMax) {
     problems.error_at_key("too-many", value.members[kChoicesMax],
                           "a question has at most " + std::to_string(kChoicesMax) + " choices");
+  }
+}
+
+void read_renamed(const Value& object, Question& question, Problems& problems) {
+  const Value* renamed = object.find("renamed");
+  if (renamed == nullptr || !is_object_or_error(*renamed, "\"renamed\"", problems)) return;
+  for (const Member& member : renamed->members) {
+    if (member.value.is_string() && std::ranges::count(question.choices, member.value.text, &Choice::word) > 0) {
+      question.renamed.emplace_back(member.key, member.value.text);
+    } else {
+      problems.error("bad-value", member.value, describe(member.value) + " is not a choice of this question");
+    }
   }
 }
 
@@ -112,6 +124,7 @@ void read_question(const Value& object, char part, std::vector<Question>& questi
   read_id(object, part, questions, question, problems);
   question.ask = read_needed_text(object, "ask", "the question", problems);
   read_way_to_answer(object, question, problems);
+  read_renamed(object, question, problems);
   if (const Value* budget = object.find("budget")) {
     const auto most = read_integer(*budget, "\"budget\"", 1, kBudgetMax, problems);
     question.budget = static_cast<std::size_t>(most.value_or(0));
@@ -295,6 +308,10 @@ Lesson read_lesson(const Value& root, std::string_view name, Problems& problems)
   if (const Value* topic = value.find("extends")) {
     lesson.extends = read_integer(*topic, "\"extends\"", 1, kLessonNumberMax, problems).value_or(0);
   }
+  if (const Value* number = value.find("number")) {
+    lesson.number = read_integer(*number, "\"number\"", 1, kLessonNumberMax, problems).value_or(0);
+  }
+  read_term_names(value, "covers", problems);  // only the page shows them
   read_course(value, lesson, problems);
   read_language_and_terms(value, lesson, problems);
   read_questions(value, "the lesson", '1', lesson.questions, problems);
@@ -307,7 +324,7 @@ Lesson read_lesson(const Value& root, std::string_view name, Problems& problems)
 
 }  // namespace
 
-int lesson_number(std::string_view name) {
+int lesson_id(std::string_view name) {
   int value = 0;
   for (const char c : name) {
     if (c < '0' || c > '9') break;

@@ -25,8 +25,8 @@ inline constexpr std::size_t kChoicesMax = 6;    // of one question
 inline constexpr std::size_t kWrongMax = 6;
 inline constexpr std::size_t kHolesMax = 4;
 
-// Of "05-unclean" 5; 0: the name begins with no number.
-int lesson_number(std::string_view name);
+// The id of "05-unclean" is 5. The result is 0 if the name begins with no digit.
+int lesson_id(std::string_view name);
 
 struct Choice {
   std::string word;
@@ -42,7 +42,8 @@ struct Question {
   std::string ask;  // of one line or several
   Value predict;    // rows with a hole; of a question with a change without one
   std::vector<Choice> choices;
-  Value change;            // null, or a patch of the scenario with a hole
+  std::vector<std::pair<std::string, std::string>> renamed;  // a word that stored sheets have, and its present choice
+  Value change;                                              // null, or a patch of the scenario with a hole
   std::size_t budget = 0;  // how many entries an answer has at most that is a list; 0: as many as it likes
   Value answer;            // the right one
   std::string because;     // why it is right; may be empty
@@ -54,14 +55,15 @@ struct Question {
   int part() const { return id.starts_with('2') ? 2 : 1; }
 };
 struct Lesson {
-  std::string name;  // of its file: "05-unclean"
+  std::string name;         // of its file: "05-unclean"
+  std::int64_t number = 0;  // its place among the program's own lessons, or 0
   std::int64_t minutes = 0;
   std::string goal, teacher;
   // A topic of the first course has both: the usual explanation, and where that explanation simplifies.
   std::string usually, precisely;
   std::string conclusion;    // ends a lesson that is no topic; may be empty
   std::string kafka4;        // what Kafka 4 does differently; may be empty
-  std::int64_t extends = 0;  // the number of the topic under which the lesson is listed, or 0
+  std::int64_t extends = 0;  // the id of the topic under which the lesson is listed, or 0
   std::string switch_ask, defect;
   std::string switch_label;         // completes "Again with ..."; may be empty
   std::string switch_detail;        // would give answers of part 1 away, so it is on no sheet; may be empty
@@ -75,7 +77,7 @@ struct Lesson {
   std::string notice;                                      // what a translation says about itself
   std::vector<std::pair<std::string, std::string>> terms;  // the lesson's own glossary: names and meanings
   const Show& opening(int part) const { return openings[part == 1 ? 0 : 1]; }
-  int number() const { return lesson_number(name); }
+  int id() const { return lesson_id(name); }
   bool is_topic() const { return !usually.empty(); }
 };
 

@@ -24,6 +24,16 @@ std::string read_optional_text(const Value& object, std::string_view key, Proble
   return value == nullptr ? "" : read_text(*value, "\"" + std::string(key) + "\"", problems).value_or("");
 }
 
+std::vector<Value> read_term_names(const Value& object, std::string_view key, Problems& problems) {
+  constexpr std::size_t kTermsMax = 8;  // they fit on the screen of a phone
+  const Value* list = object.find(key);
+  if (list == nullptr || !is_list_or_error(*list, "\"" + std::string(key) + "\"", kTermsMax, problems)) return {};
+  for (const Value& item : list->items) {
+    if (!read_text(item, "a term", problems)) return {};
+  }
+  return list->items;
+}
+
 bool is_object_or_error(const Value& value, std::string_view what, Problems& problems) {
   if (value.is_object()) return true;
   problems.error("wrong-type", value, std::string(what) + " is an object, not " + describe(value));

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "scenarios/json/json_value.h"
 
@@ -14,6 +15,8 @@ const Value* find_needed(const Value& object, std::string_view key, std::string_
 // These two return an empty text if the member is missing or wrong.
 std::string read_needed_text(const Value& object, std::string_view key, std::string_view what, Problems& problems);
 std::string read_optional_text(const Value& object, std::string_view key, Problems& problems);
+// Reads a list of up to eight texts. The result is empty if the member is missing or wrong.
+std::vector<Value> read_term_names(const Value& object, std::string_view key, Problems& problems);
 
 bool is_object_or_error(const Value& value, std::string_view what, Problems& problems);
 // Accepts a list of 1 to `most` entries.

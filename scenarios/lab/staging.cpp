@@ -104,12 +104,13 @@ ShownStep read_shown_step(const Value& object, const Direction& inherited, const
 }
 
 Show read_show(const Value& owner, const Direction& inherited, const sim::Plan& plan, Problems& problems) {
-  constexpr auto kKeys = std::to_array<std::string_view>({"headline", "layers", "steps", "subjects"});
+  constexpr auto kKeys = std::to_array<std::string_view>({"headline", "introduces", "layers", "steps", "subjects"});
   Show show{{"", inherited.subjects, inherited.layers}, {}};
   const Value* object = owner.find("show");
   if (object == nullptr || !is_object_or_error(*object, "\"show\"", problems)) return show;
   check_keys(*object, kKeys, "\"show\"", problems);
   show.direction = read_direction(*object, inherited, plan, problems);
+  show.introduces = read_term_names(*object, "introduces", problems);
   const Value* steps = object->find("steps");
   if (steps == nullptr || !is_list_or_error(*steps, "\"steps\"", kShownStepsMax, problems)) return show;
   for (const Value& item : steps->items) show.steps.push_back(read_shown_step(item, show.direction, plan, problems));

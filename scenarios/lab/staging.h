@@ -42,7 +42,8 @@ struct ShownStep {
 // The member "show". Its direction holds at the start of a part, or at the curtain of a question.
 struct Show {
   Direction direction;
-  std::vector<ShownStep> steps;  // in the order of the run
+  std::vector<ShownStep> steps;     // in the order of the run
+  std::vector<Value> introduces{};  // names of terms, which the page explains first
 };
 
 struct Measure {

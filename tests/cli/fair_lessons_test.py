@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
-"""A question states each changed setting on which its answer depends. `fair_lessons_test.py PROGRAM`; speaks TAP.
+"""A question states the settings that decide it, and no others. `fair_lessons_test.py PROGRAM`; speaks TAP.
 
 The test restores Kafka's default for one setting at a time. If an answer then becomes wrong, a learner who knows the
 defaults needs that setting, so the question itself must give its value. The question does that in plain words, and
-ends with the settings in parentheses, which the page shows on a line of their own.
+ends with the settings in parentheses, which the page shows on a line of their own. Some other value of each of those
+settings must change the answer.
 """
 
 import copy
@@ -19,6 +20,14 @@ from tap import same
 PLACE = Place(sys.argv[1])
 LESSONS = sorted(Path(ROOT, "scenarios/lessons").glob("*.json"))
 SETTINGS_AT_END = re.compile(r" \(([\w.]+=[^\s,()]+(?:, [\w.]+=[^\s,()]+)*)\)$")
+# Some settings only stage the situation, and the question then describes that situation in these words instead.
+PREMISES = {
+    "auto.offset.reset": r"begins? at offset 0",
+    "controller.quorum.request.timeout.ms": r"arrives second|asks first|later c3 asks|Then c3 asks|the first to ask",
+    "metadata.max.idle.interval.ms": r"logs are equal|log is as new as",
+    "zookeeper.session.timeout.ms": r"session of b3 has expired",
+}
+MARGIN_MS = 50
 
 
 def merged(target, patch):
@@ -67,19 +76,85 @@ def is_stated(ask, key, value):
     return found is not None and f"{key}={spelled}" in found[1].split(", ")
 
 
-def unstated_settings(file):
-    lesson = file["lesson"]
+def parts_of(file):
+    """Returns the scenario and the questions of each part."""
+    lesson, switch = file["lesson"], file["lesson"]["switch"]
     first = {key: value for key, value in file.items() if key not in ("lesson", "expect", "$schema")}
+    return (first, lesson["questions"]), (merged(first, switch["change"]), switch["questions"])
+
+
+def unstated_settings(file):
     unstated = set()
-    for scenario, part in ((first, lesson), (merged(first, lesson["switch"]["change"]), lesson["switch"])):
-        questions = part["questions"]
+    for scenario, questions in parts_of(file):
         same(wrong_answers(scenario, questions), set())
         for index, (holder, key) in enumerate(settings_of(scenario)):
             restored = copy.deepcopy(scenario)
             del settings_of(restored)[index][0][key]
             silent = [one for one in questions if not is_stated(one["ask"], key, holder[key])]
+            silent = [one for one in silent if not re.search(PREMISES.get(key, "(?!)"), one["ask"])]
             unstated |= {f"{name}: {key}={holder[key]}" for name in wrong_answers(restored, silent)}
     return sorted(unstated)
+
+
+def with_other_values(scenario, key, value):
+    """Yields the scenario without the setting, and with other values than the stated one."""
+    others = {"true": [False], "false": [True], "all": [1]}.get(value, [])
+    if value.isdigit() and key != "acks":
+        others = [int(value) * 3, int(value) * 10, max(int(value) // 3, 1)]
+    for other in [None, *others]:
+        changed = copy.deepcopy(scenario)
+        holders = [holder for holder, name in settings_of(changed) if name == key]
+        if key == "acks":
+            holders = [client for client in changed["clients"] if "producer" in client]
+        elif key == "min.insync.replicas":
+            holders.append(changed["cluster"].setdefault("config", {}))
+        elif key == "session.timeout.ms":
+            holders = [client["config"] for client in changed["clients"] if "consumer" in client]
+        for holder in holders or [changed["cluster"].setdefault("config", {})]:
+            holder.update({key: other}) if other is not None else holder.pop(key, None)
+        yield changed
+
+
+def needless_settings(file):
+    needless = []
+    for scenario, questions in parts_of(file):
+        for question in questions:
+            stated = SETTINGS_AT_END.search(question["ask"])
+            for setting in stated[1].split(", ") if stated and "change" not in question else []:
+                if not any(wrong_answers(one, [question]) for one in with_other_values(scenario, *setting.split("="))):
+                    needless.append(f"{question['id']}: {setting}")
+    return needless
+
+
+def shifted(questions, milliseconds):
+    """Moves each time at which a question checks a state."""
+
+    def moved(time):
+        return f'"at": "{round(float(time[1]) * (1 if time[2] else 1000)) + milliseconds}ms"'
+
+    return json.loads(re.sub(r'"at": "([\d.]+)(m?)s"', moved, json.dumps(questions)))
+
+
+def close_calls(file):
+    """Returns the questions about a state whose answer is wrong a little earlier or later."""
+    close = set()
+    for scenario, questions in parts_of(file):
+        timed = [one for one in questions if "change" not in one and '"at"' in json.dumps({**one, "show": None})]
+        for shift in (-MARGIN_MS, MARGIN_MS):
+            close |= wrong_answers(scenario, shifted(timed, shift))
+    return sorted(close)
+
+
+def findings_of(check):
+    found = {path.name: check(json.loads(path.read_text())) for path in LESSONS}
+    return {name: findings for name, findings in found.items() if findings}
+
+
+def lesson_with(name, **question):
+    """Returns a lesson whose first question has these members."""
+    file = json.loads(Path(ROOT, "scenarios/lessons", name).read_text())
+    file["lesson"]["questions"][0].update(question)
+    return file
 
 
 def test_plain_words():
@@ -92,17 +167,29 @@ def test_plain_words():
 
 @tap.long
 def test_all_lessons():
-    """Each question of the 26 lessons states the changed settings that decide its answer"""
-    same(len(LESSONS), 26)
-    found = {path.name: unstated_settings(json.loads(path.read_text())) for path in LESSONS}
-    same({name: settings for name, settings in found.items() if settings}, {})
+    """Each question of the 27 lessons states the changed settings that decide its answer"""
+    same(len(LESSONS), 27)
+    same(findings_of(unstated_settings), {})
 
 
-def test_planted_omission():
-    """A question that leaves out its session timeout is noticed"""
-    file = json.loads(Path(ROOT, "scenarios/lessons/102-electing-the-controller.json").read_text())
-    file["lesson"]["questions"][0]["ask"] = "b1 crashes. Who is the controller at 15 s?"
-    same(unstated_settings(file), ["1a: zookeeper.session.timeout.ms=6000"])
+@tap.long
+def test_no_needless_setting():
+    """Each setting that a question states can change its answer"""
+    same(findings_of(needless_settings), {})
+
+
+@tap.long
+def test_no_close_call():
+    """No answer changes within 50 ms of the time for which its question asks"""
+    same(findings_of(close_calls), {})
+
+
+def test_planted_unfairness():
+    """An omitted timeout, a setting that decides nothing, and a close call are noticed"""
+    race, fetch = "102-electing-the-controller.json", "02-the-fetch-loop.json"
+    same(unstated_settings(lesson_with(race, ask="Who is the controller?")), ["1a: zookeeper.session.timeout.ms=6000"])
+    same(needless_settings(lesson_with(race, ask="Who? (acks=1)")), ["1a: acks=1"])
+    same(close_calls(lesson_with(fetch, predict=[{"at": "1170ms", "acknowledged(p1)": "?"}])), ["1a"])
 
 
 if __name__ == "__main__":

@@ -58,8 +58,8 @@ class Installed:
         same(self.good("validate", "scenarios/library").splitlines()[-1].split(",")[0], f"{len(names)} files")
         has(self.good("test", "broker-dies"), "1 passed, 0 failed")
         has(self.good("lab", "list"), "01-a-log-and-its-leader")
-        has(self.good("lab", "start", "1"), "wrote lab-01-a-log-and-its-leader.json")
-        same(self.call("lab", "check", "lab-01-a-log-and-its-leader.json").returncode, 11)  # nothing is answered yet
+        has(self.good("lab", "start", "1"), "wrote lab-100-writing-a-record.json")
+        same(self.call("lab", "check", "lab-100-writing-a-record.json").returncode, 11)  # nothing is answered yet
         has(self.good("new", "mine", "--from", "zombie-controller"), "wrote mine.json")
         recordings = [name[:-5] for name in sorted(os.listdir(os.path.join(ROOT, "tests", "recordings")))
                       if name.endswith(".json")]

@@ -65,10 +65,10 @@ def prepare():
     blackout = {"at": "5s", "power_loss": "brokers", "for": "20s"}
     PLACE.write("losing.json", json.dumps({**DARK, "faults": [blackout], "until": "60s"}))
     PLACE.write("large.json", json.dumps(LARGE))
-    PLACE.run("lab", "start", "1", "-o", "sheets/new.json")
+    PLACE.run("lab", "start", "14", "-o", "sheets/new.json")
     os.makedirs(PLACE.path("sheets"))
     for name in ("new", "checked"):
-        same(PLACE.run("lab", "start", "1", "-o", f"sheets/{name}.json").returncode, 0)
+        same(PLACE.run("lab", "start", "14", "-o", f"sheets/{name}.json").returncode, 0)
     PLACE.write("sheets/checked.json", PLACE.read("sheets/checked.json").replace('"1a": null', '"1a": 77'))
     same(PLACE.run("lab", "check", "sheets/checked.json").returncode, 11)
 

@@ -16,7 +16,7 @@ from tap import has, same
 
 LESSONS = dict(sorted((int(os.path.basename(path).split("-")[0]), path)
                       for path in glob.glob(os.path.join(ROOT, "scenarios", "lessons", "*.json"))))
-NUMBERS = [*range(1, 15), *range(100, 112)]
+IDS = [100, 112, 107, *range(101, 107), 109, 108, 110, 111, *range(1, 15)]  # in the order of their numbers
 GOLDEN = os.path.join(ROOT, "tests", "golden")
 PLACE = Place(sys.argv[1])
 run, path_of, read, write = PLACE.run, PLACE.path, PLACE.read, PLACE.write
@@ -45,7 +45,7 @@ def start(number, name):
     if os.path.exists(path_of(name)):
         os.remove(path_of(name))
     os.makedirs(os.path.dirname(path_of(name)), exist_ok=True)
-    same(run("lab", "start", str(number), "-o", name).returncode, 0)
+    same(run("lab", "start", str(IDS.index(number) + 1), "-o", name).returncode, 0)
 
 
 def answer(sheet, /, **answers):
@@ -85,11 +85,11 @@ def test_list():
     same(result.returncode, 0)
     lines = [line for line in result.out.splitlines() if re.match(r" *\d+  \d+-[a-z0-9-]+ +\d+ min  \S", line)]
     listed = [int(line.split()[0]) for line in lines]
-    same(sorted(listed), NUMBERS)
-    same(listed[listed.index(104):][:4], [104, 6, 14, 105])
+    same(sorted(listed), [*range(1, 28)])
+    same(listed[listed.index(7):][:4], [7, 19, 27, 8])
     found = json.loads(run("lab", "list", "--format", "json").out)
-    same((found["version"], [lesson["number"] for lesson in found["lessons"]]), (1, NUMBERS))
-    same([lesson["number"] for lesson in found["lessons"] if lesson["course"]], NUMBERS[14:])
+    same((found["version"], [lesson["id"] for lesson in found["lessons"]]), (1, IDS))
+    same([lesson["number"] for lesson in found["lessons"] if lesson["course"]], [*range(1, 14)])
 
 
 @tap.long
@@ -116,7 +116,7 @@ def test_sheets():
             told += [question.get("because", "")] + [wrong["because"] for wrong in question["wrong"]]
         flat = " ".join(re.sub(r"^ *//", "", text, flags=re.M).split())
         same([words for words in told if words and words in flat], [])
-        page = run("lab", "start", str(number), "--page")
+        page = run("lab", "start", str(IDS.index(number) + 1), "--page")
         same((page.returncode, page.out.count("____: ") + page.out.count(": ____") >= len(blanks) - 1), (0, True))
         same([line for line in page.out.splitlines() if "//" in line and "://" not in line], [])
 
@@ -154,14 +154,27 @@ def test_no_answer_on_a_sheet():
         scenario["lesson"]["teacher"] = "t"
         with open(os.path.join(place, os.path.basename(path)), "w", encoding="utf-8") as file:
             json.dump(scenario, file)
-        pages = [run("lab", "start", str(number), "--page", cwd=cwd).out.replace(os.path.dirname(path), "LESSONS")
+        pages = [run("lab", "start", str(IDS.index(number) + 1), "--page", cwd=cwd).out.replace(os.path.dirname(path), "LESSONS")
                  .replace("scenarios/lessons", "LESSONS") for cwd in (PLACE.name, path_of("elsewhere"))]
         same(pages[1], pages[0])
 
 
+def test_ids():
+    """A sheet names its lesson by its id, and the command line still takes an id that is no lesson's number"""
+    has(run("lab", "start", "103", "--page").out, "LESSON 6: What happens when the leader dies?")
+    write("by-id.json", '{"lesson": "1", "1a": 50}')
+    has(run("lab", "check", "by-id.json").out, "01-a-log-and-its-leader")
+
+
+def test_renamed_choice():
+    """A stored answer keeps its grade after its choice has got other words"""
+    write("renamed.json", '{"lesson": "109-reading-nearby", "1a": "near", "1b": "about 3 s", "2a": "near"}')
+    has(run("lab", "check", "renamed.json").out, "Part 1: 2 of 2 right. Part 2: 0 of 1 right.")
+
+
 def test_start():
     """Start names a sheet after its lesson, overwrites nothing, and knows lessons by number and name"""
-    result = run("lab", "start", "5")
+    result = run("lab", "start", "18")
     same(result.returncode, 0)
     name = "lab-05-the-price-of-an-unclean-election.json"
     has(result.out, "wrote " + name)
@@ -170,7 +183,7 @@ def test_start():
     result = run("lab", "start", "the-price-of-an-unclean-election")
     same((result.returncode, read(name)), (64, "precious"))
     has(result.err, name + " exists already and stays as it is")
-    for words, part in [(["start"], "start takes one lesson"), (["start", "15"], 'there is no lesson "15"'),
+    for words, part in [(["start"], "start takes one lesson"), (["start", "28"], 'there is no lesson "28"'),
                         (["start", "two-logs-that-prat"], 'did you mean "two-logs-that-part"?'),
                         (["strat", "1"], 'did you mean "start"?'), (["check"], "check takes one SHEET or more"),
                         (["grade"], "grade takes one SHEET or more"), (["list", "1"], "there is no file or folder 1"),
@@ -433,27 +446,26 @@ def test_changed_after_the_check():
 
 
 def test_page_of_lessons():
-    """docs/reference/lessons.md lists each lesson with its number on the page, its id and the topic that it extends"""
+    """docs/reference/lessons.md lists each lesson with its number and its id"""
     with open(os.path.join(ROOT, "docs/reference/lessons.md"), encoding="utf-8") as file:
         page = file.read()
-    for place, number in enumerate(sorted(LESSONS, key=lambda number: (number < 100, number)), 1):
+    for place, number in enumerate(IDS, 1):
         with open(LESSONS[number], encoding="utf-8") as file:
             scenario = json.load(file)
-        row = f"| {place} | {number} | {scenario['title']} | {scenario['lesson'].get('extends', '')} |"
-        has(page, row.replace("|  |", "| |"))
+        has(page, f"| {place} | {number} | {scenario['title']} |")
 
 
 def test_golden():
-    """The sheet of lesson 2 and a check of it look as they did"""
+    """The sheet of lesson 15 and a check of it look as they did"""
     place = path_of("golden")
     os.makedirs(place, exist_ok=True)
     os.symlink(os.path.join(ROOT, "scenarios"), os.path.join(place, "scenarios"))
-    same(run("lab", "start", "2", cwd=place).returncode, 0)
+    same(run("lab", "start", "15", cwd=place).returncode, 0)
     name = "lab-02-the-fetch-loop.json"
     with open(os.path.join(place, name), encoding="utf-8") as file:
         sheet = file.read()
     program = shlex.quote("./fencepost" if PLACE.program.endswith("/cli/fencepost") else PLACE.program)
-    check_golden("lab_sheet.json", "// What a learner gets from \"lab start 2\": six boxes as comments, and blanks.\n" +
+    check_golden("lab_sheet.json", "// What a learner gets from \"lab start 15\": six boxes as comments, and blanks.\n" +
                  sheet.replace(program, "fencepost"))
     fill("golden/" + name, 2, wrong=["1c", "2b"])
     result = run("lab", "check", name, cwd=place)

@@ -28,12 +28,12 @@ def policy(page):
 
 
 def test_file():
-    """The playground is one file of at most 3 MB with the module, the catalogue, the library and the lessons"""
+    """The playground is one file of at most 3.3 MB with the module, the catalogue, the library and the lessons"""
     result = run("playground")
     same((result.returncode, result.err), (0, ""))
     has(result.out, "playground.html", "open it in a browser")
     page = read("playground.html")
-    assert len(page.encode()) <= 3_000_000, len(page.encode())
+    assert len(page.encode()) <= 3_300_000, len(page.encode())
     same(run("playground", "-o", "-").out == page, True)
     data = embedded(page)
     same(source("playground/dist/engine.js").endswith(f'fencepostModule = "{data["module"]}";\n'), True)

@@ -37,7 +37,7 @@ def refusal(lesson: dict[str, Any]) -> str:
 def test_course() -> None:
     """Every lesson agrees with its run, and every topic has a complete Korean translation"""
     result = PLACE.run("validate", str(LESSONS))
-    same((result.returncode, result.out, result.err), (0, "26 files, 0 errors, 0 warnings\n", ""))
+    same((result.returncode, result.out, result.err), (0, "27 files, 0 errors, 0 warnings\n", ""))
     same(len(list(LESSONS.glob("1??-*.ko.jsonc"))), 12)
 
 
@@ -112,7 +112,7 @@ def test_screens() -> None:
     """The list of screens shows at what time each headline appears"""
     lesson = topic(3)
     has(
-        PLACE.run("lab", "screens", "3").out,
+        PLACE.run("lab", "screens", "16").out,
         "Part 2: Kafka 3.9 with ZooKeeper",
         " 1.000  1a question  p1 begins",
         "80.000  1c proof     The ISR of quiet-0 is b1, b2 and b3.",

@@ -24,13 +24,13 @@ READINGS = {
     "ISR": "아이에스알", "epoch": "에포크", "offset": "오프셋", "fetch": "페치", "watch": "워치", "ack": "애크",
     "acks": "액스", "ID": "아이디", "ms": "밀리초", "Kafka": "카프카", "ZooKeeper": "주키퍼", "KRaft": "크래프트",
     "Raft": "래프트", "Fencepost": "펜스포스트", "near": "니어", "far": "파", "billing": "빌링", "t": "티",
-    "ELR": "이엘알",
+    "ELR": "이엘알", "TCP": "티시피", "KIP": "킵",
 }  # fmt: skip
 LITERAL = re.compile(
     r"""\w+([./=_]+[\w-]+)+ | /[\w/]+             # settings and paths
     | \b[a-z]-?\d+ | \b[A-Z]\b | us-east          # nodes, partitions, records and a rack
     | ([A-Z][a-z]+){2,} | KIP-\d+ | “fencepost.*?”  # requests, proposals and commands
-    | (?<=[가-힣])\([\w -]+\)                     # an English term after its Korean word""",
+    | (?:(?<=[가-힣])|offset)\([\w -]+\)          # an English term after its Korean word""",
     re.ASCII | re.VERBOSE,
 )
 # The first particle of a pair follows a consonant, and the second follows a vowel.
@@ -40,9 +40,12 @@ NOUNS = "브로커|리더|팔로워|컨트롤러|파티션|클러스터|레코�
 
 def korean_texts() -> Iterator[str]:
     for file in sorted(LESSONS.glob("*.ko.jsonc")):
-        translation = json.loads(file.read_text("utf-8"))
-        yield from (*translation["texts"].values(), *translation["terms"], *translation["terms"].values())
-    for file in sorted(Path(ROOT, "reports/page/src").glob("*/korean.ts")):
+        yield from json.loads(file.read_text("utf-8"))["texts"].values()
+    page = Path(ROOT, "reports/page/src")
+    for file in (page / "lessons/korean_terms.ts", *sorted(page.glob("korean/*.ts"))):
+        source = re.sub(r"^ *(//|/?\*).*", "", file.read_text("utf-8"), flags=re.MULTILINE)
+        yield from (text for _, text in re.findall(r"""(['"])(.*?)\1""", source) if re.search("[가-힣]", text))
+    for file in sorted(page.glob("*/korean.ts")):
         source = re.sub(r"\$\{.*?\}|^ *(//|/?\*).*", "…", file.read_text("utf-8"), flags=re.MULTILINE)
         strings = re.findall(r"""([:>]\s+)?(['"`])(.*?)\2""", source)
         yield from (text for is_value, _, text in strings if is_value)
@@ -51,7 +54,7 @@ def korean_texts() -> Iterator[str]:
 def test_hangul() -> None:
     """Korean texts use Latin letters only for names, settings, paths and a few terms"""
     texts = list(korean_texts())
-    has("\n".join(texts), "리더인 b2가 다운됩니다.", "틀렸습니다", "좀비 컨트롤러")
+    has("\n".join(texts), "리더인 b2가 다운됩니다.", "틀렸습니다", "좀비 컨트롤러", "질문과 설명", "언클린 리더 선출")
     same([text for text in texts if set(re.findall("[A-Za-z]+", LITERAL.sub("", text))) - set(READINGS)], [])
 
 
@@ -66,13 +69,6 @@ def test_particles() -> None:
             if particle not in [pair[ends_in_vowel] for pair in PARTICLES]:
                 misfits.append(text)
     same(misfits, [])
-
-
-def test_terms() -> None:
-    """Each explained term occurs in its lesson, where the page makes it a button"""
-    for file in LESSONS.glob("*.ko.jsonc"):
-        translation = json.loads(file.read_text("utf-8"))
-        has(" ".join(translation["texts"].values()), *translation["terms"])
 
 
 def lesson_with(name: str, text: str = KOREAN, encoding: str = "utf-8") -> Path:
@@ -97,7 +93,7 @@ def expect_message(path: Path, status: int, *words: str) -> None:
 
 def test_usable() -> None:
     """A translation may explain the term "cluster", be saved as UTF-16, and stand for its lesson"""
-    lesson = lesson_with("own.ko.jsonc", KOREAN.replace('"terms": {', '"terms": {"cluster": "클러스터",'), "utf-16")
+    lesson = lesson_with("own.ko.jsonc", KOREAN.replace('"texts":', '"terms": {"cluster": "클러스터"}, "texts":'), "utf-16")
     expect_message(lesson.parent, 0, "1 file, 0 errors, 0 warnings")
     same(embedded_languages(lesson), ["ko"])
     same(embedded_languages(lesson.with_name("own.ko.jsonc")), ["ko"])
@@ -107,7 +103,7 @@ def test_unreadable() -> None:
     """An error names the encoding, the size or the damage of a translation"""
     expect_message(lesson_with("own.ko.jsonc", encoding="cp949"), 65, "own.ko.jsonc:3:", "not UTF-8", "CP949")
     expect_message(lesson_with("own.ko.jsonc", KOREAN + " " * 100_000), 65, "own.ko.jsonc", "error[too-large]")
-    damaged = KOREAN.replace('"terms": {', '"terms": {"cluster" "클러스터",')
+    damaged = KOREAN.replace('"texts":', '"terms": {"cluster" "클러스터"}, "texts":')
     expect_message(lesson_with("own.ko.jsonc", damaged), 65, "own.ko.jsonc:", "error[syntax]")
 
 

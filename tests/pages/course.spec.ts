@@ -2,15 +2,16 @@
 import { readFileSync } from 'node:fs';
 import type { Page } from '@playwright/test';
 import { splitSettings } from '../../reports/page/src/lessons/settings_line.ts';
+import type { Term } from '../../reports/page/src/lessons/vocabulary.ts';
+import { glossaryIn, unexplainedIn } from './course_terms.ts';
 import { expect, picturePath, test, writePlayground } from './fixture.ts';
 import { labelFaults } from './label_faults.ts';
 import {
-  advance, controlsOf, goOn, gradeSheets, holdPlayback, LESSONS, rightAnswer, type Shown,
+  advance, controlsOf, goOn, gradeSheets, holdPlayback, passTerms, rightAnswer, type Shown, TOPICS,
 } from './lesson_files.ts';
 import { curtain, sentence } from './stage.ts';
 
 const SIZES = [{ width: 1280, height: 720 }, { width: 390, height: 664 }];
-const TOPICS = LESSONS.filter(({ lesson }) => lesson.course);
 const KOREAN_WORDS: Partial<Record<string, string>> = { yes: '예', no: '아니요', none: '없음' };
 /** The words by which the picture would betray a layer. */
 const LAYER_WORDS = {
@@ -22,7 +23,8 @@ const LAYER_WORDS = {
 function findStagingFaults(subjects: string[]): string[] {
   const faults: string[] = [];
   const picture = document.querySelector('.view-picture');
-  for (const name of subjects) {
+  const named = document.querySelector('.sentence')?.textContent.match(/\b[bcpr]\d\b/g) ?? [];
+  for (const name of new Set([...subjects, ...named])) {
     const node = picture?.querySelector(`[data-node="${name}"]`);
     const inner = (node?.closest('.replica, .broker-line') ?? node)?.getBoundingClientRect();
     const outer = picture?.getBoundingClientRect();
@@ -32,6 +34,12 @@ function findStagingFaults(subjects: string[]): string[] {
   for (const box of document.querySelectorAll('html, .btn, .panel-text, .sentence, .ending-measure p')) {
     const isCut = box.scrollWidth > box.clientWidth + 1 || box.scrollHeight > box.clientHeight + 1;
     if (isCut) faults.push(`"${box.textContent.slice(0, 40)}" overflows ${box.className || box.tagName}`);
+  }
+  const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+  for (let node = walker.nextNode(); node && innerWidth < 700; node = walker.nextNode()) {
+    const [element, label] = [node.parentElement, node.textContent?.trim()];
+    const size = element?.checkVisibility() && label ? parseFloat(getComputedStyle(element).fontSize) : Infinity;
+    if (size < 11) faults.push(`"${label}" has ${size} px`);
   }
   const brokers = [...document.querySelectorAll<HTMLElement>(':is(.replica .card, .broker-card)[data-node]')];
   const names = brokers.map((one) => one.dataset.node ?? '');
@@ -66,7 +74,20 @@ async function expectClearScreen(page: Page, name: string, { subjects = [], laye
   }
 }
 
-async function walkTopic(page: Page, { path, name, lesson }: (typeof TOPICS)[number], language: string): Promise<void> {
+interface Walk {
+  page: Page;
+  language: string;
+  glossary: Term[];
+  /** The ids of the terms that the screens have explained so far. */
+  known: string[];
+}
+
+async function expectOnlyKnownTerms({ page, glossary, known }: Walk, name: string): Promise<void> {
+  expect.soft(unexplainedIn(await page.locator('.shell').innerText(), glossary, known), name).toEqual([]);
+}
+
+async function walkTopic(walk: Walk, { path, name, lesson }: (typeof TOPICS)[number]): Promise<void> {
+  const { page, language, glossary, known } = walk;
   const file = path.replace(/json$/, 'ko.jsonc');
   const { texts } = JSON.parse(readFileSync(file, 'utf8')) as { texts: Partial<Record<string, string>> };
   const text = (key: string, english = '') => (language === 'ko' ? texts[key] ?? `no text ${key}` : english);
@@ -75,7 +96,17 @@ async function walkTopic(page: Page, { path, name, lesson }: (typeof TOPICS)[num
   const pictureName = (key: string) => `${language}-${name.slice(0, 3)}-${String(count++).padStart(2, '0')}-${key}`;
   const visit = async (key: string, shown: Shown) => {
     await expect(sentence(page)).toHaveText(text(key, shown.headline));
+    await expectOnlyKnownTerms(walk, `${name}, ${key}`);
     await expectClearScreen(page, pictureName(key), shown);
+  };
+  const visitTerms = async ({ introduces }: Shown = {}) => {
+    if (!introduces) return;
+    const meanings = introduces.map((id) => glossary.find((term) => term.id === id)?.meaning ?? 'no such term');
+    await expect(page.locator('.new-terms dd')).toHaveText(meanings);
+    known.push(...introduces);
+    await expectOnlyKnownTerms(walk, `${name}, terms`);
+    await expectClearScreen(page, pictureName('terms'), {});
+    await next();
   };
   const visitSteps = async (prefix: string, shown: Shown) => {
     for (const [at, step] of (shown.steps ?? []).entries()) {
@@ -85,6 +116,7 @@ async function walkTopic(page: Page, { path, name, lesson }: (typeof TOPICS)[num
   };
   for (const [prefix, part] of [['', lesson], ['switch.', lesson.switch]] as const) {
     const opening = { ...lesson.show, steps: [], ...part.show };
+    await visitTerms(part.show);
     await visit(`${prefix}headline`, opening);
     await next();
     await visitSteps(prefix, opening);
@@ -94,12 +126,13 @@ async function walkTopic(page: Page, { path, name, lesson }: (typeof TOPICS)[num
       for (const question of questions) {
         const { id, ask, answer, show } = question;
         const { words, settings } = splitSettings(text(`${id}.ask`, ask));
+        await visitTerms(show);
         await expect(curtain(page)).toContainText(words + settings);
         await visit(`${id}.headline`, { ...opening, ...show });
         expect.soft(await page.locator('.view-picture').innerText(), `${name}, ${id}`).not.toMatch(/expires in|next check/);
         const word = typeof answer === 'string' ? answer : '';
         const korean = KOREAN_WORDS[word] ?? texts[`${id}.choices[${word}]`];
-        await (await rightAnswer(page, question, language === 'ko' ? korean : undefined)).click();
+        await advance(page, await rightAnswer(page, question, language === 'ko' ? korean : undefined));
       }
       for (const { id, because, show } of questions) {
         await expect(curtain(page)).toContainText(text(`${id}.because`, because));
@@ -111,18 +144,23 @@ async function walkTopic(page: Page, { path, name, lesson }: (typeof TOPICS)[num
   await expect(page.getByRole('figure')).toContainText(text('measure.label', lesson.measure?.label));
   const [first, second] = await page.locator('.ending-measure b').allInnerTexts();
   expect(first).not.toBe(second);
+  await expectOnlyKnownTerms(walk, `${name}, end`);
   await expectClearScreen(page, pictureName('end'), {});
+  await page.locator('.calm-footer [aria-haspopup]').click();
+  await expect(page.getByRole('dialog').locator('dt')).toHaveCount(known.length);
+  await page.keyboard.press('Escape');
 }
 
 for (const language of ['en', 'ko']) {
   test(`every step of the course shows its headline and its subjects (${language})`, async ({ page }) => {
-    test.slow();
+    test.setTimeout(1_200_000);
     await holdPlayback(page);
     await page.emulateMedia({ reducedMotion: 'reduce' });
     await page.goto(`${writePlayground().url}#lesson=100&lang=${language}`);
+    const walk = { page, language, glossary: glossaryIn(language), known: [] };
     for (const topic of TOPICS) {
       if (topic !== TOPICS[0]) await page.locator('.calm-footer a').click();
-      await walkTopic(page, topic, language);
+      await walkTopic(walk, topic);
       const end = page.getByText(language === 'ko' ? '입문 과정 끝' : 'End of the course');
       await expect(end).toHaveCount(topic === TOPICS.at(-1) ? 1 : 0);
     }
@@ -134,6 +172,7 @@ for (const language of ['en', 'ko']) {
 test('the question about the replicas draws no follower, and its answer draws all brokers', async ({ page }) => {
   await holdPlayback(page);
   await page.goto(`${writePlayground().url}#lesson=100&question`);
+  await passTerms(page);
   await advance(page, curtain(page).getByRole('button', { name: '1, after A' }));
   await goOn(page);
   await expect(curtain(page)).toContainText('Which other brokers copy record C?');

@@ -1,14 +1,31 @@
 // Every test file takes `test` and `expect` from here.
 import { AxeBuilder } from '@axe-core/playwright';
-import { test as base, expect, type Page } from '@playwright/test';
+import { test as base, type Browser, expect, type Page } from '@playwright/test';
 
 export { expect };
 export * from './pages.ts';
+
+interface BidiSession {
+  send: (command: string, ...rest: unknown[]) => Promise<unknown>;
+}
+
+/** Playwright sets the colour scheme of every context, with a command that Debian's Firefox does not have yet. */
+function leaveColourScheme(browser: Browser): void {
+  const inner = browser as unknown as { _connection: { toImpl: (one: Browser) => { _browserSession: BidiSession } } };
+  const session = inner._connection.toImpl(browser)._browserSession;
+  const send = session.send.bind(session);
+  session.send = (command, ...rest) =>
+    (command === 'emulation.setMediaFeaturesOverride' ? Promise.resolve({}) : send(command, ...rest));
+}
 
 /** A test fails if its page logs an error, throws, opens an alert, or requests anything but a page on the disk. */
 export const test = base.extend<{ readableFolder: string | null }>({
   // The URL of a folder from which the page may also load scripts and styles.
   readableFolder: [null, { option: true }],
+  browser: [async ({ browser, browserName }, use) => {
+    if (browserName === 'firefox') leaveColourScheme(browser);
+    await use(browser);
+  }, { scope: 'worker' }],
   page: async ({ page, context, readableFolder }, use) => {
     const complaints: string[] = [];
     context.on('console', (message) => message.type() === 'error' && complaints.push(message.text()));

@@ -8,6 +8,7 @@ import { curtain } from './stage.ts';
 
 export interface Shown {
   headline?: string;
+  introduces?: string[];
   subjects?: string[];
   layers?: string[];
   steps?: (Shown & { at?: string; when?: unknown })[];
@@ -28,34 +29,45 @@ export interface Part {
 }
 export interface LessonFile {
   title: string;
+  story: string;
   clients?: { producer?: string; consumer?: string; topic: string }[];
   lesson: Part & {
+    number: number; covers: string[];
     course?: { precisely: string }; conclusion?: string; extends?: number; switch: Part; measure?: { label: string };
   };
 }
 
 export const LESSONS = scenariosIn('scenarios/lessons').map((path) => ({
   path, name: basename(path, '.json'), ...(JSON.parse(readFileSync(path, 'utf8')) as LessonFile),
-}));
+})).sort((a, b) => a.lesson.number - b.lesson.number);
+
+/** The short course. */
+export const TOPICS = LESSONS.filter(({ lesson }) => lesson.course);
 
 const answerButton = (page: Page, name: string) => curtain(page).getByRole('button', { name, exact: true });
 
 /** Waits until a click has led to another step. */
 export async function advance(page: Page, control: Locator): Promise<void> {
   const text = await page.locator('.panel-text').elementHandle();
+  await page.mouse.move(0, 0); // or else two quick answers at one place would be a double click
   await control.click();
   await page.waitForFunction((before) => !before?.isConnected, text);
 }
 
-/** Presses Next until the panel has another text. */
+/** Presses Next until the panel has another text, and then passes the screen with new terms, if there is one. */
 export async function goOn(page: Page): Promise<void> {
-  await page.locator('.calm-footer .panel-text').evaluate(async (text) => {
+  await page.locator('.panel-text').evaluate(async (text) => {
     // The page ignores the key while the engine works, so the loop cannot pass the next screen.
     while (text.isConnected) {
       dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowRight' }));
       await new Promise((done) => setTimeout(done, 4));
     }
   });
+  await passTerms(page);
+}
+
+export async function passTerms(page: Page): Promise<void> {
+  if (await page.locator('.panel-text').evaluate((text) => text.matches('.new-terms'))) await goOn(page);
 }
 
 /** The address of a lesson that was shared as a link, which no command has checked. */
@@ -63,7 +75,7 @@ export const linkTo = (lesson: string): string => `#s=${deflateSync(lesson).toSt
 
 /** Saves the sheet from the last screen of a lesson, and returns what `lab grade` says about each lesson in it. */
 export async function gradeSheets(page: Page, name: string, sentence: string): Promise<Record<string, unknown>[]> {
-  await page.locator('.calm-footer .btn').nth(1).click();
+  await page.locator('.ending-actions button').click();
   await page.locator('.lesson-save input').fill(name);
   await page.locator('.lesson-save textarea').fill(sentence);
   const download = page.waitForEvent('download');
@@ -103,9 +115,9 @@ export async function holdPlayback(page: Page): Promise<void> {
   });
 }
 
-/** The controls of the screen, apart from the answers and the picture. */
+/** The controls of the screen, apart from the answers, the terms and the picture. */
 export function controlsOf(page: Page): Promise<string[]> {
   return page.evaluate(() => [...document.querySelectorAll('a, button, input, select')]
-    .filter((one) => one.checkVisibility() && !one.closest('.view-picture, .panel-actions, .lesson-fault'))
+    .filter((one) => one.checkVisibility() && !one.closest('.view-picture, .panel-actions, .lesson-fault, .lesson-word'))
     .map((one) => one.textContent));
 }

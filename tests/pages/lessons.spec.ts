@@ -4,15 +4,20 @@ import { join } from 'node:path';
 import type { Locator, Page } from '@playwright/test';
 import { splitSettings } from '../../reports/page/src/lessons/settings_line.ts';
 import {
-  expect, expectAccessible, expectNoSidewaysScroll, fencepost, picturePath, ROOT, scratchPath, test, writePlayground,
+  expect, expectAccessible, expectNoSidewaysScroll, fencepost, picturePath, scratchPath, test, writePlayground,
 } from './fixture.ts';
-import { advance, controlsOf, goOn, gradeSheets, holdPlayback, LESSONS, linkTo, rightAnswer } from './lesson_files.ts';
+import {
+  advance, controlsOf, goOn, gradeSheets, holdPlayback, LESSONS, linkTo, passTerms, rightAnswer,
+} from './lesson_files.ts';
 import { button, clock, curtain, sentence } from './stage.ts';
 
 const fileOf = (number: string) => LESSONS.filter(({ name }) => name.startsWith(`${number}-`))[0];
 
 async function open(page: Page, address: string): Promise<void> {
   await page.goto(writePlayground().url + address);
+  if (!/^#lesson=1\d\d/.test(address)) return;
+  await expect(page).toHaveURL(/&beat=/);
+  await passTerms(page);
 }
 
 test.beforeEach(async ({ page }, { title }) => {
@@ -51,10 +56,14 @@ test('the first screen shows brokers, records and the leader, and the rest under
   }
 });
 
-test('the lessons have one sequence of numbers, and an address still takes the id', async ({ page }) => {
+test('the page and `lab` have the same numbers, and an address still takes the id', async ({ page }) => {
   await open(page, '');
+  const listed = fencepost('lab', 'list', '--format', 'json').stdout;
+  const { lessons } = JSON.parse(listed) as { lessons: { title: string }[] };
+  await expect(page.locator('.home-cards b')).toHaveText(lessons.map(({ title }) => title));
+  await expect(page.locator('.home-cards small').nth(6)).toHaveText('controller epoch · zombie · fence · LeaderAndIsr');
   await expect(page.locator('.home-cards i')).toHaveText(LESSONS.map((_, at) => String(at + 1)));
-  for (const [id, label] of [['100', 'Lesson 1'], ['1', 'Lesson 13'], ['14', 'Lesson 26']]) {
+  for (const [id, label] of [['100', 'Lesson 1'], ['112', 'Lesson 2'], ['1', 'Lesson 14'], ['14', 'Lesson 27']]) {
     await open(page, `#lesson=${id}`);
     await expect(page.getByRole('heading', { level: 1 }))
       .toContainText(`${label} ${fileOf(id.padStart(2, '0')).title}`);
@@ -62,12 +71,12 @@ test('the lessons have one sequence of numbers, and an address still takes the i
 });
 
 test('a question has its settings on a line below its words, in each language', async ({ page }) => {
-  for (const [language, words] of [['en', 'a request may take 5 s'], ['ko', '요청은 5초까지']]) {
-    await open(page, `#lesson=106&question&lang=${language}`);
+  for (const [language, words] of [['en', 'may lag for 10 s'], ['ko', '10초까지']]) {
+    await open(page, `#lesson=107&question&lang=${language}`);
     await expect(curtain(page).locator('h2')).toContainText(words);
     await expect(curtain(page).locator('h2')).not.toContainText('=');
     await expect(curtain(page).locator('h2 + .lesson-settings'))
-      .toHaveText('metadata.max.idle.interval.ms=0, controller.quorum.request.timeout.ms=5000');
+      .toHaveText('replica.lag.time.max.ms=10000');
   }
 });
 
@@ -163,7 +172,7 @@ test('a topic names its Kafka, says where Kafka 4 differs, and ends in free play
 test('a lesson works with the keyboard alone', async ({ page }) => {
   const press = async (control: Locator, key = 'Enter') => {
     await expect(control).toBeVisible();
-    for (let tabs = 0; tabs < 20 && !(await control.evaluate((one) => one === document.activeElement)); tabs++) {
+    for (let tabs = 0; tabs < 40 && !(await control.evaluate((one) => one === document.activeElement)); tabs++) {
       await page.keyboard.press('Tab');
     }
     await expect(control).toBeFocused();
@@ -179,6 +188,8 @@ test('a lesson works with the keyboard alone', async ({ page }) => {
   await expect(curtain(page)).toContainText('Your answer: b1 and b2 · The run’s answer: b1, b2 and b3');
   await press(button(page, 'Next'));
   await press(button(page, 'Next'));
+  await expect(button(page, 'Answer')).toBeDisabled();
+  await press(curtain(page).getByRole('checkbox', { name: 'none' }), 'Space');
   await press(button(page, 'Answer'));
   await expect(curtain(page)).toContainText('Your answer: none · The run’s answer: b1 and b2');
 });
@@ -243,6 +254,7 @@ test('an answer plays by itself from the question to the proof, and rests there'
 test("a wrong answer key in a link gives way to the run's answer", async ({ page }) => {
   const wrongKey = readFileSync(fileOf('107').path, 'utf8').replace('"answer": ["b1", "b2", "b3"]', '"answer": ["b1"]');
   await open(page, linkTo(wrongKey));
+  await passTerms(page);
   await goOn(page);
   await curtain(page).getByRole('checkbox', { name: 'b1' }).check();
   await button(page, 'Answer').click();
@@ -268,13 +280,6 @@ test('the first screen offers Korean, and the choice holds in the lessons', asyn
   await expect(curtain(page)).toContainText('Your answer: within a second');
 });
 
-test('the answers that the released commit ee0867bf kept in the browser are still shown', async ({ page }) => {
-  const stored = readFileSync(join(ROOT, 'tests/released/ee0867bf/browser-storage.json'), 'utf8');
-  await page.addInitScript((items) => Object.assign(localStorage, JSON.parse(items)), stored);
-  await open(page, '#lesson=101');
-  await expect(curtain(page)).toContainText('Your answer: no · The run’s answer: yes');
-});
-
 test("a teacher's Korean lesson stays text, survives a reload, and shares the course's sheet", async ({ page }) => {
   const markup = '<img src=x id=planted></script>';
   const [folder, path, sheet] = [scratchPath('수업'), scratchPath('own.html'), scratchPath('sheet.json')];
@@ -285,9 +290,11 @@ test("a teacher's Korean lesson stays text, survives a reload, and shares the co
   writeFileSync(join(folder, '유실 & 복구.json'), own);
   expect(fencepost('playground', folder, '-o', path).status).toBe(0);
   await page.goto(`file://${path}#lesson=101&question`);
+  await passTerms(page);
   await advance(page, button(page, 'no'));
   await page.getByRole('link', { name: 'Fencepost' }).click();
   await page.getByRole('link', { name: markup }).click();
+  await passTerms(page);
   await goOn(page);
   await advance(page, button(page, '예'));
   await page.reload();

@@ -265,7 +265,7 @@ test("the editor marks the loader's error in place, and runs the repaired text",
   await expect(page.locator('.editor mark')).toHaveText('"b9"');
   await expect(page.locator('.problems')).toContainText(/Error in line 16: .*b9/);
   await press(page, 'Escape');
-  expect((await save(page)).text).toContain('"b9"');
+  expect((await save(page)).text).toBe(text);
   await button(page, 'Text').click();
   await expect(editor).toHaveValue(/b9/);
   await button(page, 'Back').click();
@@ -284,8 +284,6 @@ test('the address and the shared link hold the changed scenario', async ({ page 
   await button(page, 'Crash the leader').click();
   await page.waitForURL(/#s=/);
   await page.reload();
-  await showMore(page);
-  await button(page, 'Next').click();
   await expect(band(page)).toContainText('crash b2');
   await button(page, 'Next').click();
   const time = await clock(page).innerText();

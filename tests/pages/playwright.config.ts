@@ -1,8 +1,11 @@
-// tests/pages/run sets FENCEPOST_PROGRAM and CHROMIUM.
+// tests/pages/run sets FENCEPOST_PROGRAM, CHROMIUM and FIREFOX.
 import { dirname, join } from 'node:path';
 import { defineConfig } from '@playwright/test';
 
 const program = process.env.FENCEPOST_PROGRAM ?? '';
+// Chromium would load its address bar as a web page in each test's window, which costs more than most tests.
+const CHROMIUM_ARGUMENTS =
+  ['--disable-features=InitialWebUI,WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,Translate'];
 
 export default defineConfig({
   // The program lies in BUILD/cli.
@@ -14,13 +17,14 @@ export default defineConfig({
   timeout: 180_000,
   expect: { timeout: 30_000 },
   reporter: [['list'], ['./totals.ts']],
-  use: {
-    viewport: { width: 1280, height: 720 },
-    actionTimeout: 30_000,
-    launchOptions: {
-      executablePath: process.env.CHROMIUM,
-      // Chromium would load its address bar as a web page in each test's window, which costs more than most tests.
-      args: ['--disable-features=InitialWebUI,WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup,Translate'],
+  use: { viewport: { width: 1280, height: 720 }, actionTimeout: 30_000 },
+  projects: [
+    { name: 'chromium', use: { launchOptions: { executablePath: process.env.CHROMIUM, args: CHROMIUM_ARGUMENTS } } },
+    {
+      name: 'firefox',
+      testMatch: 'lost_work.spec.ts',
+      // This channel drives an unmodified Firefox through WebDriver BiDi.
+      use: { browserName: 'firefox', channel: 'moz-firefox', launchOptions: { executablePath: process.env.FIREFOX } },
     },
-  },
+  ],
 });

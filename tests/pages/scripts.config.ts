@@ -2,4 +2,6 @@
 import { defineConfig } from '@playwright/test';
 import tests from './playwright.config.ts';
 
-export default defineConfig(tests, { testMatch: ['benchmark.ts', 'readme_pictures.ts'] });
+export default defineConfig({
+  ...tests, projects: tests.projects?.slice(0, 1), testMatch: ['benchmark.ts', 'readme_pictures.ts'],
+});

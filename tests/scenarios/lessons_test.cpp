@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <fstream>
 #include <iterator>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -31,7 +32,7 @@ std::vector<std::string> lesson_files() {
   for (const auto& entry : std::filesystem::directory_iterator("scenarios/lessons")) {
     if (entry.path().extension() == ".json") files.push_back(entry.path().generic_string());
   }
-  std::ranges::sort(files, {}, [](const std::string& file) { return lesson_number(file.substr(file.rfind('/') + 1)); });
+  std::ranges::sort(files, {}, [](const std::string& file) { return lesson_id(file.substr(file.rfind('/') + 1)); });
   return files;
 }
 
@@ -93,13 +94,16 @@ void check_is_refuted(const JudgedAnswer& judged, const Judgement& judgement) {
 
 }  // namespace
 
-TEST_CASE("there are fourteen lessons and twelve topics of a course, numbered in their order") {
+TEST_CASE("there are fourteen lessons and thirteen topics of a course, each with its own number") {
   const std::vector<std::string> files = lesson_files();
-  REQUIRE(files.size() == 26);
+  REQUIRE(files.size() == 27);
+  std::set<std::int64_t> numbers;
   for (std::size_t i = 0; i < files.size(); ++i) {
     const Lesson lesson = lesson_of(files[i]);
     CHECK(lesson.is_topic() == (i >= 14));
-    CHECK(lesson.number() == static_cast<int>(lesson.is_topic() ? 100 + i - 14 : i + 1));
+    CHECK(lesson.id() == static_cast<int>(lesson.is_topic() ? 100 + i - 14 : i + 1));
+    numbers.insert(lesson.number);
+    CHECK((lesson.number <= 13) == lesson.is_topic());
     CHECK_FALSE(lesson.switch_label.empty());
     for (const sim::Plan* plan : {&lesson.plan, &lesson.switched}) {
       for (const auto& producer : plan->config.producers) CHECK((!lesson.is_topic() || producer.count <= 15));
@@ -117,6 +121,9 @@ TEST_CASE("there are fourteen lessons and twelve topics of a course, numbered in
     CHECK(of_part(2) >= 1);
     CHECK(of_part(2) <= 3);
   }
+  CHECK(numbers.size() == files.size());
+  CHECK(*numbers.begin() == 1);
+  CHECK(*numbers.rbegin() == std::ssize(files));
 }
 
 TEST_CASE("every lesson passes its own key, whatever the seed") {

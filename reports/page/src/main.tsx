@@ -8,6 +8,7 @@ import { Engine, readEmbedded } from './engine/client.ts';
 import { loadFont } from './font.ts';
 import { Routes } from './playground/routes.tsx';
 import { Report } from './report/report.tsx';
+import { ignoreStrayTaps } from './stage/double_tap.ts';
 
 function application(): VNode {
   const embedded = readEmbedded();
@@ -22,6 +23,7 @@ const place = document.getElementById('page');
 if (place) {
   const root = application();
   loadFont();
+  ignoreStrayTaps();
   // The data and the story for readers without scripts would give away what the curtain hides.
   document.querySelector('#run, #playground')?.remove();
   place.textContent = '';

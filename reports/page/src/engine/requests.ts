@@ -167,7 +167,15 @@ export interface SettingChoice {
   values: (string | number | boolean)[];
 }
 
+export interface GlossaryTerm {
+  name: string;
+  meaning: string;
+  /** The words that use the term. */
+  words: string[];
+}
+
 export interface Catalogue {
+  terms: GlossaryTerm[];
   faults: FaultKind[];
   /** Versions are listed from the oldest to the newest. A scenario has its version at ["cluster", "version"]. */
   modes: { mode: Mode; label: string; versions: string[] }[];

@@ -11,6 +11,8 @@ import { momentShowing, momentUpTo, type QuestionStep } from './steps.ts';
 export interface Beat extends Direction {
   moment: number;
   isProof?: boolean;
+  /** The ids of terms. Unless the whole stage is shown, their meanings replace the picture. */
+  introduces?: string[];
 }
 
 const PLAYED_CAUSES_MAX = 5;

@@ -5,7 +5,7 @@ import type { Json } from '../engine/requests.ts';
 import { Panel } from '../stage/panel.tsx';
 import { Item, Popup } from '../stage/popup.tsx';
 import { clockText } from '../stage/words.ts';
-import type { Moves, Progress } from './progress.ts';
+import { designOf, type Moves, type Progress } from './progress.ts';
 import type { Question } from './requests.ts';
 import { ExplainedTitle } from './terms.tsx';
 import { useTexts } from './texts.ts';
@@ -18,8 +18,13 @@ interface DesignProps {
   problem: string;
 }
 
-export function DesignPanel({ tag, question, progress: { design, ran }, moves, problem }: DesignProps): JSX.Element {
+export function DesignPanel({ tag, question, progress, moves, problem }: DesignProps): JSX.Element {
   const texts = useTexts();
+  const [design, { ran }] = [designOf(progress), progress];
+  const remove = (index: number) => {
+    document.querySelector<HTMLElement>('.panel-text')?.focus(); // the button is about to go
+    moves.design(design.filter((_, one) => one !== index));
+  };
   const [isChoosing, setChoosing] = useState(false);
   const actions = (
     <>
@@ -46,8 +51,7 @@ export function DesignPanel({ tag, question, progress: { design, ran }, moves, p
       {design.length > 0 && ran.faults.filter(({ index }) => index >= 0).map(({ index, text, at }) => (
         <p key={index} class="lesson-fault">
           {at === undefined ? text : texts.faultAt(text, clockText(at))}
-          <button aria-label={texts.remove(text)}
-            onClick={() => { moves.design(design.filter((_, one) => one !== index)); }}>×</button>
+          <button aria-label={texts.remove(text)} onClick={() => remove(index)}>×</button>
         </p>
       ))}
       {problem && <p role="alert">{problem}</p>}

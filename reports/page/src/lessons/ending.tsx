@@ -11,7 +11,7 @@ import { type Entry, fileOf, lessonAddress } from './contents.ts';
 import { answerOf, type Progress } from './progress.ts';
 import type { Lesson, Measure } from './requests.ts';
 import { questionsOf } from './steps.ts';
-import { Explained } from './terms.tsx';
+import { Explained, TermsButton } from './terms.tsx';
 import { answerText, ENGLISH, useTexts } from './texts.ts';
 
 interface EndingProps {
@@ -23,6 +23,8 @@ interface EndingProps {
   header: ComponentChildren;
   /** Shows all charts and figures of both runs instead. */
   isDetailed: boolean;
+  /** Whether the learner has met a term. */
+  isKnown: (id: string) => boolean;
   onBack: () => void;
   onSave: () => void;
 }
@@ -56,16 +58,19 @@ function MeasureBars({ measure: { label, runs } }: { measure: Measure }): JSX.El
   );
 }
 
-function Kafka4Note({ lesson: { parts, kafka4 } }: { lesson: Lesson }): JSX.Element | null {
+function Kafka4Note({ lesson, namesZooKeeper }: { lesson: Lesson; namesZooKeeper: boolean }): JSX.Element | null {
+  const { parts, kafka4 } = lesson;
   const texts = useTexts();
-  const hasZooKeeper = parts.some(({ mode }) => mode === 'zookeeper');
+  const hasZooKeeper = namesZooKeeper && parts.some(({ mode }) => mode === 'zookeeper');
   if (!hasZooKeeper && !kafka4) return null;
-  return <p class="ending-kafka4"><b>{hasZooKeeper ? texts.noZooKeeper : texts.kafka4}</b> {kafka4}</p>;
+  const label = hasZooKeeper ? texts.noZooKeeper : texts.kafka4;
+  return <p class="ending-kafka4"><b>{label}</b> <Explained text={kafka4} /></p>;
 }
 
-export function Ending({ engine, entry, next, progress, header, isDetailed, ...on }: EndingProps): JSX.Element {
+export function Ending({ engine, entry, next, progress, header, isDetailed, ...rest }: EndingProps): JSX.Element {
   const texts = useTexts();
-  const { lesson, rightAtFirst } = progress;
+  const { lesson, judged } = progress;
+  const rightAtFirst = Object.values(judged).filter((one) => one?.first.verdict.right).length;
   const [first, second] = lesson.parts;
   const measured = useAnswer(lesson.has_measure, async () => answerOf(await engine.ask('measure', fileOf(entry))));
   // Designs have no two runs to compare. The engine's sentences are English, so they get no name from the lesson.
@@ -74,11 +79,12 @@ export function Ending({ engine, entry, next, progress, header, isDetailed, ...o
   const compared = useAnswer(canCompare && (isDetailed || !lesson.has_measure), async (): Promise<Comparison> =>
     answerOf(await engine.ask('compare', both)).comparison);
   const freePlay = useAnswer(true, () => addressOf(first.text, 0));
-  useKeys({ ArrowLeft: on.onBack });
+  useKeys({ ArrowLeft: rest.onBack });
   if (isDetailed && compared.answer) {
     return <ComparisonPage comparison={compared.answer} header={header} chooser={lesson.switch_label} />;
   }
   const endsCourse = entry.isTopic && !entry.own && !next?.isTopic;
+  const usually = <Explained text={lesson.usually} />;
   const problem = measured.problem ?? compared.problem;
   return (
     <div class="shell">
@@ -87,21 +93,24 @@ export function Ending({ engine, entry, next, progress, header, isDetailed, ...o
         <p class="panel-tag">
           {endsCourse && `${texts.endOfCourse} · `}{texts.score(rightAtFirst, questionsOf(lesson).length)}
         </p>
-        {lesson.usually && <p class="ending-usually"><span>{texts.usually}</span> <q>{lesson.usually}</q></p>}
+        {lesson.usually && <p class="ending-usually"><span>{texts.usually}</span> <q>{usually}</q></p>}
         <h2>
           {lesson.usually && <><span class="ending-label">{texts.precisely}</span>{' '}</>}
-          <Explained text={`${lesson.precisely} ${lesson.conclusion}`.trim() || texts.finished} buttons={2} />
+          <Explained text={`${lesson.precisely} ${lesson.conclusion}`.trim() || texts.finished} />
         </h2>
         {measured.answer && <MeasureBars measure={measured.answer} />}
         {!lesson.has_measure && compared.answer && <p class="ending-measure">{compared.answer.headline}</p>}
-        <Kafka4Note lesson={lesson} />
-        <a class="btn ending-play" href={freePlay.answer}>{texts.freePlay}</a>
+        <Kafka4Note lesson={lesson} namesZooKeeper={rest.isKnown('ZooKeeper')} />
+        <div class="ending-actions">
+          <a class="btn" href={freePlay.answer}>{texts.freePlay}</a>
+          <button class="btn" onClick={rest.onSave}>{texts.saveSheet}</button>
+        </div>
         {problem && <p role="alert">{problem}</p>}
       </main>
       <footer class="calm-footer">
         <nav aria-label={texts.steps}>
-          <button class="btn" onClick={on.onBack}>{texts.back}</button>
-          <button class="btn" onClick={on.onSave}>{texts.saveSheet}</button>
+          <button class="btn" onClick={rest.onBack}>{texts.back}</button>
+          <TermsButton />
           {next && !endsCourse
             ? <a class="btn go" href={lessonAddress(next)}>{texts.nextLesson}</a>
             : <a class="btn go" href={HOME}>{texts.allLessons}</a>}

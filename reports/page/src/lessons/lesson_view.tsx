@@ -1,10 +1,11 @@
 // One lesson on the stage. The curtain asks, and the cursor cannot pass the curtain until the learner has answered.
+import { parse } from 'jsonc-parser';
 import type { JSX } from 'preact';
-import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import './lesson_view.css';
 import type { Target } from '../data.ts';
 import type { Engine } from '../engine/client.ts';
-import type { Embedded } from '../engine/requests.ts';
+import type { Embedded, Json } from '../engine/requests.ts';
 import { type Direction, LAYERS } from '../picture/layers.ts';
 import { addressOf } from '../playground/address.ts';
 import { explainWith } from '../playground/explain.ts';
@@ -14,8 +15,11 @@ import { HOME, Unrunnable } from '../playground/unrunnable.tsx';
 import { cursorAt } from '../stage/cursor.ts';
 import { Header } from '../stage/header.tsx';
 import { useDocumentTitle } from '../stage/hooks.ts';
+import { LanguageContext } from '../stage/language.ts';
+import { integerIn, membersText, useAddress } from '../stage/place.ts';
 import type { WhyOfLesson } from '../stage/plain_why.tsx';
 import { Stage, type StageProps } from '../stage/stage.tsx';
+import { modeText } from '../stage/words.ts';
 import { findingAtProof } from './beats.ts';
 import { CalmFooter } from './calm_footer.tsx';
 import { contentsOf, type Entry, lessonAddress, titleOf } from './contents.ts';
@@ -23,24 +27,29 @@ import { Ending } from './ending.tsx';
 import { textsIn } from './korean.ts';
 import { chosenLanguage, useDocumentLanguage } from './language.ts';
 import { LanguageLinks } from './language_links.tsx';
-import { limitOf, type Moves, type Progress, useProgress } from './progress.ts';
+import { NewTerms } from './new_terms.tsx';
+import { designOf, type LessonPlace, limitOf, type Moves, type Progress, useProgress, verdictAt } from './progress.ts';
 import { SaveSheet } from './save_sheet.tsx';
 import { SituationSheet } from './situation_sheet.tsx';
 import { StepPanel } from './step_panel.tsx';
-import { WithGlossary } from './terms.tsx';
+import { Explained, WithGlossary } from './terms.tsx';
 import { TextsContext, useTexts } from './texts.ts';
+import { knownAfter, patternOf, termsIn } from './vocabulary.ts';
 
 interface Opened {
   engine: Engine;
   embedded: Embedded;
+  contents: Entry[];
   entry: Entry;
-  next?: Entry;
+  address: URLSearchParams;
+  /** The start of the address. */
+  source: string;
 }
 
-function canAddFault({ steps, at, design }: Progress): boolean {
-  const step = steps[at];
+function canAddFault(progress: Progress): boolean {
+  const step = progress.steps[progress.at];
   if (step.kind !== 'ask' || step.question.kind !== 'design') return false;
-  return !step.question.budget || design.length < step.question.budget;
+  return !step.question.budget || designOf(progress).length < step.question.budget;
 }
 
 interface Running extends Opened {
@@ -49,12 +58,14 @@ interface Running extends Opened {
   problem: string;
 }
 
-function whyOf({ lesson, steps, at, verdicts, beats, beat, ran: { run } }: Progress): WhyOfLesson {
+/** The story's sentences are English and use any term, so the course and a translation tell their own steps. */
+function whyOf({ file, lesson, steps, at, judged, beats, beat, ran: { run } }: Progress): WhyOfLesson {
   const step = steps[at];
-  const verdict = step.kind === 'reveal' ? verdicts[step.question.id] : undefined;
+  const verdict = step.kind === 'reveal' ? verdictAt({ judged }, step.question.id) : undefined;
   const proof = beats.findIndex(({ isProof }) => isProof);
-  const told = beats.slice(0, Math.max(beat, proof) + 1).map(({ moment, headline }) => ({ moment, text: headline }));
-  const own = lesson.language !== 'en' && told.every(({ text }) => text) ? { told } : {};
+  const told = beats.slice(0, Math.max(beat, proof) + 1).filter(({ introduces }) => !introduces)
+    .map(({ moment, headline }) => ({ moment, text: headline }));
+  const own = (file.isTopic || lesson.language !== 'en') && told.every(({ text }) => text) ? { told } : {};
   if (!verdict) return { ...own, hidesRules: true };
   return { ...own, moment: beats[proof].moment, reason: verdict.reason, finding: findingAtProof(run, verdict) };
 }
@@ -68,8 +79,8 @@ function directionOf({ beats, beat, cursor }: Progress, isCalm: boolean): Direct
 
 type Slots = Pick<StageProps, 'home' | 'heading' | 'pinned' | 'tools' | 'side'>;
 
-function LessonStage(props: Running & { slots: Slots; isCalm: boolean }): JSX.Element {
-  const { engine, embedded, entry, progress, moves, problem, slots, isCalm } = props;
+function LessonStage(props: Running & { slots: Slots; isCalm: boolean; withheld?: RegExp }): JSX.Element {
+  const { engine, embedded, entry, progress, moves, problem, slots, isCalm, withheld } = props;
   const { steps, at, text, ran: { run: data }, cursor } = progress;
   const texts = useTexts();
   const [menu, setMenu] = useState<{ target: Target; place: DOMRect }>();
@@ -82,16 +93,17 @@ function LessonStage(props: Running & { slots: Slots; isCalm: boolean }): JSX.El
     <>
       <Stage {...slots} {...{ data, cursor, panel }} lifted={steps[at].kind === 'reveal'} onCursor={moves.setCursor}
         screen={2 * at + Number(isCalm)} lanes={isCalm ? false : undefined}
-        direction={{ ...directionOf(progress, isCalm), isCourse: entry.isTopic }}
+        direction={{ ...directionOf(progress, isCalm), isCourse: entry.isTopic, withheld }}
+        headlineAs={(headline) => <Explained text={headline} />}
         calmFooter={isCalm ? <CalmFooter {...{ progress, moves }}>{panel}</CalmFooter> : undefined}
-        why={{ ...(isCalm || !isAway ? whyOf(progress) : {}), words: texts }} explain={explainWith(engine, text)}
+        why={isCalm || !isAway ? whyOf(progress) : undefined} explain={explainWith(engine, text)}
         limit={limitOf(progress)} picture={asked?.question.picture} language={progress.lesson.language} prefersRecords
         onPick={canAddFault(progress) ? (target, place) => { setMenu({ target, place }); } : undefined}
         picked={menu?.target} isHeld={menu !== undefined} />
       {menu && (
         <FaultMenu kinds={embedded.catalogue.faults} data={data} row={cursor.row} {...menu}
           onClose={() => { setMenu(undefined); }} onFault={(members) => {
-            moves.design([...progress.design, { at: timeText(timeAfter(data, cursor.moment)), ...members }]);
+            moves.design([...designOf(progress), { at: timeText(timeAfter(data, cursor.moment)), ...members }]);
           }} />
       )}
     </>
@@ -99,8 +111,8 @@ function LessonStage(props: Running & { slots: Slots; isCalm: boolean }): JSX.El
 }
 
 /** The button that was pressed may be gone, so the new text takes the focus. A screen reader then reads that text. */
-function useFocusOnText(at: number): void {
-  const openedAt = useRef<number | undefined>(at);
+function useFocusOnText(at: string): void {
+  const openedAt = useRef<string | undefined>(at);
   useLayoutEffect(() => {
     if (openedAt.current === at) return;
     openedAt.current = undefined;
@@ -109,14 +121,24 @@ function useFocusOnText(at: number): void {
 }
 
 function LessonScreen(props: Running): JSX.Element {
-  const { engine, embedded, entry, next, progress, moves } = props;
+  const { engine, embedded, contents, entry, address, source, progress, moves } = props;
   const { lesson, steps, at, text, beats, beat, ran: { run: data }, cursor } = progress;
   const texts = useTexts();
-  const [isCalm, setCalm] = useState(true);
+  const [isCalm, setCalm] = useState(!address.has('more'));
   const [sheet, setSheet] = useState<'situation' | 'save'>();
   const close = () => setSheet(undefined);
   const isEnd = steps[at].kind === 'end';
-  useFocusOnText(at);
+  const introduces = isCalm && !isEnd ? beats[beat].introduces : undefined;
+  const glossary = embedded.catalogue.terms;
+  const known = isCalm ? knownAfter(contents, entry, steps.slice(0, at + 1)) : undefined;
+  const isKnown = (id: string) => known?.includes(id) ?? true;
+  const terms = termsIn(lesson.language, glossary, lesson.terms).filter(({ id }) => isKnown(id));
+  const termOf = (id: string) => [...terms, ...termsIn('en', glossary)].find((one) => one.id === id) ?? [];
+  const withheld = useMemo(() => known && patternOf(glossary.filter(({ name }) => !isKnown(name))), [known?.length]);
+  const design = steps[at].kind === 'ask' ? designOf(progress) : [];
+  const here = source + membersText({ at, beat, more: !isCalm, design: design.length > 0 && JSON.stringify(design) });
+  useAddress(here);
+  useFocusOnText(`${at} ${Boolean(introduces)}`);
   useDocumentLanguage(lesson.language);
   const leave = async () => {
     location.hash = await addressOf(text, data.moments[cursor.moment].t);
@@ -135,27 +157,34 @@ function LessonScreen(props: Running): JSX.Element {
       {at > 1 && <button class="quiet" onClick={() => moves.goTo(0)}>{texts.restart}</button>}
       <button class="quiet" onClick={() => void leave()}>{texts.leave}</button>
       <a class="quiet lesson-link" href={HOME}>{texts.allLessons}</a>
-      <LanguageLinks entries={[entry]} current={lesson.language} address={lessonAddress(entry)} />
+      <LanguageLinks entries={[entry]} current={lesson.language} address={here} />
     </>
   );
   const label = entry.number ? texts.lesson(entry.number) : texts.ownLesson;
   const parts = isEnd ? lesson.parts : [lesson.parts[steps[at].part]];
   const versions = new Set(parts.map(({ kafka }) => kafka));
-  const modes = new Set(parts.map(({ mode }) => (mode === 'kraft' ? 'KRaft' : 'ZooKeeper')));
-  const release = <small class="lesson-release">Kafka {[...versions].join(' / ')} · {[...modes].join(' / ')}</small>;
+  const modes = [...new Set(parts.map(({ mode }) => modeText(mode)))].filter(isKnown).join(' / ');
+  const release = <small class="lesson-release">Kafka {[...versions].join(' / ')}{modes && ` · ${modes}`}</small>;
   const header = {
     home: HOME, tools, heading: <><span class="lesson-label">{label}</span> {lesson.title} {release}</>,
     pinned: <button class="quiet lesson-more" aria-pressed={!isCalm} onClick={toggleCalm}>{texts.more}</button>,
   };
   const side = sheet === 'situation' && <SituationSheet progress={progress} onClose={close} />;
   return (
-    <WithGlossary terms={lesson.terms}>
-      {isEnd ? (
-        <Ending {...{ engine, entry, next, progress }} header={<Header {...header} />} isDetailed={!isCalm}
-          onBack={() => moves.turn(-1)} onSave={() => setSheet('save')} />
-      ) : <LessonStage {...props} slots={{ ...header, side }} isCalm={isCalm} />}
-      {sheet === 'save' && <SaveSheet engine={engine} lessons={contentsOf(embedded)} onClose={close} />}
-    </WithGlossary>
+    <LanguageContext.Provider value={isCalm ? lesson.language : 'en'}>
+      <WithGlossary terms={terms}>
+        {isEnd ? (
+          <Ending {...{ engine, entry, progress, isKnown }} next={contents.at(contents.indexOf(entry) + 1)}
+            header={<Header {...header} />} isDetailed={!isCalm} onBack={() => moves.turn(-1)}
+            onSave={() => setSheet('save')} />
+        ) : introduces ? (
+          <NewTerms {...{ progress, moves }} header={<Header {...header} />} terms={introduces.flatMap(termOf)} />
+        ) : (
+          <LessonStage {...props} {...{ isCalm, withheld }} slots={{ ...header, side }} />
+        )}
+        {sheet === 'save' && <SaveSheet engine={engine} lessons={contents} onClose={close} />}
+      </WithGlossary>
+    </LanguageContext.Provider>
   );
 }
 
@@ -167,8 +196,19 @@ function Notice({ text }: { text: string }): JSX.Element {
   );
 }
 
-function OpenedLesson({ atQuestion, ...opened }: Opened & { atQuestion: boolean }): JSX.Element {
-  const { progress, moves, problem } = useProgress(opened.engine, opened.entry, atQuestion ? 1 : 0);
+function designIn(address: URLSearchParams): Json[] | undefined {
+  const design: unknown = parse(address.get('design') ?? '');
+  return Array.isArray(design) ? design as Json[] : undefined;
+}
+
+/** "question" opens the first question, whatever the learner has answered before. */
+function placeIn(address: URLSearchParams): LessonPlace {
+  const at = integerIn(address, 'at') ?? (address.has('question') ? 1 : undefined);
+  return { at, beat: integerIn(address, 'beat'), design: designIn(address) };
+}
+
+function OpenedLesson(opened: Opened): JSX.Element {
+  const { progress, moves, problem } = useProgress(opened.engine, opened.entry, placeIn(opened.address));
   const texts = textsIn(progress?.lesson.language ?? chosenLanguage());
   useDocumentTitle(`${titleOf(opened.entry)} · ${texts.product}`);
   if (!progress) return problem ? <Notice text={problem} /> : <Unrunnable title={texts.loading} />;
@@ -179,17 +219,16 @@ function OpenedLesson({ atQuestion, ...opened }: Opened & { atQuestion: boolean 
   );
 }
 
-interface LessonViewProps {
-  engine: Engine;
-  embedded: Embedded;
-  /** The name of the lesson's file, or the number with which that name begins. */
+interface LessonViewProps extends Pick<Opened, 'engine' | 'embedded' | 'address'> {
+  /** The name of the lesson's file, or the id with which that name begins. */
   name: string;
-  atQuestion: boolean;
+  /** The start of the address, if the lesson has come in a link. */
+  source?: string;
 }
 
-export function LessonView({ engine, embedded, name, atQuestion }: LessonViewProps): JSX.Element {
-  const contents = contentsOf(embedded);
-  const at = contents.findIndex((entry) => entry.name === name || parseInt(entry.name, 10) === Number(name));
-  if (at < 0) return <Notice text={textsIn(chosenLanguage()).noSuchLesson} />;
-  return <OpenedLesson {...{ engine, embedded, atQuestion }} entry={contents[at]} next={contents.at(at + 1)} />;
+export function LessonView({ name, source, ...props }: LessonViewProps): JSX.Element {
+  const contents = contentsOf(props.embedded);
+  const entry = contents.find((one) => one.name === name || parseInt(one.name, 10) === Number(name));
+  if (!entry) return <Notice text={textsIn(chosenLanguage()).noSuchLesson} />;
+  return <OpenedLesson {...props} {...{ contents, entry }} source={source ?? lessonAddress(entry)} />;
 }

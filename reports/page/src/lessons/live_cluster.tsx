@@ -44,7 +44,7 @@ function Loop({ embedded, data, language }: LoopProps): JSX.Element {
   const box = useRef<HTMLDivElement>(null);
   const [hasDetails, setDetails] = useState(false);
   const layers = hasDetails ? LAYERS : [];
-  const worded = useMemo(() => withWording(data, language, layers), [data, language, hasDetails]);
+  const worded = useMemo(() => withWording(data, { language, layers }), [data, language, hasDetails]);
   useFlights(box, worded, moment, 1);
   const breakIt = async (members: FaultMembers) => {
     const at = timeAfter(data, moment);

@@ -10,14 +10,17 @@ import { readingTime } from '../stage/pace.ts';
 import { sentenceOf } from '../stage/sentence.tsx';
 import { type Beat, beatOfQuestion, beatsOfAnswer, beatsOfIntro, rowToExplain } from './beats.ts';
 import { type Entry, fileOf } from './contents.ts';
-import type { Answers, Lesson, Verdict } from './requests.ts';
-import { save, savedOf } from './saved.ts';
+import { type Asker, type Judged, judgedAnswers } from './judged.ts';
+import type { Lesson, Verdict } from './requests.ts';
+import { saveAnswer, savedOf, saveStep, useOtherTabs } from './saved.ts';
 import { momentShowing, momentUpTo, questionsOf, type Step, stepsOf } from './steps.ts';
+import { introducedAt } from './vocabulary.ts';
 
 /** The learner reads the verdict beside the headlines, and a Korean sentence has few letters. */
 const BEAT_MS_MIN = 3000;
 
 export interface Progress {
+  file: Entry;
   lesson: Lesson;
   steps: Step[];
   /** An index into `steps`. */
@@ -30,12 +33,16 @@ export interface Progress {
   beats: Beat[];
   beat: number;
   isPlaying: boolean;
-  first: Answers;
-  last: Answers;
-  verdicts: Partial<Record<string, Verdict>>;
-  rightAtFirst: number;
-  /** The faults of the design that is being made. */
-  design: Json[];
+  judged: Judged;
+  /** The faults that the learner has placed, by the id of their question. */
+  designs: Partial<Record<string, Json[]>>;
+}
+
+/** Where a lesson opens. Without `at`, that is the step which the learner saw last. */
+export interface LessonPlace {
+  at?: number;
+  beat?: number;
+  design?: Json[];
 }
 
 export interface Moves {
@@ -55,22 +62,34 @@ export function answerOf<Answer>(reply: Reply<Answer>): Answer {
   throw new Error(reply.kind === 'problems' ? problemText(reply.problems[0]) : '');
 }
 
-function scenarioOf({ lesson, steps, at, verdicts, design }: Wanted): { text: string; times: number[] } {
+export function verdictAt({ judged }: Pick<Progress, 'judged'>, id: string): Verdict | undefined {
+  return judged[id]?.last.verdict;
+}
+
+/** The design that is being made. A design that has been checked is the start of the next attempt. */
+export function designOf({ steps, at, designs, judged }: Wanted): Json[] {
+  const step = steps[at];
+  if (!('question' in step) || step.question.kind !== 'design') return [];
+  return designs[step.question.id] ?? judged[step.question.id]?.last.answer as Json[] | undefined ?? [];
+}
+
+function scenarioOf(wanted: Wanted): { text: string; times: number[] } {
+  const { lesson, steps, at } = wanted;
   const step = steps[Math.min(at, steps.length - 2)];
   const { text, times } = lesson.parts[step.part];
   if (!('question' in step) || step.question.kind !== 'design') return { text, times };
-  const verdict = verdicts[step.question.id];
+  const [verdict, design] = [verdictAt(wanted, step.question.id), designOf(wanted)];
   if (step.kind === 'reveal' && verdict?.text) return { text: verdict.text, times: [verdict.proof.t] };
   return { text: design.length > 0 ? withEdits(text, [{ path: ['faults'], value: design }]) : text, times };
 }
 
 /** The last moment that the learner may see. After the last answer of a part, the whole run is open. */
-export function limitOf({ steps, at, verdicts, beats, ran: { run } }: Progress): number | undefined {
+export function limitOf({ steps, at, judged, beats, ran: { run } }: Progress): number | undefined {
   const step = steps[at];
   if (step.kind === 'end' || !step.round.curtain) return undefined;
   if (step.kind !== 'reveal') return momentUpTo(run, step.round.curtain);
   if (!steps.slice(at).some(({ kind, part }) => kind === 'ask' && part === step.part)) return undefined;
-  const proofs = step.round.questions.flatMap(({ id }) => verdicts[id]?.proof ?? []);
+  const proofs = step.round.questions.flatMap(({ id }) => verdictAt({ judged }, id)?.proof ?? []);
   const next = steps[at + 1];
   const curtain = (next.kind === 'ask' && next.round.curtain) || step.round.curtain;
   const shownBefore = proofs.map((proof) => momentShowing(run, proof));
@@ -78,13 +97,11 @@ export function limitOf({ steps, at, verdicts, beats, ran: { run } }: Progress):
 }
 
 /** Next cannot pass a question that has no answer yet. */
-export function canTurn({ steps, at, beat, verdicts }: Progress, direction: 1 | -1): boolean {
+export function canTurn({ steps, at, beats, beat, judged }: Progress, direction: 1 | -1): boolean {
   const step = steps[at];
   if (direction < 0) return at > 0 || beat > 0;
-  return step.kind === 'ask' ? step.question.id in verdicts : step.kind !== 'end';
+  return step.kind === 'ask' ? beat + 1 < beats.length || step.question.id in judged : step.kind !== 'end';
 }
-
-type Asker = Pick<Engine, 'ask'>;
 
 /** Stops asking when the view is gone, because a late request would supersede the request of the next view. */
 function useAsker(engine: Engine): Asker {
@@ -94,11 +111,11 @@ function useAsker(engine: Engine): Asker {
 }
 
 async function beatsOf(engine: Asker, wanted: Wanted, text: string, data: RunData): Promise<Beat[]> {
-  const { lesson, steps, at, verdicts } = wanted;
+  const { lesson, steps, at } = wanted;
   const step = steps[Math.min(at, steps.length - 2)];
   const part = lesson.parts[step.part];
   if (!('question' in step)) return beatsOfIntro(data, part);
-  const verdict = step.kind === 'reveal' ? verdicts[step.question.id] : undefined;
+  const verdict = step.kind === 'reveal' ? verdictAt(wanted, step.question.id) : undefined;
   if (!verdict) return [beatOfQuestion(data, step)];
   const row = verdict.steps?.length ? undefined : rowToExplain(data, verdict);
   const causes = row === undefined ? undefined : answerOf(await engine.ask('why', { text, row }));
@@ -114,15 +131,16 @@ async function shown(engine: Asker, wanted: Wanted): Promise<Progress> {
   const { text, times } = scenarioOf(wanted);
   const ran = wanted.ran && wanted.text === text ? wanted.ran : answerOf(await engine.ask('run', { text, times }));
   const beats = await beatsOf(engine, wanted, text, ran.run);
+  const introduces = introducedAt(wanted.file, wanted.steps[wanted.at]);
+  if (introduces.length > 0) beats.unshift({ ...beats[0], introduces });
   return atBeat({ ...wanted, text, ran, beats, isPlaying: wanted.steps[wanted.at].kind === 'reveal' }, 0);
 }
 
-/** A learner who goes back to a design keeps its faults. */
 async function turned(engine: Asker, now: Progress, direction: 1 | -1): Promise<Progress> {
   const beat = now.beat + direction;
   const isWithin = now.steps[now.at].kind !== 'end' && beat >= 0 && beat < now.beats.length;
   if (isWithin) return atBeat({ ...now, isPlaying: false }, beat);
-  const next = await shown(engine, { ...now, at: now.at + direction, design: direction < 0 ? now.design : [] });
+  const next = await shown(engine, { ...now, at: now.at + direction });
   return direction < 0 ? atBeat(next, next.beats.length - 1) : next;
 }
 
@@ -138,51 +156,54 @@ function usePlayback(progress: Progress | undefined, setProgress: (progress: Pro
   }, [progress]);
 }
 
-/** Judges the saved answers again. The lesson may have changed since, so an answer that no longer fits is dropped. */
-async function resumed(engine: Asker, file: Entry, firstStep: number): Promise<Progress> {
-  const lesson = answerOf(await engine.ask('lesson', fileOf(file)));
-  const steps = stepsOf(lesson);
-  const saved = savedOf(file);
-  const at = Math.max(firstStep, Math.min(saved?.at ?? 0, steps.length - 1));
-  const wanted: Wanted = { lesson, steps, at, first: {}, last: {}, verdicts: {}, rightAtFirst: 0, design: [] };
-  for (const [i, step] of steps.entries()) {
-    if (step.kind !== 'ask' || !saved) continue;
-    const { id } = step.question;
-    const judge = (answer: Json) => engine.ask('judge', { ...fileOf(file), question: id, answer });
-    const first = id in saved.first ? await judge(saved.first[id]) : undefined;
-    const last = saved.last[id] === saved.first[id] ? first : await judge(saved.last[id]);
-    if (first?.kind === 'answer' && last?.kind === 'answer') {
-      [wanted.first[id], wanted.last[id], wanted.verdicts[id]] = [saved.first[id], saved.last[id], last.answer];
-      wanted.rightAtFirst += Number(first.answer.right);
-    } else {
-      wanted.at = Math.min(wanted.at, i);
-    }
-  }
-  return shown(engine, wanted);
+/** No step can lie behind a question that has no answer. */
+function reachable({ steps, judged }: Pick<Progress, 'steps' | 'judged'>, at: number): number {
+  const open = steps.findIndex((step) => step.kind === 'ask' && !(step.question.id in judged));
+  return Math.max(0, Math.min(at, open < 0 ? steps.length - 1 : open));
 }
 
-async function answered(engine: Asker, file: Entry, now: Progress, answer: Json): Promise<Progress> {
-  const step = now.steps[now.at];
+async function resumed(engine: Asker, file: Entry, place: LessonPlace): Promise<Progress> {
+  const lesson = answerOf(await engine.ask('lesson', fileOf(file)));
+  const [steps, judged] = [stepsOf(lesson), await judgedAnswers(engine, file, lesson)];
+  const at = reachable({ steps, judged }, place.at ?? savedOf(file)?.at ?? 0);
+  const [step, isThere] = [steps[at], at === place.at];
+  const designs = isThere && step.kind === 'ask' ? { [step.question.id]: place.design } : {};
+  const opened = await shown(engine, { file, lesson, steps, at, judged, designs });
+  const { beat = Infinity } = place;
+  return isThere && beat >= 0 && beat < opened.beats.length ? atBeat({ ...opened, isPlaying: false }, beat) : opened;
+}
+
+/** Takes over what other tabs have answered or forgotten, and stays on the same picture if that is possible. */
+async function merged(engine: Asker, now: Progress): Promise<Progress> {
+  const judged = await judgedAnswers(engine, now.file, now.lesson, now.judged);
+  const [step, at] = [now.steps[now.at], reachable({ ...now, judged }, now.at)];
+  const id = step.kind === 'reveal' ? step.question.id : '';
+  const isSame = at === now.at && verdictAt({ judged }, id) === verdictAt(now, id);
+  return isSame ? { ...now, judged } : shown(engine, { ...now, judged, at });
+}
+
+async function answered(engine: Asker, now: Progress, answer: Json): Promise<Progress> {
+  const { file, lesson, steps, at } = now;
+  const step = steps[at];
   if (step.kind !== 'ask') return now;
   const { id } = step.question;
-  const verdict = answerOf(await engine.ask('judge', { ...fileOf(file), question: id, answer }));
-  return shown(engine, {
-    ...now,
-    at: now.at + 1,
-    first: { [id]: answer, ...now.first },
-    last: { ...now.last, [id]: answer },
-    verdicts: { ...now.verdicts, [id]: verdict },
-    rightAtFirst: now.rightAtFirst + Number(verdict.right && !(id in now.first)),
-  });
+  const given = { answer, verdict: answerOf(await engine.ask('judge', { ...fileOf(file), question: id, answer })) };
+  const before = await judgedAnswers(engine, file, lesson, now.judged);
+  saveAnswer(file, { id, answer, replacesFirst: !before[id], questions: questionsOf(lesson).map((one) => one.id) });
+  const judged = { ...before, [id]: { first: before[id]?.first ?? given, last: given } };
+  return shown(engine, { ...now, judged, at: reachable({ steps, judged }, at + 1) });
 }
 
 async function redesigned(engine: Asker, now: Progress, design: Json[]): Promise<Progress> {
-  const next = await shown(engine, { ...now, design });
-  const added = design.length > now.design.length ? next.ran.faults.at(-1)?.at : undefined;
-  return { ...next, cursor: cursorAtTime(next.ran.run, added ?? now.ran.run.moments[now.cursor.moment].t) };
+  const step = now.steps[now.at];
+  if (step.kind !== 'ask') return now;
+  const next = await shown(engine, { ...now, designs: { ...now.designs, [step.question.id]: design } });
+  const added = design.length > designOf(now).length ? next.ran.faults.at(-1)?.at : undefined;
+  const t = added ?? now.ran.run.moments[now.cursor.moment].t;
+  return { ...next, beat: next.beats.length - 1, cursor: cursorAtTime(next.ran.run, t) };
 }
 
-export function useProgress(shared: Engine, file: Entry, firstStep: number) {
+export function useProgress(shared: Engine, file: Entry, place: LessonPlace) {
   const engine = useAsker(shared);
   const [progress, setProgress] = useState<Progress>();
   const [problem, setProblem] = useState('');
@@ -196,23 +217,20 @@ export function useProgress(shared: Engine, file: Entry, firstStep: number) {
       setProblem((error as Error).message);
     }).finally(() => (isBusy.current = false));
   };
-  useEffect(() => move(() => resumed(engine, file, firstStep)), []);
-  useLayoutEffect(() => {
-    if (!progress) return;
-    const { at, first, last, lesson } = progress;
-    save(file, { at, first, last, isFinished: questionsOf(lesson).every(({ id }) => id in first) });
-  }, [progress?.at]);
+  useEffect(() => move(() => resumed(engine, file, place)), []);
+  useLayoutEffect(() => progress && saveStep(file, progress.at), [progress?.at]);
+  useOtherTabs(() => progress && move(() => merged(engine, progress)));
   usePlayback(progress, setProgress);
   if (!progress) return { problem };
   const moves: Moves = {
     goTo: (at) => {
-      move(() => shown(engine, { ...progress, at, design: at === progress.at - 1 ? progress.design : [] }));
+      move(() => shown(engine, { ...progress, at }));
     },
     turn: (direction) => {
       if (canTurn(progress, direction)) move(() => turned(engine, progress, direction));
     },
     answer: (answer) => {
-      move(() => answered(engine, file, progress, answer));
+      move(() => answered(engine, progress, answer));
     },
     design: (faults) => {
       move(() => redesigned(engine, progress, faults));

@@ -1,5 +1,5 @@
 // The requests that playground/lesson_requests.h answers.
-import type { Json } from '../engine/requests.ts';
+import type { GlossaryTerm, Json } from '../engine/requests.ts';
 import type { Direction, PictureKind } from '../picture/layers.ts';
 
 /** A position in a run: a time, and the last row that has happened. */
@@ -56,15 +56,7 @@ export interface Part extends Direction {
   times: number[];
 }
 
-export interface Term {
-  name: string;
-  meaning: string;
-  /** The words that use the term. */
-  words: string[];
-}
-
 export interface Lesson {
-  number: number;
   title: string;
   story: string;
   language: string;
@@ -79,7 +71,8 @@ export interface Lesson {
   switch_label: string;
   switch_ask: string;
   parts: Part[];
-  terms: Term[];
+  /** The lesson's own terms. */
+  terms: GlossaryTerm[];
 }
 
 export interface Verdict {

@@ -26,6 +26,7 @@ export function SaveSheet({ engine, lessons, onClose }: SaveSheetProps): JSX.Ele
       const [{ name, text }, answers] = [file, savedOf(file)];
       if (answers) all.push(answerOf(await engine.ask('sheet', { name, text, ...answers, learner, sentence })));
     }
+    if (all.length === 0) throw new Error(texts.nothingToSave);
     if (all.length === 1) saveFile(all[0].file, all[0].sheet);
     else saveFile('lab-course.json', `{"sheets": [\n${all.map(({ sheet }) => sheet.trim()).join(',\n')}\n]}\n`);
     onClose();

@@ -3,6 +3,7 @@ import type { ComponentChildren, JSX } from 'preact';
 import { Panel } from '../stage/panel.tsx';
 import { AnswerControls } from './answer_controls.tsx';
 import { DesignPanel } from './design_panel.tsx';
+import { isSameAnswer } from './judged.ts';
 import type { Moves, Progress } from './progress.ts';
 import { splitSettings } from './settings_line.ts';
 import { type QuestionStep, questionsOf } from './steps.ts';
@@ -34,8 +35,9 @@ function Ask({ progress, moves, problem, step: { question } }: StepProps & { ste
   const questions = questionsOf(progress.lesson);
   const tag = useTexts().predict(questions.indexOf(question) + 1, questions.length);
   if (question.kind === 'design') return <DesignPanel {...{ tag, question, progress, moves, problem }} />;
+  const given = progress.judged[question.id]?.last.answer;
   return (
-    <Panel tag={tag} actions={<AnswerControls question={question} onAnswer={moves.answer} />}>
+    <Panel tag={tag} actions={<AnswerControls {...{ question, given }} onAnswer={moves.answer} />}>
       <ExplainedTitle text={question.ask} />
       {problem && <p role="alert">{problem}</p>}
     </Panel>
@@ -44,8 +46,9 @@ function Ask({ progress, moves, problem, step: { question } }: StepProps & { ste
 
 function Reveal({ progress, moves, problem, onward, step }: StepProps & { step: QuestionStep }): JSX.Element | null {
   const texts = useTexts();
-  const verdict = progress.verdicts[step.question.id];
-  if (!verdict) return null;
+  const { first, last } = progress.judged[step.question.id] ?? {};
+  if (!first || !last) return null;
+  const { verdict } = last;
   const { right, said, truth, because, finding, headline, kafka4, steps = [] } = verdict;
   const isTold = steps.some((one) => one.is_proof && one.headline) || finding.startsWith(headline);
   const labelled = (label: string, answer: string) => <span>{label}: <q>{answerText(texts, answer)}</q></span>;
@@ -64,7 +67,10 @@ function Reveal({ progress, moves, problem, onward, step }: StepProps & { step: 
       {step.round.questions.length > 1 && <p class="lesson-aside">{splitSettings(step.question.ask).words}</p>}
       <ExplainedTitle text={because || finding} />
       {because && !isTold && <p class="lesson-aside">{finding}</p>}
-      {kafka4 && <p class="lesson-aside"><b>{texts.kafka4}</b> {kafka4}</p>}
+      {kafka4 && <p class="lesson-aside"><b>{texts.kafka4}</b> <Explained text={kafka4} /></p>}
+      {!isSameAnswer(first.answer, last.answer) && (
+        <p class="lesson-aside">{labelled(texts.firstCounts, first.verdict.said)} {first.verdict.right ? '✔' : '✖'}</p>
+      )}
       {problem && <p role="alert">{problem}</p>}
     </Panel>
   );

@@ -1,56 +1,64 @@
-// Terms of the glossary, explained where a text uses them.
-import { type ComponentChildren, createContext, type JSX } from 'preact';
+// Terms of the glossary: as buttons in a text, as a list, and on the screen that introduces them.
+import { type ComponentChildren, createContext, Fragment, type JSX } from 'preact';
 import { useContext, useState } from 'preact/hooks';
 import { Popup } from '../stage/popup.tsx';
 import { Unbroken } from '../stage/unbroken.tsx';
-import type { Term } from './requests.ts';
 import { splitSettings } from './settings_line.ts';
 import { useTexts } from './texts.ts';
+import { type Term, usesIn } from './vocabulary.ts';
 
-interface OpenTerm {
-  term: Term;
-  place: DOMRect;
+/** One term beside its button, or else all terms. */
+type Lookup = { term: Term; place: DOMRect } | 'all';
+
+const Glossary = createContext<{ terms: Term[]; open: (lookup: Lookup) => void }>({ terms: [], open: () => undefined });
+
+export function TermList({ terms }: { terms: Term[] }): JSX.Element {
+  return (
+    <dl class="lesson-terms">
+      {terms.map(({ id, name, meaning }) => (
+        <Fragment key={id}><dt>{name}</dt><dd><Unbroken text={meaning} /></dd></Fragment>
+      ))}
+    </dl>
+  );
 }
-
-const Glossary = createContext<{ terms: Term[]; open: (term: OpenTerm) => void }>({ terms: [], open: () => undefined });
 
 export function WithGlossary({ terms, children }: { terms: Term[]; children: ComponentChildren }): JSX.Element {
   const texts = useTexts();
-  const [opened, open] = useState<OpenTerm>();
-  const close = () => {
-    open(undefined);
-  };
+  const [opened, open] = useState<Lookup>();
+  const close = () => open(undefined);
+  const closeButton = <button class="quiet" onClick={close}>{texts.close}</button>;
   return (
     <Glossary.Provider value={{ terms, open }}>
       {children}
-      {opened && (
+      {opened === 'all' ? (
+        <Popup label={texts.terms} onClose={close}>
+          <div class="side-head lesson-terms-head"><h2>{texts.terms}</h2>{closeButton}</div>
+          <TermList terms={[...terms].sort((a, b) => a.name.localeCompare(b.name, document.documentElement.lang))} />
+        </Popup>
+      ) : opened && (
         <Popup label={opened.term.name} near={opened.place} onClose={close}>
           <p class="lesson-meaning"><b>{opened.term.name}</b> {opened.term.meaning}</p>
-          <button class="quiet" onClick={close}>{texts.close}</button>
+          {closeButton}
         </Popup>
       )}
     </Glossary.Provider>
   );
 }
 
-/** The first use of each term, in the order of the text. A setting's name and a path count as one word. */
-export function usesIn(text: string, terms: Term[]): { term: Term; from: number; to: number }[] {
-  const uses = terms.flatMap((term) => {
-    const words = term.words.map((word) => word.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')).join('|');
-    const found = new RegExp(`(?<![\\w./])(?:${words})s?(?!\\.?\\w)`, 'i').exec(text);
-    return found ? [{ term, from: found.index, to: found.index + found[0].length }] : [];
-  }).sort((a, b) => a.from - b.from);
-  return uses.filter((use, at) => uses.slice(0, at).every((before) => before.to <= use.from));
+/** The labels of the picture are no buttons, so this list is the way to their terms. */
+export function TermsButton(): JSX.Element | null {
+  const { terms, open } = useContext(Glossary);
+  const label = useTexts().terms;
+  if (terms.length === 0) return null;
+  return <button class="btn" aria-haspopup="dialog" onClick={() => open('all')}>{label}</button>;
 }
 
-/** More buttons would crowd the screen. The sheet with the situation lists every term. */
-const BUTTONS_MAX = 3;
 const TAIL_MAX = 6;
 
-/** A text in which the first terms are buttons that show their meanings. */
-export function Explained({ text, buttons = BUTTONS_MAX }: { text: string; buttons?: number }): JSX.Element {
+/** A text in which each term is a button that shows its meaning. */
+export function Explained({ text }: { text: string }): JSX.Element {
   const { terms, open } = useContext(Glossary);
-  const uses = usesIn(text, terms).slice(0, buttons);
+  const uses = usesIn(text, terms);
   // A line could break behind a button, so the punctuation or the particle that follows a term stays with it.
   const ends = uses.map(({ to }, at) =>
     Math.min(to + text.slice(to, to + TAIL_MAX).search(/\s|$/), uses.at(at + 1)?.from ?? Infinity));

@@ -5,6 +5,8 @@ import type { RunData } from '../data.ts';
 import { frameAt } from './scene.ts';
 
 const FLIGHT_MS = 420;
+const SERVERS = /\b[bc]\d+\b/g;
+const NODES = /\b[a-z]\d+\b/g;
 
 const nodeIn = (picture: HTMLElement, name: string) => picture.querySelector(`[data-node="${CSS.escape(name)}"]`);
 
@@ -13,18 +15,20 @@ function spanOf(elements: Element[]): number {
   return Math.max(...places.map(({ bottom }) => bottom)) - Math.min(...places.map(({ top }) => top));
 }
 
-/** Marks the rows of the subjects, and folds the other rows away as far as the subjects need their room. */
+/** Marks the rows of the subjects, and folds minor labels and then the other rows away if room is short. */
 function makeRoom(picture: HTMLElement, rows: Element[], subjects: Element[]): void {
   for (const row of picture.querySelectorAll('.replica')) row.toggleAttribute('data-subject', rows.includes(row));
   delete picture.dataset.tight;
+  delete picture.dataset.full;
+  if (rows.length > 0 && picture.scrollHeight > picture.clientHeight + 1) picture.dataset.full = '';
   for (const tightness of ['yes', 'very']) {
     if (rows.length > 0 && spanOf(subjects) > picture.clientHeight) picture.dataset.tight = tightness;
   }
 }
 
 /**
- * Scrolls as many subjects into view as fit together. Earlier names come first. Without `given` subjects, they are the
- * servers that the sentence names.
+ * Scrolls as many subjects into view as fit together. Earlier names come first. The servers that the sentence
+ * names come before the `given` subjects.
  */
 export function useSubjectInView(
   box: RefObject<HTMLElement | null>, sentence: string, view: unknown, given: string[] = [],
@@ -33,7 +37,7 @@ export function useSubjectInView(
     const picture = box.current;
     if (!picture) return undefined;
     const show = () => {
-      const names = given.length > 0 ? given : sentence.match(/\b[bc]\d+\b/g) ?? [];
+      const names = [...new Set([...sentence.match(given.length > 0 ? NODES : SERVERS) ?? [], ...given])];
       const named = names.flatMap((name) => nodeIn(picture, name) ?? []);
       const rows = named.flatMap((node) => node.closest('.replica, .broker-line, .client-box') ?? []);
       makeRoom(picture, given.length > 0 ? rows : [], [...named, ...rows]);

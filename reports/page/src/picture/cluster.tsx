@@ -1,15 +1,13 @@
 import { Fragment, type JSX } from 'preact';
-import { useMemo } from 'preact/hooks';
 import type { RunData, Target } from '../data.ts';
 import { BoardHead } from './board_head.tsx';
-import { columnsOf } from './columns.ts';
+import { columnsOf, ROOM_FOR_WORDS } from './columns.ts';
 import { useFit } from './fit.ts';
-import { withWording } from './layers.ts';
 import { Members } from './members.tsx';
 import { Others, othersOf, Tiles } from './others.tsx';
 import { ReplicaRow } from './replica_row.tsx';
 import { boardAt, boardNames, frameAt } from './scene.ts';
-import { classes, coloursOf, hasLayer, serverOf, type Sight, SightContext } from './sight.ts';
+import { classes, coloursOf, hasLayer, isKnown, serverOf, type Sight, SightContext } from './sight.ts';
 import { stagedBoard } from './staged_board.ts';
 import { Gap, gapsOf, gridLineOf, Lines } from './traffic.tsx';
 import './cluster.css';
@@ -29,13 +27,11 @@ export interface ClusterProps extends Pick<Sight, 'picksOnlyNodes' | 'isCourse' 
   onPin?: (name?: string) => void;
   /** The board that is shown unless the user has chosen one. By default, the picture follows the story. */
   directed?: number;
-  language?: string;
 }
 
 /** Draws the cluster at one moment. The picture fills its parent's width, and its height if there is room. */
 export function Cluster(props: ClusterProps): JSX.Element {
-  const { moment, onPick, picked, pinned, onPin, directed, language, picksOnlyNodes, isCourse, isBare } = props;
-  const data = useMemo(() => (language ? withWording(props.data, language) : props.data), [props.data, language]);
+  const { data, moment, onPick, picked, pinned, onPin, directed, picksOnlyNodes, isCourse, isBare } = props;
   const { scene } = data;
   const names = boardNames(scene);
   const chosen = pinned === undefined ? -1 : names.indexOf(pinned);
@@ -47,9 +43,10 @@ export function Cluster(props: ClusterProps): JSX.Element {
   const arrived = index === frame.board ? frame.messages ?? [] : [];
   const pending = (board.messages ?? [])
     .filter((one) => !arrived.some(({ from, to }) => from === one.from && to === one.to));
-  const sight: Sight = { ...view, messages: [...arrived, ...pending], hidesQuorum: props.hidesQuorum && !isQuorum };
+  const messages = [...arrived, ...pending].filter(({ from, to }) => isKnown(view, from) && isKnown(view, to));
+  const sight: Sight = { ...view, messages, hidesQuorum: props.hidesQuorum && !isQuorum };
   if (hasLayer(sight, isQuorum ? 'controller-epochs' : 'epochs')) sight.colours = coloursOf(board);
-  const columns = columnsOf(board.edges);
+  const columns = columnsOf(board.edges, isQuorum && isCourse ? ROOM_FOR_WORDS : undefined);
   const others = isBare ? [] : othersOf(sight, index, board);
   const gaps = gapsOf(sight, board);
   const drawing = useFit([data.fingerprint, isQuorum, board.rows.length]);

@@ -2,6 +2,8 @@
 
 /** A log is at least this many records wide, so that cells stay in place while a short log grows. */
 const ROOM = 16;
+/** The same for the metadata log of a course, whose records have words. */
+export const ROOM_FOR_WORDS = 9;
 const FOLD_WIDTH = 2;
 /** The room after the last column, for a reader at the end of the log. */
 const MARGIN = 0.6;
@@ -13,10 +15,10 @@ export interface Columns {
   places: number[];
 }
 
-export function columnsOf(edges: number[]): Columns {
+export function columnsOf(edges: number[], room = ROOM): Columns {
   let width = 0;
   const units = edges.map((edge, i) => (width += i === 0 ? 0 : Math.min(edge - edges[i - 1], FOLD_WIDTH)));
-  return { edges, places: units.map((unit) => (100 * unit) / (Math.max(width, ROOM) + MARGIN)) };
+  return { edges, places: units.map((unit) => (100 * unit) / (Math.max(width, room) + MARGIN)) };
 }
 
 export function recordsIn({ edges }: Columns, column: number): number {

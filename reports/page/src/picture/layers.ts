@@ -1,7 +1,7 @@
 // What a lesson chooses of the picture: the log, the nodes, and the layers of detail that it has explained.
 import type { RunData } from '../data.ts';
 import { boardAt, boardNames, frameAt } from './scene.ts';
-import { type Layer, LAYERS, pictureLanguage } from './wording.ts';
+import { type Layer, LAYERS, pictureLanguage, type Wording } from './wording.ts';
 import './layers.css';
 
 export { type Layer, LAYERS };
@@ -20,6 +20,8 @@ export interface Direction {
   picture?: PictureKind;
   /** The course draws the brokers in the order of their ids, and every client on the right. */
   isCourse?: boolean;
+  /** As in a Wording. */
+  withheld?: RegExp;
 }
 
 export function classOfLayers(layers: readonly Layer[]): string {
@@ -27,8 +29,8 @@ export function classOfLayers(layers: readonly Layer[]): string {
 }
 
 /** The same run, whose picture has that language and only those layers. */
-export function withWording(data: RunData, language?: string, layers: readonly Layer[] = LAYERS): RunData {
-  return { ...data, scene: { ...data.scene, wording: { language: pictureLanguage(language), layers } } };
+export function withWording(data: RunData, { language, layers = LAYERS, withheld }: Partial<Wording>): RunData {
+  return { ...data, scene: { ...data.scene, wording: { language: pictureLanguage(language), layers, withheld } } };
 }
 
 /** The board that the direction names, or else a board with its first client, or else the board of the story. */

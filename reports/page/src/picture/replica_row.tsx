@@ -25,7 +25,8 @@ function ClientPill({ client, broker }: { client: Client; broker: number }): JSX
     <div class="client">
       {client.distance && <span class="distance">{say(sight, '{} from {}', client.distance, host)}</span>}
       <Pick class={classes('client-pill', client.reads && 'reads', client.stopped && 'stopped', isCut && 'cut')}
-        target={nodeTarget(sight, client.node)} label={`${name}, ${words || client.setting}, ${client.status}`}>
+        target={nodeTarget(sight, client.node)}
+        label={[name, words || client.setting, client.status].filter(Boolean).join(', ')}>
         <b>{name}</b> <span>{words}</span>
       </Pick>
       <span class={classes('status', client.at !== undefined && 'placed')}>{client.status}</span>

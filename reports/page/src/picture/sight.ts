@@ -50,6 +50,11 @@ export function nameOf({ data }: Sight, node: number): string {
   return data.nodes[node].kind === 'zookeeper' ? 'ZooKeeper' : data.nodes[node].name;
 }
 
+/** A course may not have introduced ZooKeeper yet. */
+export function isKnown(sight: Sight, node: number): boolean {
+  return wordsOf(nameOf(sight, node), sight.data.scene.wording ?? FULL_ENGLISH) !== undefined;
+}
+
 export function nodesOfKind({ data }: Sight, ...kinds: NodeInfo['kind'][]): number[] {
   const exists = (kind: string) => kind !== 'zookeeper' || !data.scene.hasQuorum;
   return data.nodes.flatMap(({ kind }, node) => (kinds.includes(kind) && exists(kind) ? [node] : []));

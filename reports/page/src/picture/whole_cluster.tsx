@@ -12,7 +12,7 @@ const LINKS_MAX = 3;
 /** "leaders" is like "records", but leaves out the followers. */
 export type Layout = 'cells' | 'records' | 'leaders';
 
-export function WholeCluster(props: Omit<ClusterProps, 'language' | 'directed'> & { layout: Layout }): JSX.Element {
+export function WholeCluster(props: Omit<ClusterProps, 'directed'> & { layout: Layout }): JSX.Element {
   const { data, moment, onPick, picked, onPin, layout, picksOnlyNodes, isCourse } = props;
   const frame = frameAt(data.scene, moment);
   const messages = frame.messages ?? [];

@@ -11,6 +11,8 @@ export type Label = string | { kind: string; values?: Label[]; layer?: Layer; ot
 export interface Wording {
   language: string;
   layers: readonly Layer[];
+  /** Matches the English words that a course has not explained yet. A label with such a word is hidden. */
+  withheld?: RegExp;
 }
 
 export const FULL_ENGLISH: Wording = { language: 'en', layers: LAYERS };
@@ -27,8 +29,11 @@ export function shows({ layers }: Wording, layer: Layer): boolean {
 
 /** Returns undefined for a label that is hidden. A translation can choose its values by number, as in "{1}". */
 export function wordsOf(label: Label, wording: Wording): string | undefined {
-  if (typeof label === 'string') return label;
-  if (label.layer && !shows(wording, label.layer)) return label.otherwise && wordsOf(label.otherwise, wording);
+  const isWithheld = wording.withheld && (typeof label === 'string' ? label : label.kind).search(wording.withheld) >= 0;
+  if (typeof label === 'string') return isWithheld ? undefined : label;
+  if (isWithheld || (label.layer && !shows(wording, label.layer))) {
+    return label.otherwise && wordsOf(label.otherwise, wording);
+  }
   const values = (label.values ?? []).map((value) => wordsOf(value, wording));
   if (values.includes(undefined)) return undefined;
   const pattern = TRANSLATIONS.get(wording.language)?.[label.kind] ?? label.kind;

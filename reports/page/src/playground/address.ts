@@ -35,8 +35,10 @@ async function inflate(bytes: Uint8Array<ArrayBuffer>, limit: number): Promise<s
   return text + decoder.decode();
 }
 
+export type Decoded = { text: string } | { problem: string };
+
 /** Returns the scenario of a link, or a message for the user. `limit` is the largest size of the text in bytes. */
-export async function decodeScenario(code: string, limit: number): Promise<{ text: string } | { problem: string }> {
+export async function decodeScenario(code: string, limit: number): Promise<Decoded> {
   const problem = `The scenario in this link is larger than the limit of ${limit.toLocaleString('en')} bytes.`;
   if (code.length > 2 * limit) return { problem };
   try {

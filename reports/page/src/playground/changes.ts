@@ -1,7 +1,7 @@
 // What each action of the user does to the scenario, and what the page then says.
 import type { Edit } from '../engine/requests.ts';
 import { clockText, SECOND } from '../stage/words.ts';
-import type { Change, Shown } from './experiment.ts';
+import type { Change, Notice, Shown } from './experiment.ts';
 import {
   clientsOf, type FaultMembers, hasGroup, type Timing, timeAfter, timeText, valueAt, withEdits, withFault, withTiming,
 } from './scenario_text.ts';
@@ -15,9 +15,14 @@ export const asksForPrediction = ({ notice }: Shown): boolean => notice?.title =
 const timeOf = ({ answer, cursor }: Shown) => answer.run.moments[cursor.moment].t;
 
 /** A notice that also says what `withEdits` removes from the text. */
-function noticeOf({ text }: Shown, tag: string, title: string, note = ''): NonNullable<Change['notice']> {
+function noticeOf({ text }: Shown, tag: string, title: string, note = ''): Notice {
   const hasStory = ['expect', 'exposes', 'lesson', 'story'].some((key) => valueAt(text, [key]) !== undefined);
   return { tag, title, note: hasStory ? `${note} The old story and expectations were removed.` : note };
+}
+
+/** The panel adds whatever else differs from the run that is shown now. `asked` names the change. */
+function noticeOfRestart(shown: Shown, asked: string, title: string, note = ''): Notice {
+  return { ...noticeOf(shown, RESTARTED, title, note), origin: { before: shown.answer, asked } };
 }
 
 /** `restarts` is true for the kinds of fault that change the boot of the cluster. */
@@ -56,12 +61,12 @@ export function removingFault(shown: Shown, index: number): Change {
 
 /** `what` names the new mode, version, setting or remedy. */
 export function restarting(shown: Shown, edits: Edit[], what: string): Change {
-  const removes = edits.some(({ path, value }) =>
-    value === undefined && valueAt(shown.text, path) !== undefined && !path.join().endsWith('session.timeout.ms'));
+  const removes = edits.some(({ path, value }) => value === undefined && path[0] === 'cluster'
+    && valueAt(shown.text, path) !== undefined && !path.join().endsWith('session.timeout.ms'));
   const changesMode = edits.some(({ path }) => path.at(-1) === 'mode');
-  const note = removes && changesMode ? `Faults or settings that ${what} does not have were removed.` : '';
-  const notice = noticeOf(shown, RESTARTED, `This is a new run with ${what} from the very beginning.`, note);
-  return { text: withEdits(shown.text, edits), notice: { ...notice, timeouts: shown.answer.run.timeouts } };
+  const note = removes && changesMode ? `Settings that ${what} does not have were removed.` : '';
+  const notice = noticeOfRestart(shown, what, `This is a new run with ${what} from the very beginning.`, note);
+  return { text: withEdits(shown.text, edits), notice };
 }
 
 /** The run opens just before its first fault. */
@@ -75,8 +80,8 @@ const ONE_OWNER = 'Each partition goes to one member, so spare members read noth
 
 export function togglingGroup(shown: Shown): Change {
   const notice = hasGroup(shown.text)
-    ? noticeOf(shown, RESTARTED, 'Without a group, each consumer reads all partitions.')
-    : noticeOf(shown, RESTARTED, 'The consumers now form a group.', 'The plus button adds members.');
+    ? noticeOfRestart(shown, '', 'Without a group, each consumer reads all partitions.')
+    : noticeOfRestart(shown, '', 'The consumers now form a group.', 'The plus button adds members.');
   const edits = editsToToggleGroup(shown);
   return { text: edits.length > 0 ? withEdits(shown.text, edits) : shown.text, t: timeOf(shown), notice };
 }
@@ -87,7 +92,7 @@ export function resizing(shown: Shown, size: Size, by: number): Change {
     Brokers: 'Kafka moves no replica to a new broker.',
     Consumers: hasGroup(shown.text) ? ONE_OWNER : 'Each reads all partitions. Tick Group to share them.',
   };
-  const notice = noticeOf(shown, RESTARTED, title, by > 0 ? notes[size] : '');
+  const notice = noticeOfRestart(shown, size, title, by > 0 ? notes[size] : '');
   const edits = editsToResize(shown, size, by);
   return { text: edits.length > 0 ? withEdits(shown.text, edits) : shown.text, t: timeOf(shown), notice };
 }

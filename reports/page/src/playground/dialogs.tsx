@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import type { Target } from '../data.ts';
 import type { Embedded } from '../engine/requests.ts';
+import { useSay } from '../stage/language.ts';
 import { Popup } from '../stage/popup.tsx';
 import { addingFault, movingFault, removingFault, restarting } from './changes.ts';
 import type { Action, Shown } from './experiment.ts';
@@ -9,7 +10,7 @@ import { FaultMenu } from './fault_menu.tsx';
 import { Library } from './library.tsx';
 import { Settings } from './menus.tsx';
 import { subscriberNames } from './scenario_text.ts';
-import { Share } from './share.tsx';
+import { Share, type ShareProps } from './share.tsx';
 
 /** The popup that is open, and the place that it belongs to. */
 export type Dialog = { place: DOMRect } & (
@@ -22,14 +23,16 @@ interface DialogsProps {
   dialog: Dialog;
   embedded: Embedded;
   shown: Shown;
+  share: ShareProps;
   onChange: (change: Action) => void;
   onDialog: (dialog?: Dialog) => void;
 }
 
-export function Dialogs({ dialog, embedded, shown, onChange, onDialog }: DialogsProps): JSX.Element {
+export function Dialogs({ dialog, embedded, shown, share, onChange, onDialog }: DialogsProps): JSX.Element {
   const { catalogue, library } = embedded;
   const { answer, cursor } = shown;
   const { place } = dialog;
+  const say = useSay();
   const close = () => onDialog(undefined);
   const finish = (change: Action) => {
     close();
@@ -44,9 +47,9 @@ export function Dialogs({ dialog, embedded, shown, onChange, onDialog }: Dialogs
   }
   const fault = dialog.name === 'Fault' && answer.faults[dialog.of];
   return (
-    <Popup key={dialog.name} label={dialog.name} near={place} onClose={close}>
+    <Popup key={dialog.name} label={say(dialog.name)} near={place} onClose={close}>
       {dialog.name === 'Library' && <Library library={library} onLeave={close} />}
-      {dialog.name === 'Share' && <Share text={shown.text} t={answer.run.moments[cursor.moment].t} row={cursor.row} />}
+      {dialog.name === 'Share' && <Share {...share} />}
       {dialog.name === 'Faults' && (
         <FaultList faults={answer.faults} onChoose={(of) => onDialog({ name: 'Fault', of, place })} />
       )}

@@ -1,10 +1,9 @@
-import type { JSX } from 'preact';
-import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import type { ComponentChildren, JSX } from 'preact';
+import { useRef } from 'preact/hooks';
 import type { Problem } from '../engine/requests.ts';
-import type { Experiment } from './experiment.ts';
+import type { Draft } from './draft.ts';
 import { problemText } from './explain.ts';
 
-const TYPING_PAUSE_MS = 600;
 /** Longer texts get no line numbers and no marks, because each line is an element. */
 const MARKED_LINES = 3000;
 
@@ -30,38 +29,18 @@ function Backdrop({ lines, problems }: { lines: string[]; problems: Problem[] })
   );
 }
 
-export interface Draft {
-  draft: string;
-  setDraft: (draft: string) => void;
-}
-
-/** The text as the user has typed it. `onText` gets the draft when the user stops typing. */
-export function useDraft(text: string, onText: (text: string) => void): Draft {
-  const sent = useRef(text);
-  const [draft, setDraft] = useState(text);
-  useLayoutEffect(() => {
-    // The run of an earlier draft must not undo what the user has typed since.
-    if (text !== sent.current) setDraft((sent.current = text));
-  }, [text]);
-  useEffect(() => {
-    if (draft === sent.current) return undefined;
-    const timer = setTimeout(() => onText((sent.current = draft)), TYPING_PAUSE_MS);
-    return () => clearTimeout(timer);
-  }, [draft]);
-  return { draft, setDraft };
-}
-
-interface EditorProps extends Draft {
+interface EditorProps {
+  draft: Draft;
   /** The warnings about the draft, if the draft has run. */
   warnings: Problem[];
-  refused: Experiment['refused'];
+  /** Buttons for a refused draft. */
+  actions?: ComponentChildren;
 }
 
-export function Editor({ draft, setDraft, warnings, refused }: EditorProps): JSX.Element {
+export function Editor({ draft: { text, errors, type }, warnings, actions }: EditorProps): JSX.Element {
   const area = useRef<HTMLTextAreaElement>(null);
-  const errors = refused?.text === draft ? refused.problems : [];
   const problems = errors.length === 0 ? warnings : errors;
-  const lines = draft.split(/\r?\n/);
+  const lines = text.split(/\r?\n/);
   const select = (problem: Problem) => {
     const [before, wrong] = partsOf(lines[problem.line - 1] ?? '', problem);
     const from = lines.slice(0, problem.line - 1).reduce((sum, line) => sum + line.length + 1, before.length);
@@ -76,7 +55,7 @@ export function Editor({ draft, setDraft, warnings, refused }: EditorProps): JSX
         <div>
           <Backdrop lines={lines} problems={problems} />
           <textarea ref={area} aria-label="Text of the scenario" aria-invalid={errors.length > 0} spellcheck={false}
-            autocapitalize="off" value={draft} onInput={(event) => setDraft(event.currentTarget.value)} />
+            autocapitalize="off" value={text} onInput={(event) => type(event.currentTarget.value)} />
         </div>
       </div>
       <div class={errors.length > 0 ? 'problems errors' : 'problems'} role="status" tabIndex={0}>
@@ -89,6 +68,7 @@ export function Editor({ draft, setDraft, warnings, refused }: EditorProps): JSX
           </p>
         ))}
       </div>
+      {errors.length > 0 && actions && <div class="draft-actions">{actions}</div>}
     </>
   );
 }

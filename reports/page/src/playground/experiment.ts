@@ -3,8 +3,16 @@ import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { RunData } from '../data.ts';
 import type { Engine } from '../engine/client.ts';
 import type { Problem, RunAnswer } from '../engine/requests.ts';
-import { type Cursor, cursorAt, cursorAtTime, openingCursor } from '../stage/cursor.ts';
+import { countWhile, type Cursor, cursorAt, cursorAtTime, cursorBefore, openingCursor } from '../stage/cursor.ts';
 import { SECOND } from '../stage/words.ts';
+
+export interface Notice {
+  tag: string;
+  title: string;
+  note?: string;
+  /** For a change that can have side effects: the run before, and the words that name the change. */
+  origin?: { before: RunAnswer; asked: string };
+}
 
 /** A new text, and how to show its run. */
 export interface Change {
@@ -13,10 +21,12 @@ export interface Change {
   t?: number;
   /** The row of the cursor, which tells apart the moments that have the time `t`. */
   row?: number;
+  /** How many moments with the time `t` come before the cursor. The cursor is then exactly there, and at `row`. */
+  nth?: number;
   /** Gives the text to run if `text` exceeds a limit because the change made the run longer. */
   shorter?: () => string;
   /** What the page says about the change until the cursor moves. */
-  notice?: { tag: string; title: string; note?: string; timeouts?: string };
+  notice?: Notice;
   /** The index in the text of the fault that the user has just placed. */
   fresh?: number;
 }
@@ -35,15 +45,14 @@ export interface Shown extends Change {
   future: Version[];
 }
 
+export type Remembered = Pick<Shown, 'past' | 'future' | 'fresh'>;
+
 export interface Experiment {
   /** It is missing until a text has run. */
   shown?: Shown;
   isRunning: boolean;
   /** The last text that could not run. The run that was shown before stays. */
   refused?: { text: string; problems: Problem[] };
-  /** Whether the lanes are shown. A run gets their data only then, so that a change is drawn sooner. */
-  lanes: boolean;
-  setLanes: (shown: boolean) => void;
   dismiss: () => void;
   /** Runs a whole text at once, instead of any change that still runs. */
   replace: (change: Change) => void;
@@ -56,9 +65,18 @@ export interface Experiment {
 /** A run without faults opens at this time, when its logs have a few records. */
 const QUIET_OPENING = 10 * SECOND;
 
-function cursorFor(data: RunData, { t, row = Infinity }: Change): Cursor {
+function cursorFor(data: RunData, { t, row = Infinity, nth, fresh }: Change): Cursor {
+  const exact = t === undefined || nth === undefined ? -1 : countWhile(data.moments, (one) => one.t < t) + nth;
+  if (exact >= 0 && data.moments.at(exact)?.t === t) {
+    const cursor = cursorAt(data, exact);
+    return cursor.row < row && row < (data.moments.at(exact + 1)?.row ?? 0) ? { ...cursor, row } : cursor;
+  }
   if (t === undefined && data.finding) return cursorAt(data, data.key);
   if (t === undefined && data.faults.some((fault) => fault.kind !== 'create_topic')) return openingCursor(data);
+  // A new fault opens on its own sentence, although it may have effects at the same time.
+  const stops = fresh === undefined ? [] : data.faults.map((fault) => cursorBefore(data, fault.row).moment + 1);
+  const own = stops.findLast((stop) => data.moments.at(stop)?.t === t);
+  if (own !== undefined) return cursorAt(data, own);
   let { moment } = cursorAtTime(data, t ?? Math.min(QUIET_OPENING, data.until - 1));
   while (data.moments[moment].row > row && data.moments[moment - 1]?.t === t) moment--;
   // The engine adds a moment at the time that it is given. A stop at the same time has the better sentence.
@@ -82,12 +100,22 @@ function neighbourOf(shown: Shown, direction: 'undo' | 'redo'): [Version, Histor
 const requestFor = ({ text, t }: Change, name: string, lanes: boolean) =>
   ({ text, name: `${name}.json`, times: [t ?? QUIET_OPENING], lanes });
 
-export function useExperiment(engine: Engine, name: string, first: Change): Experiment {
+interface ExperimentProps {
+  engine: Engine;
+  name: string;
+  first: Change;
+  remembered?: Remembered;
+  /** Whether the lanes are shown. A run gets their data only then, so that a change is drawn sooner. */
+  lanes: boolean;
+  /** The engine has refused to collect the data of the lanes. */
+  onNoLanes: () => void;
+}
+
+export function useExperiment({ engine, name, first, remembered, lanes, onNoLanes }: ExperimentProps): Experiment {
   const [shown, setShown] = useState<Shown>();
   const [isRunning, setIsRunning] = useState(true);
   const [refused, setRefused] = useState<Experiment['refused']>();
   const [waiting, setWaiting] = useState<('undo' | 'redo' | Action)[]>([]);
-  const [lanes, setLanes] = useState(false);
   const running = useRef(false);
   const run = async (change: Change | Version, history: History): Promise<void> => {
     running.current = true;
@@ -108,12 +136,12 @@ export function useExperiment(engine: Engine, name: string, first: Change): Expe
   };
   const replace = (change: Change) => {
     void run(change, (now) => {
-      if (!now) return { past: [], future: [] };
+      if (!now) return { past: remembered?.past ?? [], future: remembered?.future ?? [] };
       const { past, future } = now;
       return now.text === change.text ? { past, future } : { past: [...past, versionOf(now)], future: [] };
     });
   };
-  useEffect(() => replace(first), []);
+  useEffect(() => replace({ ...first, fresh: remembered?.fresh }), []);
   // A deferred effect could run after the next answer, and would then start from an old version.
   useLayoutEffect(() => {
     if (running.current || !shown || waiting.length === 0) return;
@@ -129,13 +157,13 @@ export function useExperiment(engine: Engine, name: string, first: Change): Expe
       if (reply.kind === 'answer') {
         setShown((now) => (now?.answer === shown.answer ? { ...now, answer: reply.answer } : now));
       } else if (reply.kind === 'problems') {
-        setLanes(false);
+        onNoLanes();
         setRefused({ text: '', problems: reply.problems });
       }
     });
   }, [lanes, shown?.answer]);
   return {
-    shown, isRunning, refused, replace, lanes, setLanes,
+    shown, isRunning, refused, replace,
     apply: (action) => setWaiting((now) => [...now, action]),
     dismiss: () => setRefused(undefined),
     setCursor: (cursor) => setShown((now) => now && { ...now, cursor, notice: undefined }),

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import type { PlannedFault } from '../engine/requests.ts';
+import { useSay } from '../stage/language.ts';
 import { Item } from '../stage/popup.tsx';
 import { clockText, SECOND } from '../stage/words.ts';
 import type { Timing } from './scenario_text.ts';
@@ -31,6 +32,7 @@ interface TimingFormProps {
 }
 
 export function TimingForm({ fault, canLast, onTiming, onRemove }: TimingFormProps): JSX.Element {
+  const say = useSay();
   const seconds = (us?: number) => (us === undefined ? '' : String(us / SECOND));
   return (
     <form class="form" onSubmit={(event) => {
@@ -39,20 +41,21 @@ export function TimingForm({ fault, canLast, onTiming, onRemove }: TimingFormPro
       const read = (key: string) => Math.round(Number(form.get(key)) * SECOND);
       onTiming({ at: read('at'), lasts: form.get('lasts') ? read('lasts') : undefined });
     }}>
-      <h2>{fault.text}</h2>
+      <h2>{say(fault.text)}</h2>
       <label class="field">
-        Starts at (seconds) <input name="at" type="number" step="any" required defaultValue={seconds(fault.at)} />
+        {say('Starts at (seconds)')}
+        <input name="at" type="number" step="any" required defaultValue={seconds(fault.at)} />
       </label>
       {canLast && (
         <label class="field">
-          Lasts (seconds)
-          <input name="lasts" type="number" step="any" min="0" placeholder="for ever"
+          {say('Lasts (seconds)')}
+          <input name="lasts" type="number" step="any" min="0" placeholder={say('for ever')}
             defaultValue={seconds(fault.lasts)} />
         </label>
       )}
       <div class="popup-actions">
-        <button class="btn go">Change</button>
-        <button class="btn" type="button" onClick={onRemove}>Remove</button>
+        <button class="btn go">{say('Change')}</button>
+        <button class="btn" type="button" onClick={onRemove}>{say('Remove')}</button>
       </div>
     </form>
   );

@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks';
 import './playground.css';
 import type { RunData, Target } from '../data.ts';
 import type { FaultKind } from '../engine/requests.ts';
+import { useSay } from '../stage/language.ts';
 import { Item, Popup } from '../stage/popup.tsx';
 import { runOf } from '../stage/stage.tsx';
 import { FaultForm, nodesOf } from './fault_form.tsx';
@@ -75,7 +76,8 @@ export function FaultMenu(props: FaultMenuProps): JSX.Element {
   const { kinds, data, row, subscribers = [], target, place, onFault, onClose } = props;
   const [page, setPage] = useState<'common' | 'all' | FaultKind>('common');
   const sides = sidesOf(data, target);
-  const label = `Break ${nameOf(target)}`;
+  const say = useSay();
+  const label = say(`Break ${nameOf(target)}`);
   const choose = (members: FaultMembers, restarts = false) => {
     onClose();
     onFault(members, restarts);
@@ -88,9 +90,9 @@ export function FaultMenu(props: FaultMenuProps): JSX.Element {
         <>
           <h2>{label}</h2>
           {offers.map(({ title, note, members }) => (
-            <Item key={title} title={title} note={note} onClick={() => choose(members)} />
+            <Item key={title} title={say(title)} note={say(note)} onClick={() => choose(members)} />
           ))}
-          <Item title="More…" note="power loss, slow disk, elections" onClick={() => setPage('all')} />
+          <Item title={say('More…')} note={say('power loss, slow disk, elections')} onClick={() => setPage('all')} />
         </>
       )}
       {page === 'all' && (

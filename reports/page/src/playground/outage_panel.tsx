@@ -3,11 +3,13 @@ import type { ComponentChildren, JSX } from 'preact';
 import type { RunData } from '../data.ts';
 import { clusterAt, serverAt } from '../picture/scene.ts';
 import { cursorAt } from '../stage/cursor.ts';
+import { useSay } from '../stage/language.ts';
 import { Panel } from '../stage/panel.tsx';
 import { lengthText, SECOND } from '../stage/words.ts';
 import { addingFault } from './changes.ts';
 import type { Experiment, Shown } from './experiment.ts';
 import { subscriberNames } from './scenario_text.ts';
+import type { Trouble } from './trouble.ts';
 
 /** A periodic check notices an expired timer within about this time. */
 const TIME_TO_NOTICE = 5 * SECOND;
@@ -27,6 +29,7 @@ interface TurnProps {
 export function RepairButton({ experiment, shown: { text, answer, cursor } }: TurnProps): JSX.Element | null {
   const { nodes, scene, moments } = answer.run;
   const members = subscriberNames(text);
+  const say = useSay();
   const hasRun = (node: number) =>
     moments.some((_, at) => at < cursor.moment && serverAt(scene, node, at)?.look === 'plain');
   const [absent] = nodes.flatMap(({ name, kind }, node) => {
@@ -37,32 +40,32 @@ export function RepairButton({ experiment, shown: { text, answer, cursor } }: Tu
   if (!absent || moments[cursor.moment].t < 0) return null;
   const { name, isPaused } = absent;
   const repair = () => experiment.apply((now) => addingFault(now, { [isPaused ? 'resume' : 'start']: name }));
-  return <button class="btn second repair" onClick={repair}>{isPaused ? 'Resume' : 'Restart'} {name}</button>;
+  const label = say(`${isPaused ? 'Resume' : 'Restart'} ${name}`);
+  return <button class="btn second repair" onClick={repair}>{label}</button>;
 }
 
-export function isOutage({ answer: { run }, cursor: { moment } }: Shown): boolean {
-  const { headline: { tone }, countdown } = clusterAt(run.scene, moment);
-  return run.moments[moment].t >= 0 && (tone === 'bad' || countdown !== undefined);
+interface OutageProps extends TurnProps {
+  trouble: Trouble;
+  /** The button that adds a fault. */
+  crash: ComponentChildren;
+  curtain: ComponentChildren;
 }
 
-export function OutagePanel(props: TurnProps & { curtain: ComponentChildren }): JSX.Element {
-  const { experiment, shown: { answer: { run }, cursor: { moment } }, curtain } = props;
-  const { countdown, reasons, partitions, headline, gauges } = clusterAt(run.scene, moment);
+export function OutagePanel(props: OutageProps): JSX.Element {
+  const { experiment, shown: { answer: { run }, cursor: { moment } }, trouble, crash, curtain } = props;
+  const { countdown } = clusterAt(run.scene, moment);
+  const say = useSay();
   const now = run.moments[moment].t;
   // Without a timer, the distance to the next event would give away what the curtain hides.
   const to = countdown ? momentOfExpiry(run, countdown.due)
     : run.moments.findIndex(({ line }, at) => (at > moment && line >= 0) || at === run.moments.length - 1);
   const skip = (
     <button class="btn go" onClick={() => experiment.setCursor(cursorAt(run, to))}>
-      Skip {countdown ? lengthText(run.moments[to].t - now) : 'ahead'}
+      {say(`Skip ${countdown ? lengthText(run.moments[to].t - now) : 'ahead'}`)}
     </button>
   );
-  const isAboutState = run.moments[moment].line < 0 && !run.moments[moment].kind;
-  const state = partitions.stress ? partitions : headline;
-  const title = countdown ? `In ${lengthText(countdown.due - now)}, ${countdown.expiry}.`
-    : (isAboutState && reasons[0]) || `${state.stress ?? ''}${state.rest ?? ''}`;
   return (
-    <Panel tag={gauges.leaderless ? 'Outage' : 'Trouble'} tone="bad" title={title}
-      actions={<>{skip}<RepairButton {...props} />{curtain}</>} />
+    <Panel tag={say(trouble.tag)} tone="bad" title={say(trouble.title)}
+      actions={<>{trouble.isSteady ? crash : skip}<RepairButton {...props} />{curtain}</>} />
   );
 }

@@ -1,24 +1,30 @@
 // The playground: a run that the user changes by clicking, or by editing its text.
 import type { JSX } from 'preact';
-import { useEffect, useLayoutEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import './playground.css';
 import type { Engine } from '../engine/client.ts';
 import type { Edit, Embedded, PlannedFault } from '../engine/requests.ts';
+import { chosenLanguage, useDocumentLanguage } from '../lessons/language.ts';
 import type { Direction } from '../picture/layers.ts';
+import { pictureLanguage } from '../picture/wording.ts';
 import type { FaultEditor } from '../stage/band.tsx';
 import { useDocumentTitle, useIsNarrow } from '../stage/hooks.ts';
+import { LanguageContext, useSay } from '../stage/language.ts';
+import { useAddress } from '../stage/place.ts';
 import { Sheet } from '../stage/sheet.tsx';
 import { isRevealed, Stage } from '../stage/stage.tsx';
-import { addressOf } from './address.ts';
 import { asksForPrediction, movingFault, playingWorstRun, removingFault, restarting, typing } from './changes.ts';
 import { type Dialog, Dialogs } from './dialogs.tsx';
-import { type Draft, Editor, useDraft } from './editor.tsx';
+import { type Draft, useDraft } from './draft.ts';
+import { Editor } from './editor.tsx';
 import { type Change, type Experiment, type Shown, useExperiment } from './experiment.ts';
 import { explainWith } from './explain.ts';
+import { rememberedWith, useCode, useKeptPlace } from './kept_place.ts';
 import { Chips, summaryOf } from './menus.tsx';
+import { type Outlook, outlookIn, placeText, stepIn } from './place.ts';
 import { saveFile } from './share.tsx';
 import { Steppers, WriteButton } from './steppers.tsx';
-import { History, Toast, useHistoryKeys } from './tools.tsx';
+import { DraftNotice, History, Toast, useHistoryKeys } from './tools.tsx';
 import { TurnPanel } from './turn_panel.tsx';
 import { TwoRuns, type Variant, variantsOf } from './two_runs.tsx';
 import { FreshStart, HOME, Unrunnable } from './unrunnable.tsx';
@@ -32,15 +38,24 @@ interface PlaygroundProps {
   embedded: Embedded;
   /** The name of the scenario's file, without its extension. */
   name: string;
-  first: Change;
+  text: string;
+  /** The start of the address, such as "#new", if the page itself has that text. */
+  source?: string;
+  /** Names the place at which the playground opens. */
+  address: URLSearchParams;
+  keptDraft?: string;
   /** Whether all controls are shown. The choice outlives the scenario. */
   hasMore: boolean;
   onMore: (hasMore: boolean) => void;
 }
 
-interface RunningProps extends PlaygroundProps, Draft {
+interface RunningProps extends PlaygroundProps {
   experiment: Experiment;
   shown: Shown;
+  draft: Draft;
+  outlook: Outlook;
+  look: (change: Partial<Outlook>) => void;
+  language: string;
 }
 
 function faultEditorOf(shown: Shown, apply: Experiment['apply'], open: (dialog: Dialog) => void): FaultEditor {
@@ -59,27 +74,16 @@ function faultEditorOf(shown: Shown, apply: Experiment['apply'], open: (dialog: 
   };
 }
 
-/** Keeps a changed scenario in the address, so that reloading the page loses nothing. */
-function useAddress({ text, past, future }: Shown, first: Change): void {
-  useEffect(() => {
-    let isCurrent = text !== first.text || past.length + future.length > 0;
-    void addressOf(text).then((address) => isCurrent && history.replaceState(null, '', address));
-    return () => {
-      isCurrent = false;
-    };
-  }, [text]);
-}
-
 function Running(props: RunningProps): JSX.Element {
-  const { engine, embedded, name, first, experiment, shown, draft, setDraft, hasMore, onMore } = props;
+  const { engine, embedded, name, experiment, shown, draft, outlook, look, language, hasMore, onMore } = props;
   const { text, answer, cursor } = shown;
-  const { apply, refused, lanes, setLanes } = experiment;
+  const { apply, refused } = experiment;
   const data = answer.run;
-  const [lifted, setLifted] = useState('finding' in data);
-  const [compared, setCompared] = useState<string>();
+  const { view, lanes, lifted = 'finding' in data, sheet, compared } = outlook;
+  const setLifted = (to: boolean) => look({ lifted: to });
+  const setSheet = (to?: Outlook['sheet']) => look({ sheet: to });
+  const say = useSay();
   const isNarrow = useIsNarrow();
-  // If the first text could not run, the user has just repaired it in the editor.
-  const [sheet, setSheet] = useState<'Scenario' | 'What helps' | ''>(text === first.text ? '' : 'Scenario');
   const isEditing = sheet === 'Scenario';
   const [dialog, setDialog] = useState<Dialog>();
   const revealed = isRevealed({ data, cursor, lifted });
@@ -87,10 +91,14 @@ function Running(props: RunningProps): JSX.Element {
   const isPredicting = !revealed || asksForPrediction(shown);
   const showsHelp = sheet === 'What helps' && !isPredicting;
   const findings = useFindings(embedded.module, text, showsHelp);
-  useLayoutEffect(() => setSheet((now) => (now === 'What helps' && isPredicting ? '' : now)), [isPredicting]);
-  const title = revealed && data.title ? data.title : 'Playground';
+  useLayoutEffect(() => {
+    if (sheet === 'What helps' && isPredicting) setSheet();
+  }, [isPredicting]);
+  const title = say(revealed && data.title ? data.title : 'Playground');
   useDocumentTitle(`${title} · Fencepost`);
-  useAddress(shown, first);
+  const place = placeText(data, cursor, outlook, hasMore);
+  useKeptPlace({ shown, place, draft: draft.text, source: text === props.text ? props.source : undefined });
+  const hasRefusedDraft = draft.errors.length > 0;
   useHistoryKeys(experiment);
   useLayoutEffect(() => setDialog((now) => (now?.name === 'Fault' ? undefined : now)), [answer]);
   const opener = (popup: 'Library' | 'Settings' | 'Faults' | 'Share') => ({
@@ -110,14 +118,30 @@ function Running(props: RunningProps): JSX.Element {
   const onKeep = ({ edits, label }: Variant) =>
     apply((now) => (now.text === text ? restarting(now, edits, label) : typing(now, now.text)));
   const onPlay = (edits: Edit[], harm: string) => {
-    setSheet('');
-    setLifted(false);
+    look({ sheet: undefined, lifted: false });
     apply((now) => (now.text === text ? playingWorstRun(now, edits, harm) : typing(now, now.text)));
+  };
+  const onApply = (variant: Variant) => {
+    if (isNarrow) setSheet(); // the sheet covers the picture
+    onKeep(variant);
+  };
+  const onCompare = (label: string) => {
+    history.pushState(history.state, ''); // so that Back returns to this run
+    look({ compared: label });
   };
   if (compared !== undefined) {
     const variants = [...(findings.advice?.remedies ?? []).map(variantOf), ...own];
-    const onLeave = () => setCompared(undefined);
-    return <TwoRuns {...{ engine, variants, shown, onKeep, onLeave }} chosen={compared} />;
+    const onLeave = () => look({ compared: undefined });
+    const isAwaited = showsHelp && !findings.problem && variants.every(({ label }) => label !== compared)
+      && !findings.advice;
+    return (
+      <LanguageContext.Provider value="en">
+        {isAwaited ? <Unrunnable title="Trying what helps…" /> : (
+          <TwoRuns {...{ engine, variants, shown, onKeep, onLeave }} chosen={compared}
+            onChoose={(label) => look({ compared: label })} />
+        )}
+      </LanguageContext.Provider>
+    );
   }
   const toolbar = (
     <div class="toolbar">
@@ -133,56 +157,93 @@ function Running(props: RunningProps): JSX.Element {
     </div>
   );
   const menus = <><Chips {...{ catalogue, answer }} onRestart={restart} />{isNarrow && toolbar}</>;
-  const more = <button class="quiet more" aria-pressed={hasMore} onClick={() => onMore(!hasMore)}>More</button>;
+  const more = (
+    <button class="quiet more" aria-pressed={hasMore} onClick={() => onMore(!hasMore)}>{say('More')}</button>
+  );
+  const save = (content: string) => saveFile(`${revealed ? name : 'playground'}.json`, content);
   const heading = hasMore ? <button {...opener('Library')}><b>Library ▾</b> {revealed && data.title}</button>
     : <>{title} <small class="release">{summaryOf(answer)}</small></>;
   const tools = (
     <>
       <History experiment={experiment} />
-      <button class="quiet" aria-pressed={isEditing} onClick={() => setSheet(isEditing ? '' : 'Scenario')}>
+      <button class="quiet" aria-pressed={isEditing} onClick={() => setSheet(isEditing ? undefined : 'Scenario')}>
         Text
       </button>
-      <button class="quiet" onClick={() => saveFile(`${revealed ? name : 'playground'}.json`, draft)}>Save</button>
+      <button class="quiet" onClick={() => save(hasRefusedDraft ? text : draft.text)}>Save</button>
       <button class="quiet" {...opener('Share')}>Share</button>
     </>
   );
+  const draftActions = (
+    <>
+      <button class="btn" onClick={() => saveFile('draft.json', draft.text)}>Save the draft</button>
+      <button class="btn" onClick={draft.discard}>Discard the draft</button>
+    </>
+  );
   const side = (isEditing || showsHelp) && (
-    <Sheet key={sheet} title={sheet} onClose={() => setSheet('')}>
+    <Sheet key={sheet} title={say(sheet)} onClose={() => setSheet()}>
       {isEditing
-        ? <Editor {...{ draft, setDraft, refused }} warnings={draft === text ? answer.warnings : []} />
-        : <WhatHelps {...{ findings, own, onPlay }} onApply={onKeep} onCompare={setCompared} />}
+        ? <Editor draft={draft} warnings={draft.text === text ? answer.warnings : []} actions={draftActions} />
+        : <WhatHelps {...{ findings, own, onPlay, onApply, onCompare }} />}
     </Sheet>
   );
+  const draftNotice = hasRefusedDraft && !isEditing
+    && <DraftNotice draft={draft} onEdit={() => setSheet('Scenario')} />;
+  const share = { text, place: placeText(data, cursor, { ...outlook, sheet: undefined }, hasMore), hasRefusedDraft };
   return (
     <>
-      <Stage {...{ data, cursor, lifted, lanes, side, heading }} {...(hasMore && { menus, tools })} home={HOME}
-        pinned={more} isCalm={!hasMore} direction={hasMore ? undefined : CALM_PICTURE}
+      <Stage {...{ data, cursor, lifted, lanes, view, side, heading, language }} {...(hasMore && { menus, tools })}
+        home={HOME} pinned={more} isCalm={!hasMore} direction={hasMore ? undefined : CALM_PICTURE}
         explain={explainWith(engine, text)}
         panel={<TurnPanel {...{ experiment, shown, lifted, onWhatHelps, hasMore }} isRevealed={revealed}
           onLifted={setLifted} />}
         editor={faultEditorOf(shown, apply, setDialog)} picked={dialog?.name === 'Break' ? dialog.target : undefined}
-        onPick={(target, place) => setDialog({ name: 'Break', target, place })}
-        toolbar={!isNarrow && toolbar} prefersRecords isHeld={dialog !== undefined || experiment.isRunning}
-        onCursor={experiment.setCursor} onLift={() => setLifted(true)} onLanes={setLanes} />
-      {dialog && <Dialogs {...{ dialog, embedded, shown }} onChange={apply} onDialog={setDialog} />}
-      <Toast experiment={experiment} showsProblems={!isEditing || refused?.text !== draft} showsNotice={lanes} />
+        onPick={(target, near) => setDialog({ name: 'Break', target, place: near })}
+        toolbar={<div class="above-picture">{!isNarrow && toolbar}{draftNotice}</div>} prefersRecords
+        isHeld={dialog !== undefined || experiment.isRunning} onCursor={experiment.setCursor}
+        onLift={() => setLifted(true)} onLanes={(to) => look({ lanes: to })} onView={(to) => look({ view: to })} />
+      {dialog && <Dialogs {...{ dialog, embedded, shown, share }} onChange={apply} onDialog={setDialog} />}
+      <Toast experiment={experiment} showsProblems={refused?.text !== draft.text} showsNotice={lanes} />
     </>
   );
 }
 
-export function Playground(props: PlaygroundProps): JSX.Element {
-  const experiment = useExperiment(props.engine, props.name, props.first);
-  const { shown, refused, replace } = experiment;
-  const typed = useDraft(shown?.text ?? props.first.text, (text) => replace(typing(shown, text)));
-  if (shown) return <Running {...props} {...typed} experiment={experiment} shown={shown} />;
-  if (!refused) return <Unrunnable title="Running the scenario…" />;
+function Refused({ name, draft }: { name: string; draft: Draft }): JSX.Element {
+  const code = useCode(draft.text);
+  useAddress(code && `#s=${code}`);
   return (
     <Unrunnable title="This scenario cannot run here.">
-      <Editor {...typed} warnings={[]} refused={refused} />
+      <Editor draft={draft} warnings={[]} />
       <div class="popup-actions">
         <FreshStart />
-        <button class="btn" onClick={() => saveFile(`${props.name}.json`, typed.draft)}>Save</button>
+        <button class="btn" onClick={() => saveFile(`${name}.json`, draft.text)}>Save</button>
       </div>
     </Unrunnable>
+  );
+}
+
+export function Playground(props: PlaygroundProps): JSX.Element {
+  const { engine, name, text, address, keptDraft, hasMore } = props;
+  const [outlook, setOutlook] = useState(() => outlookIn(address));
+  const look = (change: Partial<Outlook>) => setOutlook((now) => ({ ...now, ...change }));
+  const remembered = useMemo(() => rememberedWith(text), []);
+  const experiment = useExperiment({
+    engine, name, remembered, first: { text, ...stepIn(address) }, lanes: outlook.lanes,
+    onNoLanes: () => look({ lanes: false }),
+  });
+  const { shown, refused, replace } = experiment;
+  const onText = (typed: string) => {
+    if (!shown) look({ sheet: 'Scenario' }); // the editor stays open once the user has repaired the first text
+    replace(typing(shown, typed));
+  };
+  const draft = useDraft({ running: shown?.text ?? text, kept: keptDraft, experiment, onText });
+  // What "More" adds exists only in English, and its button says so.
+  const language = hasMore ? 'en' : pictureLanguage(chosenLanguage());
+  useDocumentLanguage(language);
+  if (!shown && refused) return <Refused {...{ name, draft }} />;
+  return (
+    <LanguageContext.Provider value={language}>
+      {shown ? <Running {...props} {...{ experiment, shown, draft, outlook, look, language }} />
+        : <Unrunnable title="Running the scenario…" />}
+    </LanguageContext.Provider>
   );
 }

@@ -1,12 +1,12 @@
-// Chooses the view by the address: #s=SCENARIO&t=TIME, #library=NAME and #new open the playground, #lesson=NAME opens
-// a lesson, and any other address opens the first screen.
+// Chooses the view by the address: #s=SCENARIO, #library=NAME, #new and #opening open the playground, #lesson=NAME
+// opens a lesson, and any other address opens the first screen. Further members of the address name the place.
 import type { JSX } from 'preact';
 import { useEffect, useErrorBoundary, useLayoutEffect, useState } from 'preact/hooks';
 import type { Engine } from '../engine/client.ts';
 import type { Embedded, EmbeddedScenario } from '../engine/requests.ts';
 import { Home } from '../lessons/home.tsx';
 import { LessonView } from '../lessons/lesson_view.tsx';
-import { decodeScenario } from './address.ts';
+import { type Decoded, decodeScenario } from './address.ts';
 import { Playground } from './playground.tsx';
 import { valueAt } from './scenario_text.ts';
 import { STARTER } from './starter.ts';
@@ -18,6 +18,7 @@ interface RoutesProps {
 }
 
 interface ViewProps extends RoutesProps {
+  address: URLSearchParams;
   hasMore: boolean;
   onMore: (hasMore: boolean) => void;
 }
@@ -26,43 +27,43 @@ function BadLink({ problem }: { problem: string }): JSX.Element {
   return <Unrunnable title={problem}><div class="popup-actions"><FreshStart /></div></Unrunnable>;
 }
 
-interface LinkProps extends ViewProps {
-  code: string;
-  t?: number;
-  row: number;
-}
-
-function Link({ code, t, row, ...props }: LinkProps): JSX.Element {
-  const { engine, embedded } = props;
-  const [decoded, setDecoded] = useState<{ text: string } | { problem: string }>();
-  useEffect(() => void decodeScenario(code, embedded.catalogue.limits.text_bytes).then(setDecoded), [code]);
+function Link({ code, ...props }: ViewProps & { code: string }): JSX.Element {
+  const { engine, embedded, address } = props;
+  const [decoded, setDecoded] = useState<Decoded[]>();
+  useEffect(() => {
+    const codes = [code, ...address.getAll('draft')];
+    void Promise.all(codes.map((one) => decodeScenario(one, embedded.catalogue.limits.text_bytes))).then(setDecoded);
+  }, [code]);
   if (!decoded) return <Unrunnable title="Running the scenario…" />;
-  if ('problem' in decoded) return <BadLink problem={decoded.problem} />;
-  if (valueAt(decoded.text, ['lesson', 'questions']) !== undefined) {
-    const title = String(valueAt(decoded.text, ['title']) ?? '');
-    const lessons = [{ name: 'shared', title, text: decoded.text, own: true as const }];
-    return <LessonView engine={engine} embedded={{ ...embedded, lessons }} name="shared" atQuestion={false} />;
+  const [scenario, draft] = [decoded[0], decoded.at(1)];
+  if ('problem' in scenario) return <BadLink problem={scenario.problem} />;
+  const { text } = scenario;
+  if (valueAt(text, ['lesson', 'questions']) !== undefined) {
+    const lessons = [{ name: 'shared', title: String(valueAt(text, ['title']) ?? ''), text, own: true as const }];
+    const source = `#s=${code}`;
+    return <LessonView {...{ engine, address, source }} embedded={{ ...embedded, lessons }} name="shared" />;
   }
-  return <Playground {...props} name="playground" first={{ text: decoded.text, t, row }} />;
+  const keptDraft = draft && 'text' in draft ? draft.text : undefined;
+  return <Playground {...props} {...{ text, keptDraft }} name="playground" />;
 }
 
-function viewOf(hash: string, props: ViewProps): JSX.Element {
-  const { engine, embedded } = props;
-  const address = new URLSearchParams(hash.slice(1));
-  const t = /^-?\d{1,12}$/.test(address.get('t') ?? '') ? Number(address.get('t')) : undefined;
-  const open = ({ name, text }: EmbeddedScenario) => <Playground {...props} name={name} first={{ text, t }} />;
+function viewOf(props: ViewProps): JSX.Element {
+  const { engine, embedded, address } = props;
+  const open = ({ name, text }: EmbeddedScenario, source: string) =>
+    <Playground {...props} {...{ name, text, source }} />;
+  const isEmpty = address.toString() === '';
   const code = address.get('s');
-  if (code !== null) return <Link {...props} {...{ code, t }} row={Number(address.get('row') ?? Infinity)} />;
+  if (code !== null) return <Link {...props} code={code} />;
   if (address.has('library')) {
     const scenario = embedded.library.find(({ name }) => name === address.get('library'));
-    return scenario ? open(scenario) : <BadLink problem="The library of this page has no scenario with that name." />;
+    return scenario ? open(scenario, `#library=${encodeURIComponent(scenario.name)}`)
+      : <BadLink problem="The library of this page has no scenario with that name." />;
   }
-  if (hash === '' && embedded.opening) return open(embedded.opening);
+  if (embedded.opening && (isEmpty || address.has('opening'))) return open(embedded.opening, '#opening');
   const own = embedded.lessons.filter((one) => one.own);
-  const lesson = hash === '' && own.length === 1 ? own[0].name : address.get('lesson');
-  const atQuestion = address.has('question');
-  if (lesson !== null) return <LessonView {...{ engine, embedded, atQuestion }} name={lesson} />;
-  return address.has('new') ? open(STARTER) : <Home engine={engine} embedded={embedded} />;
+  const name = isEmpty && own.length === 1 ? own[0].name : address.get('lesson');
+  if (name !== null) return <LessonView {...{ engine, embedded, address, name }} />;
+  return address.has('new') ? open(STARTER, '#new') : <Home engine={engine} embedded={embedded} />;
 }
 
 function Guarded({ children }: { children: JSX.Element }): JSX.Element {
@@ -70,14 +71,21 @@ function Guarded({ children }: { children: JSX.Element }): JSX.Element {
   return error ? <BadLink problem="The page failed to show this run. This is a bug in Fencepost." /> : children;
 }
 
+const presentAddress = () => new URLSearchParams(location.hash.slice(1));
+
 export function Routes(props: RoutesProps): JSX.Element {
-  // The playground rewrites the address without an event, so the same address can be visited twice in a row.
-  const [{ hash, visit }, setAddress] = useState({ hash: location.hash, visit: 0 });
-  const [hasMore, onMore] = useState(false);
+  // The views rewrite the address without an event, so the same address can be visited twice in a row.
+  const [{ address, visit }, setAddress] = useState({ address: presentAddress(), visit: 0 });
+  const [hasMore, onMore] = useState(address.has('more'));
   useLayoutEffect(() => {
-    const follow = () => setAddress((now) => ({ hash: location.hash, visit: now.visit + 1 }));
+    const follow = () => {
+      const next = presentAddress();
+      setAddress((now) => ({ address: next, visit: now.visit + 1 }));
+      // The choice outlives a scenario, unless the address names a place.
+      if (next.has('more') || next.has('nth')) onMore(next.has('more'));
+    };
     addEventListener('hashchange', follow);
     return () => removeEventListener('hashchange', follow);
   }, []);
-  return <Guarded key={visit}>{viewOf(hash, { ...props, hasMore, onMore })}</Guarded>;
+  return <Guarded key={visit}>{viewOf({ ...props, address, hasMore, onMore })}</Guarded>;
 }

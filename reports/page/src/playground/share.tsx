@@ -20,19 +20,26 @@ export async function copyText(text: string): Promise<boolean> {
   }
 }
 
-/** A link to a scenario at the time `t`, after a row. */
-export function Share({ text, t, row }: { text: string; t: number; row: number }): JSX.Element {
+export interface ShareProps {
+  text: string;
+  /** The end of the address. */
+  place: string;
+  hasRefusedDraft: boolean;
+}
+
+export function Share({ text, place, hasRefusedDraft }: ShareProps): JSX.Element {
   const [link, setLink] = useState('');
   const [result, setResult] = useState('');
   useEffect(() => {
-    void addressOf(text, t).then((address) => setLink(new URL(`${address}&row=${row}`, location.href).href));
-  }, [text, t, row]);
+    void addressOf(text).then((address) => setLink(new URL(address + place, location.href).href));
+  }, [text, place]);
   const copy = async () => setResult(await copyText(link) ? 'The link is copied.'
     : 'The browser did not allow copying. Select the link and copy it yourself.');
   return (
     <div class="form">
       <h2>Share</h2>
-      <p>The link holds the whole scenario and the cursor's time. Nothing is sent to a server.</p>
+      <p>The link holds the scenario that runs, the step and the view. Nothing is sent to a server.</p>
+      {hasRefusedDraft && <p data-ink="bad">The link does not hold your edited text, because that text cannot run.</p>}
       {location.protocol === 'file:' && (
         <p>This page is a local file. Others can add the part from # onward to the address of their own copy.</p>
       )}

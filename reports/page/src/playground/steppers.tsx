@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { useSay } from '../stage/language.ts';
 import { resizing, togglingGroup, writingRecord } from './changes.ts';
 import type { Experiment, Shown } from './experiment.ts';
 import { hasGroup } from './scenario_text.ts';
@@ -10,9 +11,10 @@ interface ToolProps {
 }
 
 export function WriteButton({ shown, apply }: ToolProps): JSX.Element {
+  const say = useSay();
   return (
     <button class="btn go" disabled={sizeOf(shown, 'Producers')[0] === 0} onClick={() => apply(writingRecord)}>
-      Write a record
+      {say('Write a record')}
     </button>
   );
 }

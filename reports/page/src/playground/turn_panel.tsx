@@ -1,11 +1,14 @@
 import type { JSX } from 'preact';
+import { useSay } from '../stage/language.ts';
 import { OutcomePanel } from '../stage/outcome_panel.tsx';
 import { Panel } from '../stage/panel.tsx';
 import { runOf } from '../stage/stage.tsx';
 import { addingFault, typing } from './changes.ts';
 import type { Experiment, Shown } from './experiment.ts';
-import { isOutage, OutagePanel, RepairButton } from './outage_panel.tsx';
+import { OutagePanel, RepairButton } from './outage_panel.tsx';
 import { hasGroup, withoutExpectations } from './scenario_text.ts';
+import { sideEffects } from './side_effects.ts';
+import { troubleAt } from './trouble.ts';
 
 interface TurnPanelProps {
   experiment: Experiment;
@@ -21,23 +24,26 @@ interface TurnPanelProps {
 export function TurnPanel(props: TurnPanelProps): JSX.Element {
   const { experiment, shown, isRevealed, lifted, onLifted, onWhatHelps, hasMore } = props;
   const data = shown.answer.run;
+  const say = useSay();
   const hidesSomething = hasMore || shown.answer.faults.some(({ index }) => index >= 0);
   const curtain = (lifted || (!isRevealed && hidesSomething)) && (
-    <button class="btn second" onClick={() => onLifted(!lifted)}>{lifted ? 'Lower' : 'Lift'} the curtain</button>
+    <button class="btn second" onClick={() => onLifted(!lifted)}>
+      {say(lifted ? 'Lower the curtain' : 'Lift the curtain')}
+    </button>
   );
   if (shown.notice) {
-    const undo = <button class="btn second" onClick={experiment.undo}>Take it back</button>;
-    const { tag, title, note, timeouts = data.timeouts } = shown.notice;
+    const undo = <button class="btn second" onClick={experiment.undo}>{say('Take it back')}</button>;
+    const { tag, title, note, origin } = shown.notice;
+    const effects = origin ? sideEffects(origin.before, shown.answer, origin.asked) : [];
     const showResult = () => {
       onLifted(true);
       experiment.setCursor(shown.cursor); // this ends the notice
     };
     const label = isRevealed ? 'Show the result' : 'Lift the curtain';
-    const lift = <button class="btn second" onClick={showResult}>{label}</button>;
+    const lift = <button class="btn second" onClick={showResult}>{say(label)}</button>;
     return (
-      <Panel tag={tag} title={title} actions={<>{undo}{lift}</>}>
-        {timeouts !== data.timeouts && <p>The timeouts were {timeouts}, and are now {data.timeouts}.</p>}
-        {note && <p>{note}</p>}
+      <Panel tag={say(tag)} title={say(title)} actions={<>{undo}{lift}</>}>
+        {[...effects, note].map((text) => text && <p key={text}>{say(text.trim())}</p>)}
       </Panel>
     );
   }
@@ -46,23 +52,25 @@ export function TurnPanel(props: TurnPanelProps): JSX.Element {
   if (unjudged !== shown.text) {
     const remove = () => experiment.replace({ ...typing(shown, unjudged), notice: undefined });
     return (
-      <Panel tag="No invariant is broken" tone="warn" title={'The run differs from what the text lists under "expect".'}
-        actions={<button class="btn go" onClick={remove}>Remove the expectations</button>} />
+      <Panel tag={say('No invariant is broken')} tone="warn"
+        title={say('The run differs from what the text lists under "expect".')}
+        actions={<button class="btn go" onClick={remove}>{say('Remove the expectations')}</button>} />
     );
   }
   const { topic } = shown.answer;
   const [role, target] = topic ? ['leader', `leader(${topic.name}-0)`] : ['controller'];
   const crash = (
     <button class="btn" onClick={() => experiment.apply((now) => addingFault(now, { crash: target ?? role }))}>
-      Crash the {role}
+      {say(`Crash the ${role}`)}
     </button>
   );
-  const helps = <button class="btn go" onClick={onWhatHelps}>What helps?</button>;
+  const helps = <button class="btn go" onClick={onWhatHelps}>{say('What helps?')}</button>;
   if (isRevealed) return <OutcomePanel data={data} moment={shown.cursor.moment} actions={<>{helps}{curtain}</>} />;
-  if (isOutage(shown)) return <OutagePanel {...{ experiment, shown, curtain }} />;
+  const trouble = troubleAt(data, shown.cursor.moment);
+  if (trouble) return <OutagePanel {...{ experiment, shown, trouble, crash, curtain }} />;
   const repair = <RepairButton {...{ experiment, shown }} />;
   const targets = hasGroup(shown.text) ? `a broker${hasMore ? ', a link' : ''} or a consumer`
     : hasMore ? 'a broker, a link or a rack' : 'a broker in the picture';
   const title = `Break something. Choose ${targets}.`;
-  return <Panel tag="Your turn" title={title} actions={<>{crash}{repair}{curtain}</>} />;
+  return <Panel tag={say('Your turn')} title={say(title)} actions={<>{crash}{repair}{curtain}</>} />;
 }

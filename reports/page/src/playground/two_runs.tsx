@@ -41,20 +41,20 @@ export function variantsOf(catalogue: Catalogue, { run, settings, other_mode }: 
 interface TwoRunsProps {
   engine: Engine;
   variants: Variant[];
-  /** The label of the variant to begin with. */
+  /** The label of the variant that is shown. */
   chosen: string;
+  onChoose: (label: string) => void;
   shown: Shown;
   onKeep: (variant: Variant) => void;
   onLeave: () => void;
 }
 
-export function TwoRuns({ engine, variants, chosen, shown, onKeep, onLeave }: TwoRunsProps): JSX.Element {
+export function TwoRuns({ engine, variants, chosen, onChoose, shown, onKeep, onLeave }: TwoRunsProps): JSX.Element {
   const { text, answer } = shown;
-  const [wanted, setWanted] = useState(chosen);
   const [result, setResult] = useState<{ comparison: Comparison; variant: Variant }>();
   const [problem, setProblem] = useState('');
   useEffect(() => {
-    const variant = variants.find((one) => one.label === wanted) ?? variants[0];
+    const variant = variants.find((one) => one.label === chosen) ?? variants[0];
     const { before, label, noun, edits } = variant;
     setProblem('');
     const request = { text, label: before, other: withEdits(text, edits), other_label: noun ?? label };
@@ -62,9 +62,9 @@ export function TwoRuns({ engine, variants, chosen, shown, onKeep, onLeave }: Tw
       if (reply.kind === 'answer') setResult({ ...reply.answer, variant });
       if (reply.kind === 'problems') setProblem(`The run with ${label} was refused: ${problemText(reply.problems[0])}`);
     });
-  }, [wanted, text]);
+  }, [chosen, text]);
   const chooser = (
-    <select aria-label="The change in B" value={wanted} onChange={(event) => setWanted(event.currentTarget.value)}>
+    <select aria-label="The change in B" value={chosen} onChange={(event) => onChoose(event.currentTarget.value)}>
       {variants.map(({ label }) => <option key={label}>{label}</option>)}
     </select>
   );

@@ -1,5 +1,5 @@
 // The addresses of a report: "#e12" is the twelfth event, "#f1" the first fault, "#m7" a moment, and "#key" the key
-// moment.
+// moment. The members that name the view follow.
 import type { RunData } from '../data.ts';
 import type { Run } from '../lanes/run.js';
 import { type Cursor, cursorAt, cursorAtRow } from '../stage/cursor.ts';
@@ -7,7 +7,7 @@ import { type Cursor, cursorAt, cursorAtRow } from '../stage/cursor.ts';
 export function cursorOfAddress(run: Run, hash: string): Cursor | undefined {
   const data: RunData = run.data;
   if (hash === '#key') return cursorAt(data, data.key);
-  const [, kind, digits] = /^#([efm])(\d+)$/.exec(hash) ?? [];
+  const [, kind, digits] = /^#([efm])(\d+)(?:&|$)/.exec(hash) ?? [];
   const number = Number(digits);
   if (kind === 'm') return number < data.moments.length ? cursorAt(data, number) : undefined;
   if (kind === 'f') return data.faults[number - 1] && cursorAtRow(data, data.faults[number - 1].row);

@@ -1,5 +1,6 @@
 import type { JSX } from 'preact';
 import { useRef, useState } from 'preact/hooks';
+import { useSay } from './language.ts';
 import type { PlacedBand } from './rail.ts';
 import { SECOND } from './words.ts';
 
@@ -30,6 +31,7 @@ interface BandProps {
 
 function EditableBand({ band, editor }: { band: PlacedBand; editor: FaultEditor }): JSX.Element {
   const { of } = band.fault;
+  const say = useSay();
   const press = useRef<{ x: number; isDrag: boolean }>(null);
   const [pixels, setPixels] = useState<number>();
   const dragged = (event: PointerEvent) => {
@@ -58,7 +60,8 @@ function EditableBand({ band, editor }: { band: PlacedBand; editor: FaultEditor 
   };
   return (
     <div class="band-body" style={{ translate: `${pixels ?? 0}px` }}>
-      <button class="band-text movable" title={`${band.text}. Drag or press ← → to move it; click to change it.`}
+      <button class="band-text movable"
+        title={`${band.text}. ${say('Drag or press ← → to move it; click to change it.')}`}
         onPointerDown={(event) => {
           press.current = { x: event.clientX, isDrag: false };
           event.currentTarget.setPointerCapture(event.pointerId);
@@ -66,9 +69,9 @@ function EditableBand({ band, editor }: { band: PlacedBand; editor: FaultEditor 
         onPointerMove={dragged} onPointerUp={released} onPointerCancel={() => setPixels(undefined)}
         onKeyDown={keyPressed}
         onClick={(event) => press.current?.isDrag || editor.open(of, event.currentTarget.getBoundingClientRect())}>
-        {pixels === undefined ? band.label : `move to ${(timeAfterDrag(band.t, pixels) / SECOND).toFixed(1)} s`}
+        {pixels === undefined ? band.label : say(`move to ${(timeAfterDrag(band.t, pixels) / SECOND).toFixed(1)} s`)}
       </button>
-      <button class="band-remove" aria-label={`Remove: ${band.text}`} onClick={remove}>×</button>
+      <button class="band-remove" aria-label={`${say('Remove')}: ${band.text}`} onClick={remove}>×</button>
     </div>
   );
 }

@@ -4,6 +4,7 @@ import type { Run } from '../lanes/run.js';
 import type { FaultEditor } from './band.tsx';
 import { cursorAtTime, stopFrom } from './cursor.ts';
 import { useKeys } from './hooks.ts';
+import { useSay } from './language.ts';
 import { type Player, SPEEDS } from './player.ts';
 import { TimeBar } from './time_bar.tsx';
 import { Transport } from './transport.tsx';
@@ -31,13 +32,18 @@ interface FooterProps {
   onMoment: (moment: number) => void;
 }
 
+interface ScrubberProps extends Pick<FooterProps, 'moment' | 'onMoment'> {
+  data: RunData;
+  onKeyDown?: (event: KeyboardEvent) => void;
+}
+
 /** A slider over the whole run, along the top edge of a footer. */
-export function Scrubber(props: Pick<FooterProps, 'moment' | 'onMoment'> & { data: RunData }): JSX.Element {
-  const { data, moment, onMoment } = props;
+export function Scrubber({ data, moment, onMoment, onKeyDown }: ScrubberProps): JSX.Element {
+  const say = useSay();
   const { t } = data.moments[moment];
   return (
-    <input class="scrubber" type="range" aria-label="Time" aria-valuetext={clockText(t)} step="any"
-      min={data.moments[0].t} max={data.until} value={t}
+    <input class="scrubber" type="range" aria-label={say('Time')} aria-valuetext={clockText(t)} step="any"
+      min={data.moments[0].t} max={data.until} value={t} onKeyDown={onKeyDown}
       style={{ '--part': `${(100 * (t - data.moments[0].t)) / Math.max(1, data.until - data.moments[0].t)}%` }}
       onInput={(event) => {
         onMoment(cursorAtTime(data, event.currentTarget.valueAsNumber).moment);
@@ -51,6 +57,7 @@ export function Scrubber(props: Pick<FooterProps, 'moment' | 'onMoment'> & { dat
 export function Footer(props: FooterProps): JSX.Element {
   const { run, stops, moment, last, horizon, isOpen, player, editor, panel, isStoryShown, onStory, isCalm } = props;
   const data: RunData = run.data;
+  const say = useSay();
   const go = (to: number) => {
     player.setPlaying(false);
     props.onMoment(to);
@@ -90,7 +97,7 @@ export function Footer(props: FooterProps): JSX.Element {
         onPlay={player.setPlaying}>
         {isCalm ? <WhyButton quiet /> : extras}
       </Transport>
-      <section class={isOpen ? 'curtain open' : 'curtain'} aria-label="Curtain">{panel}</section>
+      <section class={isOpen ? 'curtain open' : 'curtain'} aria-label={say('Curtain')}>{panel}</section>
     </footer>
   );
 }

@@ -1,5 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useState } from 'preact/hooks';
+import { useSay } from './language.ts';
 
 interface HeaderProps {
   /** The address of the first screen, if the page has one. */
@@ -13,6 +14,7 @@ interface HeaderProps {
 
 export function Header({ home, heading, menus, pinned, tools }: HeaderProps): JSX.Element {
   const [unfolded, setUnfolded] = useState(false);
+  const say = useSay();
   const foldAfterButton = (event: MouseEvent) => {
     if (event.target instanceof Element && event.target.closest('button:not(.stepper *)')) setUnfolded(false);
   };
@@ -20,6 +22,7 @@ export function Header({ home, heading, menus, pinned, tools }: HeaderProps): JS
   return (
     <header class={unfolded ? 'top unfolded' : 'top'}>
       {brand}
+      {home !== undefined && <a class="top-home" href={home} aria-label={say('First screen')}>‹</a>}
       <h1>{heading}</h1>
       <div class="top-menus" onClick={foldAfterButton}>{menus}</div>
       {pinned}

@@ -1,5 +1,6 @@
 import { Fragment, type JSX } from 'preact';
 import { Legend } from '../picture/legend.tsx';
+import { useSay } from './language.ts';
 import { Popup } from './popup.tsx';
 
 const KEYS = [
@@ -9,10 +10,11 @@ const KEYS = [
 ];
 
 export function Help({ onClose }: { onClose: () => void }): JSX.Element {
+  const say = useSay();
   return (
     <Popup label="Help" onClose={onClose}>
       {/* Otherwise the focus would go to the button, and scroll the top out of a small window. */}
-      <h2 tabIndex={-1} autofocus>The picture</h2>
+      <h2 tabIndex={-1} autofocus>{say('The picture')}</h2>
       <Legend />
       <h2>Keys</h2>
       <dl>

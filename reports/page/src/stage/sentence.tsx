@@ -1,6 +1,9 @@
 import type { JSX } from 'preact';
+import { useContext } from 'preact/hooks';
 import type { Moment, RunData, StoryLine } from '../data.ts';
+import { translate } from '../korean/translate.ts';
 import { clusterAt } from '../picture/scene.ts';
+import { LanguageContext } from './language.ts';
 import { isRoutine, isSkipped } from './pace.ts';
 import { Unbroken } from './unbroken.tsx';
 import { clockText } from './words.ts';
@@ -32,24 +35,31 @@ export function headlineAt(data: RunData, moment: number, isOfCluster: boolean, 
   return { text: says, stress, ink, steady: isRoutine(data.moments[moment]) ? ofCluster : undefined };
 }
 
-interface SentenceProps extends Headline {
+export interface SentenceProps extends Headline {
   t: number;
+  /** Renders a piece of the text. */
+  textAs?: (text: string) => JSX.Element;
   /** A screen reader does not read out the moments that pass while the run plays. */
   playing: boolean;
 }
 
+const unbroken = (text: string) => <Unbroken text={text} />;
+
 /** Says in large type what happens now. A longer sentence gets smaller type, so that the picture stays in place. */
-export function Sentence({ t, playing, steady, ...own }: SentenceProps): JSX.Element {
-  const { text, stress, ink, language = 'en' } = playing && steady ? steady : own;
+export function Sentence({ t, playing, steady, textAs = unbroken, ...own }: SentenceProps): JSX.Element {
+  const wanted = useContext(LanguageContext);
+  const headline = playing && steady ? steady : own;
+  const { ink, language = wanted } = headline;
+  const { text, stress } = headline.language ? headline : translate(headline.text, wanted, headline.stress);
   const at = stress ? text.indexOf(stress) : -1;
   const size = text.length > 190 ? 'longest' : text.length > 78 ? 'long' : 'short';
   return (
     <p class={`sentence ${size}`} role="status" aria-live={playing ? 'off' : 'polite'}>
       <time>{clockText(t)}</time>{' '}
       <span lang={language}>
-        <Unbroken text={at < 0 ? text : text.slice(0, at)} />
-        {at >= 0 && <b data-ink={ink}><Unbroken text={stress} /></b>}
-        {at >= 0 && <Unbroken text={text.slice(at + stress.length)} />}
+        {textAs(at < 0 ? text : text.slice(0, at))}
+        {at >= 0 && <b data-ink={ink}>{textAs(stress)}</b>}
+        {at >= 0 && textAs(text.slice(at + stress.length))}
       </span>
     </p>
   );

@@ -1,5 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
+import { useSay } from './language.ts';
 
 interface SheetProps {
   title: string;
@@ -9,7 +10,8 @@ interface SheetProps {
 }
 
 /** A column beside the picture. The sheet takes the focus when it opens, and gives the focus back when it closes. */
-export function Sheet({ title, closeLabel = 'Close', onClose, children }: SheetProps): JSX.Element {
+export function Sheet({ title, closeLabel, onClose, children }: SheetProps): JSX.Element {
+  const say = useSay();
   const box = useRef<HTMLElement>(null);
   useLayoutEffect(() => {
     const before = document.activeElement;
@@ -23,7 +25,7 @@ export function Sheet({ title, closeLabel = 'Close', onClose, children }: SheetP
       onKeyDown={(event) => event.key === 'Escape' && onClose()}>
       <div class="side-head">
         <h2>{title}</h2>
-        <button class="quiet" onClick={onClose}>{closeLabel}</button>
+        <button class="quiet" onClick={onClose}>{closeLabel ?? say('Close')}</button>
       </div>
       {children}
     </section>

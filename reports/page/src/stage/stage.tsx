@@ -20,12 +20,15 @@ import { Help } from './help.tsx';
 import { useIsNarrow, useKeys } from './hooks.ts';
 import { PlainWhy, type WhyOfLesson } from './plain_why.tsx';
 import { type Player, usePlayer } from './player.ts';
-import { headlineAt, Sentence } from './sentence.tsx';
+import { headlineAt, Sentence, type SentenceProps } from './sentence.tsx';
 import { StorySheet } from './story_sheet.tsx';
 import { useViews, type ViewProps, type Views } from './views.tsx';
 import { AskWhy, type Explain, WhySheet } from './why.tsx';
 
-export interface StageProps extends ViewProps, Pick<ClusterProps, 'onPick' | 'picked' | 'language'> {
+export interface StageProps extends ViewProps, Pick<ClusterProps, 'onPick' | 'picked'> {
+  /** The language of the picture, and of the headlines of `direction`. */
+  language?: string;
+  headlineAs?: SentenceProps['textAs'];
   cursor: Cursor;
   onCursor: (cursor: Cursor) => void;
   /** While the curtain is down, the stage hides everything after the cursor. The slots must do the same. */
@@ -83,23 +86,26 @@ interface PictureProps extends StageProps {
 function Picture({ data, cursor: { moment }, onPick, picked, views, player, ...slots }: PictureProps): JSX.Element {
   const { layout, pinned, onPin } = views;
   const box = useRef<HTMLDivElement>(null);
-  const { headline: text = '', subjects, layers = LAYERS } = slots.direction ?? {};
-  const drawn = useMemo(() => withWording(data, slots.language, layers), [data, slots.language, layers.join()]);
+  const { headline: text = '', subjects, layers = LAYERS, withheld } = slots.direction ?? {};
+  const { language } = slots;
+  const wording = { language, layers, withheld };
+  const drawn = useMemo(() => withWording(data, wording), [data, language, layers.join(), withheld]);
   const directed = directedBoard(data, moment, slots.direction);
   // The story's sentence and its messages may be about another log than the one that a lesson has chosen.
   const isElsewhere = !layout && directed !== frameAt(data.scene, moment).board;
-  const headline = text ? { text, stress: '', language: slots.language }
+  const headline = text ? { text, stress: '', language }
     : isElsewhere && data.moments[moment].line < 0 ? { text: boardAt(data.scene, directed, moment).summary, stress: '' }
       : headlineAt(data, moment, layout !== undefined, views.skips);
   useSubjectInView(box, headline.text, `${layout} ${moment} ${directed}`, subjects);
   useFlights(isElsewhere ? undefined : box, drawn, moment, player.speed);
   const staging = {
-    picksOnlyNodes: slots.isCalm, hidesQuorum: slots.isCalm, isCourse: slots.direction?.isCourse, isBare: views.isBare,
+    picksOnlyNodes: slots.isCalm, hidesQuorum: slots.isCalm ?? (withheld && 'quorum'.search(withheld) >= 0),
+    isCourse: slots.direction?.isCourse, isBare: views.isBare,
   };
   const shared = { data: drawn, moment, onPick, picked, pinned, onPin, ...staging };
   return (
     <main class={`view ${classOfLayers(layers)}`}>
-      <Sentence {...headline} t={data.moments[moment].t} playing={player.playing} />
+      <Sentence {...headline} t={data.moments[moment].t} playing={player.playing} textAs={slots.headlineAs} />
       {slots.toolbar}
       <div class="view-picture" ref={box} tabIndex={0} role="group" aria-label="The cluster" lang="en">
         {layout ? <WholeCluster {...shared} layout={layout} /> : <Cluster {...shared} directed={directed} />}

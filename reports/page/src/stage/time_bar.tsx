@@ -5,6 +5,7 @@ import { widthOf } from '../lanes/layout.js';
 import type { Run } from '../lanes/run.js';
 import { FaultBand, type FaultEditor } from './band.tsx';
 import { remInPixels, useWidthInRem } from './hooks.ts';
+import { useSay } from './language.ts';
 import { type Band, bandsOf, firstShown, placeOf, type Shape, stack } from './rail.ts';
 import { gapText } from './words.ts';
 
@@ -42,10 +43,16 @@ function labelOf(data: RunData, stop: number): string {
   return line ? line.label || `${line.who} ${line.what}` : data.moments[stop].label ?? 'end of the run';
 }
 
+interface Space {
+  barWidth: number;
+  margins: number;
+}
+
 /** A shape for each wording that fits on the bar, the most detailed one first. */
-function shapesOf(band: Band & Pick<Shape, 'from' | 'length'>, barWidth: number, margins: number): Shape[] {
+function shapesOf(band: Band & Pick<Shape, 'from' | 'length'>, wordings: string[], space: Space): Shape[] {
+  const { barWidth, margins } = space;
   const rem = remInPixels();
-  return [band.text, ...(band.fault.shorter ?? [])].flatMap((label, i) => {
+  return wordings.flatMap((label, i) => {
     const needed = widthOf(label, BAND_FONT * rem, true) / rem + margins;
     // The whole text names the roles of the nodes, which are not worth a much longer band.
     const room = i > 0 ? barWidth : Math.max(band.length, Math.min(WIDEST_WHOLE_TEXT, barWidth - band.from));
@@ -56,6 +63,7 @@ function shapesOf(band: Band & Pick<Shape, 'from' | 'length'>, barWidth: number,
 }
 
 function Bands({ run, stops, horizon, editor, onMoment, scale }: TimeBarProps & { scale: Scale }): JSX.Element {
+  const say = useSay();
   const all = useMemo(() => bandsOf(run), [run]);
   const x = (at: number) => (placeOf(stops, at) - scale.first) * scale.slot;
   const isFresh = (band: Band) => editor?.fresh === band.fault.of;
@@ -67,18 +75,20 @@ function Bands({ run, stops, horizon, editor, onMoment, scale }: TimeBarProps & 
     const to = !lasts ? from : band.ends > horizon ? scale.width : x(band.ends);
     if ((band.moment > horizon && !isFresh(band)) || to < 0 || from > scale.width) return [];
     const length = Math.max(0, Math.min(to, scale.width) - Math.max(0, from));
-    return [shapesOf({ ...band, from: Math.max(0, from), length }, scale.width, editor ? EDITABLE_MARGINS : MARGINS)];
+    const wordings = [band.text, ...(band.fault.shorter ?? [])].map(say);
+    const space = { barWidth: scale.width, margins: editor ? EDITABLE_MARGINS : MARGINS };
+    return [shapesOf({ ...band, text: wordings[0], from: Math.max(0, from), length }, wordings, space)];
   });
   const placed = stack(measured, scale.width < NARROW_BAR ? 1 : 2).sort((a, b) => a.fault.of - b.fault.of);
   const hidden = measured.length - placed.length;
   const repeats = (at: number) => placed.slice(0, at).filter((one) => one.fault.of === placed[at].fault.of).length;
   return (
-    <div class="bands" role="group" aria-label="Faults">
+    <div class="bands" role="group" aria-label={say('Faults')}>
       {placed.map((band, at) => (
         <FaultBand key={`${band.fault.of}.${repeats(at)}`} band={band} editor={editor}
           onVisit={() => onMoment(band.moment)} />
       ))}
-      {hidden > 0 && <span class="bands-more">+{hidden}<span class="unseen"> more faults</span></span>}
+      {hidden > 0 && <span class="bands-more">+{hidden}<span class="unseen"> {say('more faults')}</span></span>}
     </div>
   );
 }
@@ -87,6 +97,7 @@ function Bands({ run, stops, horizon, editor, onMoment, scale }: TimeBarProps & 
 export function TimeBar(props: TimeBarProps): JSX.Element {
   const { run, stops, moment, horizon, onMoment, isCalm } = props;
   const data: RunData = run.data;
+  const say = useSay();
   const box = useRef<HTMLDivElement>(null);
   const width = useWidthInRem(box);
   const size = width < NARROW_BAR ? 'narrow' : 'wide';
@@ -100,10 +111,11 @@ export function TimeBar(props: TimeBarProps): JSX.Element {
   // Between two stops, the cursor would cover the text of the gap.
   const isCursorAfter = (i: number) => i < place && place < i + 1;
   const isEnd = moment === data.moments.length - 1;
+  const textAt = (i: number) => say(labelOf(data, stops[i]));
   const labelAt = (i: number) => (
     <span data-ink={data.story[data.moments[stops[i]].line]?.ink === 'bad' ? 'bad' : undefined}
-      class={labelOf(data, stops[i]).length > LONG_LABEL[size] ? 'long' : undefined}>
-      {labelOf(data, stops[i])}
+      class={textAt(i).length > LONG_LABEL[size] ? 'long' : undefined}>
+      {textAt(i)}
     </span>
   );
   return (
@@ -111,12 +123,12 @@ export function TimeBar(props: TimeBarProps): JSX.Element {
       <Bands {...props} scale={{ first, slot, width }} />
       <div class="rail-ahead" style={{ width: isEnd ? 0 : '100%' }} />
       <div class="rail-behind" style={{ width: rem(place) }} />
-      <ol class="rail" aria-label="Stops of the story">
+      <ol class="rail" aria-label={say('Stops of the story')}>
         {indexes.map((i) => (
           <li key={i} style={{ left: rem(i), width: `${i === first + count - 1 ? LAST_SLOT[size] : slot}rem` }}
             class={stops[i] > moment ? 'later' : undefined} aria-current={stops[i] === moment ? 'step' : undefined}>
             {isCalm ? <div class="stop">{labelAt(i)}</div> : (
-              <button class="stop" aria-label={labelOf(data, stops[i])} onClick={() => onMoment(stops[i])}>
+              <button class="stop" aria-label={textAt(i)} onClick={() => onMoment(stops[i])}>
                 {labelAt(i)}
               </button>
             )}

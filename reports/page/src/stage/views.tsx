@@ -5,6 +5,15 @@ import type { Moment, RunData } from '../data.ts';
 import type { PictureKind } from '../picture/layers.ts';
 import type { Layout } from '../picture/whole_cluster.tsx';
 import { useKeys } from './hooks.ts';
+import { useSay } from './language.ts';
+
+/** What the user has chosen. The stage decides the rest. */
+export interface ChosenView {
+  picture?: PictureKind;
+  hasCharts?: boolean;
+  /** The name of the partition that stays in view, or '' for the metadata log. */
+  pinned?: string;
+}
 
 export interface ViewProps {
   data: RunData;
@@ -17,6 +26,9 @@ export interface ViewProps {
   /** Whether the lanes are shown instead of the picture. Without these two, the stage keeps that state itself. */
   lanes?: boolean;
   onLanes?: (shown: boolean) => void;
+  /** The same for the other choices. */
+  view?: ChosenView;
+  onView?: (view: ChosenView) => void;
 }
 
 export interface Views {
@@ -39,27 +51,28 @@ export function useViews(props: ViewProps): Views {
   const { data: { scene }, picture, prefersRecords } = props;
   const [ownLanes, setOwnLanes] = useState(false);
   const { lanes = ownLanes, onLanes = setOwnLanes } = props;
-  const [chosen, setChosen] = useState<ViewProps['picture']>();
-  const [hasCharts, setCharts] = useState(!prefersRecords);
-  const [pinned, setPinned] = useState<string>();
-  useLayoutEffect(() => setChosen(undefined), [picture, props.screen]);
-  useLayoutEffect(() => setPinned(undefined), [props.screen]);
+  const [ownView, setOwnView] = useState<ChosenView>({});
+  const { view: choices = ownView, onView = setOwnView } = props;
+  const { picture: chosen, hasCharts = !prefersRecords, pinned } = choices;
+  useLayoutEffect(() => setOwnView((now) => ({ ...now, picture: undefined })), [picture]);
+  useLayoutEffect(() => setOwnView((now) => ({ hasCharts: now.hasCharts })), [props.screen]);
+  const say = useSay();
   const view = chosen ?? picture ?? (scene.allPartitions > 1 ? 'cluster' : 'partition');
   const ofCluster = hasCharts || !scene.isSmall ? 'cells' : view === 'leaders' ? 'leaders' : 'records';
   const layout = view === 'partition' || view === 'brokers' ? undefined : ofCluster;
-  const show = (next: ViewProps['picture']) => {
-    setChosen(next);
+  const show = (next: PictureKind) => {
+    onView({ ...choices, picture: next });
     onLanes(false);
   };
   useKeys({ l: () => onLanes(!lanes), ...(!lanes && { c: () => show('cluster'), p: () => show('partition') }) });
   const toggle = (name: string, isPressed: boolean, onClick: () => void) =>
-    <button class="quiet" aria-pressed={isPressed} onClick={onClick}>{name}</button>;
+    <button class="quiet" aria-pressed={isPressed} onClick={onClick}>{say(name)}</button>;
   return {
     lanes, layout, pinned, isBare: view === 'brokers', isChosen: lanes || chosen !== undefined,
     skips: layout === 'cells' ? ['move', 'aside'] : layout ? [] : ['aside'],
     onPin: (name) => {
-      setPinned(name);
-      show('partition');
+      onView({ ...choices, picture: 'partition', pinned: name });
+      onLanes(false);
     },
     tabs: (
       <div class="views">
@@ -68,6 +81,7 @@ export function useViews(props: ViewProps): Views {
         {toggle('Lanes', lanes, () => onLanes(!lanes))}
       </div>
     ),
-    chartsButton: layout && scene.isSmall ? toggle('Charts', hasCharts, () => setCharts(!hasCharts)) : undefined,
+    chartsButton: layout && scene.isSmall
+      ? toggle('Charts', hasCharts, () => onView({ ...choices, hasCharts: !hasCharts })) : undefined,
   };
 }

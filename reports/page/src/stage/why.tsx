@@ -2,6 +2,7 @@ import { createContext, type JSX } from 'preact';
 import { useContext, useEffect, useState } from 'preact/hooks';
 import type { RunData } from '../data.ts';
 import type { Run } from '../lanes/run.js';
+import { useSay } from './language.ts';
 import { Sheet } from './sheet.tsx';
 import { clockText } from './words.ts';
 
@@ -24,8 +25,9 @@ export function embeddedCauses(data: RunData, row: number): Causes | undefined {
 export const AskWhy = createContext<() => void>(() => undefined);
 
 /** Opens the causes of the event at the cursor. The button works anywhere inside a `Stage`. */
-export function WhyButton({ quiet = false, label = 'Why?' }: { quiet?: boolean; label?: string }): JSX.Element {
-  return <button class={quiet ? 'quiet' : 'btn'} onClick={useContext(AskWhy)}>{label}</button>;
+export function WhyButton({ quiet = false }: { quiet?: boolean }): JSX.Element {
+  const say = useSay();
+  return <button class={quiet ? 'quiet' : 'btn'} onClick={useContext(AskWhy)}>{say('Why?')}</button>;
 }
 
 const CHAIN_LENGTH = 8;
