@@ -195,6 +195,10 @@ reports::Table entries_about(const std::string& name, const DescribeTopic* only)
       if (topics.empty() || topics.back() != topic.name) topics.emplace_back(topic.name);
     }
   }
+  // A partition is both a term and a common name for a fault.
+  if (const auto advice = scenarios::advice_on_fault(name); !advice.empty() && !named.rows.empty()) {
+    named.rows.push_back({name, fmt::format("If you mean the fault, {}.", advice), ""});
+  }
   const std::string kind = scenarios::kind_of_key(wanted);
   if (named.rows.empty() && !kind.empty() && (only == nullptr || only->name == "settings")) {
     mentions.rows.insert(mentions.rows.begin(), {wanted, kind + ". --set warns if it has no effect in the model.", ""});

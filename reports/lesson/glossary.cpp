@@ -66,16 +66,19 @@ constexpr auto kGlossary = std::to_array<Term>({
      "KRaft|Raft"},
     {"leader", "The broker that takes the writes of a partition.", "leader|lead|led|leading|leadership"},
     {"leader epoch",
-     "The epoch that counts the leaders of one partition. Each record carries the epoch in which it was written."},
+     "The epoch that counts the leaders of one partition. Each record carries the epoch in which it was written, and "
+     "the picture gives each epoch a colour."},
     {"LeaderAndIsr",
      "The control request in which the controller tells a broker who leads a partition, and who is in its ISR. "
      "UpdateMetadata is another control request, which carries the same news for clients.",
      "LeaderAndIsr|control request|UpdateMetadata"},
-    {"log", "The records of one partition, in the order of their arrival."},
+    {"log",
+     "The records of one partition, in the order of their arrival. In a picture, an empty box is a record that the log "
+     "still lacks."},
     {"metadata", "The state of the cluster: its brokers, its topics, and the leader and the ISR of each partition."},
     {"metadata log",
-     "The log in which KRaft controllers record every change of the metadata. A cell with a label is such a change, "
-     "and a blank cell is a routine entry."},
+     "The log in which KRaft controllers record every change of the metadata. A cell names what has changed: a server, "
+     "a topic, a feature (feat.) or the leader (lead). A blank cell changes nothing."},
     {"min.insync.replicas", "The setting for the smallest ISR with which a partition takes writes with acks=all."},
     {"offset", "The position of a record in a log, counted from 0."},
     {"partition", "One part of a topic. t-0 is partition 0 of the topic t."},
@@ -85,7 +88,9 @@ constexpr auto kGlossary = std::to_array<Term>({
     {"pre-vote", "In Kafka 4, a trial vote that a controller asks for before it becomes a candidate."},
     {"producer", "A program that writes records, with Produce requests. Producers are named p1 and p2."},
     {"quorum", "The KRaft controllers c1, c2 and c3, which decide by majority."},
-    {"quorum epoch", "The epoch that counts the elections of the quorum. Raft calls it a term."},
+    {"quorum epoch",
+     "The epoch that counts the elections of the quorum. A controller that sees a newer one gives up its role, and has "
+     "no leader until the election ends. Raft calls it a term."},
     {"rack", "A place, such as a data centre, whose machines are close together."},
     {"rebalance",
      "The step in which the members of a group divide the partitions again. Each rebalance begins a new generation.",
@@ -99,7 +104,8 @@ constexpr auto kGlossary = std::to_array<Term>({
     {"replica.lag.time.max.ms", "The setting that limits how long a follower may lag, that is, stay behind its leader.",
      "replica.lag.time.max.ms|lag limit|lag"},
     {"session",
-     "The registration of a process. It expires when the heartbeats stop for as long as the session timeout.",
+     "The registration of a process. It expires when the heartbeats stop for as long as the session timeout. A "
+     "periodic check notices that, up to a few seconds later.",
      "session|registered|register"},
     {"topic", "A named stream of records. The lessons use the topic t."},
     {"truncate", "To delete the records at the end of a log.", "truncate|truncated|truncation"},

@@ -132,7 +132,8 @@ def test_few_commands():
     short = PLACE.run("-h").out
     named = set(re.findall(r"(?m)^  (\w+)", short))
     same(len(commands), 24)
-    assert {"run", "test", "find", "why"} <= named and "rehearse" not in named, named
+    assert {"run", "test", "find", "why"} <= named, named
+    assert "rehearse" not in named, named
     assert len(commands & set(re.findall(r"\w+", short))) <= 10, short
     for verb in ("run", "test", "find"):
         has(PLACE.run(verb, "-h").out, "\n  --on-kafka ")

@@ -104,7 +104,8 @@ def test_faults_in_words():
 def test_other_names():
     """`describe` explains a term, and redirects other names of faults and the names of scenarios"""
     has(PLACE.run("describe", "unclean election").out, "not in the ISR")
-    for name, hint in {"kill": '"crash"', "partition": '"cut"', "broker-dies": "list broker-dies"}.items():
+    has(PLACE.run("describe", "partition").out, "part of a topic", '"cut"')
+    for name, hint in {"kill": '"crash"', "broker-dies": "list broker-dies"}.items():
         has(PLACE.run("describe", name).err, hint)
 
 

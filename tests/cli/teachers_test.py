@@ -38,7 +38,7 @@ def test_course() -> None:
     """Every lesson agrees with its run, and every topic has a complete Korean translation"""
     result = PLACE.run("validate", str(LESSONS))
     same((result.returncode, result.out, result.err), (0, "27 files, 0 errors, 0 warnings\n", ""))
-    same(len(list(LESSONS.glob("1??-*.ko.jsonc"))), 12)
+    same(len(list(LESSONS.glob("1??-*.ko.jsonc"))), 13)
 
 
 def test_wrong_key() -> None:

@@ -93,7 +93,9 @@ def expect_message(path: Path, status: int, *words: str) -> None:
 
 def test_usable() -> None:
     """A translation may explain the term "cluster", be saved as UTF-16, and stand for its lesson"""
-    lesson = lesson_with("own.ko.jsonc", KOREAN.replace('"texts":', '"terms": {"cluster": "클러스터"}, "texts":'), "utf-16")
+    lesson = lesson_with(
+        "own.ko.jsonc", KOREAN.replace('"texts":', '"terms": {"cluster": "클러스터"}, "texts":'), "utf-16"
+    )
     expect_message(lesson.parent, 0, "1 file, 0 errors, 0 warnings")
     same(embedded_languages(lesson), ["ko"])
     same(embedded_languages(lesson.with_name("own.ko.jsonc")), ["ko"])

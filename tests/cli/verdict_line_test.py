@@ -54,6 +54,7 @@ def test_missing_guarantee():
     line = "compare --rate 2/s --acks 1 --fault 'stop b2,b3 at 10s for 60s' --kafka-version-b 3.6"
     for form in ("text", "json", "html"):
         text = ask(PLACE, f"{line} --format {form}")
+        text = text.partition("<script>")[0]  # the page's code has every sentence that it can translate
         has(text, "A and B differ: high-watermark-min-isr does not hold in B")
         assert not re.search("breaks the invariant|invariants broken", text), form
     old = ask_json(PLACE, line)["comparisons"][0]["modes"][1]

@@ -129,7 +129,8 @@ async function walkTopic(walk: Walk, { path, name, lesson }: (typeof TOPICS)[num
         await visitTerms(show);
         await expect(curtain(page)).toContainText(words + settings);
         await visit(`${id}.headline`, { ...opening, ...show });
-        expect.soft(await page.locator('.view-picture').innerText(), `${name}, ${id}`).not.toMatch(/expires in|next check/);
+        expect.soft(await page.locator('.view-picture').innerText(), `${name}, ${id}`)
+          .not.toMatch(/expires in|next check/);
         const word = typeof answer === 'string' ? answer : '';
         const korean = KOREAN_WORDS[word] ?? texts[`${id}.choices[${word}]`];
         await advance(page, await rightAnswer(page, question, language === 'ko' ? korean : undefined));

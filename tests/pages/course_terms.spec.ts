@@ -59,6 +59,6 @@ test('each term exists in both languages, is introduced at most once, and a card
   const ids = glossaryIn('en').map(({ id }) => id);
   expect(glossaryIn('ko').map(({ id }) => id)).toEqual(ids);
   const introduced = TOPICS.flatMap((topic) => stretchesOf(topic, 'en').flatMap(({ show }) => show?.introduces ?? []));
-  expect([...introduced, 'KIP', 'min.insync.replicas'].sort()).toEqual([...ids].sort());
+  expect([...introduced, 'KIP'].sort()).toEqual([...ids].sort());
   for (const { lesson } of LESSONS) expect(ids).toEqual(expect.arrayContaining(lesson.covers));
 });

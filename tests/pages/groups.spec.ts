@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url';
 import type { Page } from '@playwright/test';
 import { expectClearPicture } from './drawn.ts';
 import { expect, expectAccessible, fencepost, picturePath, scratchPath, test, writePlayground } from './fixture.ts';
-import { goOn, holdPlayback } from './lesson_files.ts';
+import { goOn, holdPlayback, passTerms } from './lesson_files.ts';
 import { button, clock, curtain, sentence, showMore } from './stage.ts';
 
 const node = (page: Page, name: string) => page.locator(`.view-picture [data-node="${name}"]`).first();
@@ -93,6 +93,7 @@ test('a group shares the partitions, and a crashed member gets the countdown, Sk
 test('the topic on groups marks the coordinator and the committed offset', async ({ page }) => {
   await holdPlayback(page);
   await page.goto(`${writePlayground().url}#lesson=111`);
+  await passTerms(page);
   for (const answer of ['one', 'after about 45 s', 'all five']) {
     await expect(curtain(page)).toBeVisible();
     while (!await button(page, answer).isVisible()) await goOn(page);

@@ -30,13 +30,13 @@ const pixelsOf = (page: Page, colour: string) => page.evaluate((name) => {
 test('keys step, search, filter, zoom and list themselves, and the address follows', async ({ page }) => {
   await openLanes(page, writeReport('zombie-controller'));
   await expect(page.locator('.details .number')).toHaveCount(0);
-  expect(await hash(page)).toBe('#f2'); // the first fault created the topic
+  expect(await hash(page)).toBe('#f2&lanes'); // the first fault created the topic
   await press(page, 'j');
   const first = await eventNumber(page);
   await press(page, 'ArrowDown');
   const second = await eventNumber(page);
   expect(second).toBeGreaterThan(first);
-  expect(await hash(page)).toBe(`#e${second}`);
+  expect(await hash(page)).toBe(`#e${second}&lanes`);
   await press(page, 'k');
   expect(await eventNumber(page)).toBe(first);
   await press(page, 'n n');

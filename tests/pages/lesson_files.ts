@@ -118,6 +118,7 @@ export async function holdPlayback(page: Page): Promise<void> {
 /** The controls of the screen, apart from the answers, the terms and the picture. */
 export function controlsOf(page: Page): Promise<string[]> {
   return page.evaluate(() => [...document.querySelectorAll('a, button, input, select')]
-    .filter((one) => one.checkVisibility() && !one.closest('.view-picture, .panel-actions, .lesson-fault, .lesson-word'))
+    .filter((one) => one.checkVisibility())
+    .filter((one) => !one.closest('.view-picture, .panel-actions, .lesson-fault, .lesson-word'))
     .map((one) => one.textContent));
 }

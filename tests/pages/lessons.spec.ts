@@ -129,7 +129,7 @@ test('a learner predicts by mouse, sees the proof, changes acks and hands in a s
   await advance(page, button(page, 'no'));
   await expect(curtain(page)).toContainText('Your answer: no · The run’s answer: yes');
   await button(page, 'Why?').click();
-  await expect(page.getByRole('region', { name: 'Why?' })).toContainText(/pause/);
+  await expect(page.getByRole('region', { name: 'Why?' })).toContainText(/b2 freezes.*b2 truncates/);
   await expectAccessible(page);
   await goOn(page);
   await goOn(page);
@@ -166,7 +166,7 @@ test('a topic names its Kafka, says where Kafka 4 differs, and ends in free play
   await expect(page.getByRole('main')).toContainText('Kafka 4 has no ZooKeeper. Every cluster runs in KRaft mode');
   await page.getByRole('link', { name: 'Play with this cluster' }).click();
   await expect(button(page, 'Write a record')).toBeVisible();
-  await expect(page.locator('.view-picture')).toContainText('100,000');
+  await expect(page.locator('.view-picture')).toContainText('of 100,001');
 });
 
 test('a lesson works with the keyboard alone', async ({ page }) => {
@@ -342,6 +342,7 @@ test.describe('on a phone in the dark', () => {
     await open(page, '');
     await expect(page.locator('.live .cluster')).toContainText('b2');
     await check('home');
+    await expect(page.getByRole('link', { name: 'Start with lesson 1' })).toBeInViewport();
     await page.getByRole('link', { name: 'Crash the leader' }).tap();
     await expect(button(page, 'when b2 is back')).toBeInViewport({ ratio: 1 });
     await check('question');

@@ -69,6 +69,7 @@ function Course({ engine, embedded, language }: HomeProps & { language: string }
   const contents = contentsOf(embedded);
   const opening = contents.find(({ name }) => name === OPENING_TOPIC) ?? contents.at(0);
   const [own, others] = [contents.filter((one) => one.own), contents.filter((one) => !one.own)];
+  const first = others.find(({ isTopic }) => isTopic);
   const [task, setTask] = useState<'save' | 'forget'>();
   const [, redraw] = useReducer((count: number) => count + 1, 0);
   useOtherTabs(() => redraw(0));
@@ -88,6 +89,7 @@ function Course({ engine, embedded, language }: HomeProps & { language: string }
           {opening && <a class="btn go" href={lessonAddress(opening, true)}>{texts.crashLeader}</a>}
           <a class="btn" href="#new">{texts.breakIt}</a>
         </div>
+        {first && <p class="home-start"><a href={lessonAddress(first)}>{texts.startCourse}</a></p>}
       </header>
       {own.length > 0 && <h2>{texts.own}</h2>}
       {own.length > 0 && <Cards kind="topics" entries={own} deeper={contents} terms={terms} />}

@@ -6,6 +6,7 @@ const KOREAN: Texts = {
   homeTitle: 'Fencepost: 눈으로 보는 Kafka 복제',
   lead: '이 페이지에서 Kafka 클러스터 시뮬레이션이 실행됩니다. 먼저 예측하고, 로그를 지켜보세요.',
   crashLeader: '리더 다운시켜 보기',
+  startCourse: 'Kafka가 처음이라면 수업 1부터 시작하세요.',
   breakIt: '직접 장애 일으켜 보기',
   livePicture: '실행 중인 클러스터',
   liveHint: '브로커를 눌러 장애를 일으켜 보세요',

@@ -20,7 +20,7 @@ import { integerIn, membersText, useAddress } from '../stage/place.ts';
 import type { WhyOfLesson } from '../stage/plain_why.tsx';
 import { Stage, type StageProps } from '../stage/stage.tsx';
 import { modeText } from '../stage/words.ts';
-import { findingAtProof } from './beats.ts';
+import { beatsOfIntro, findingAtProof } from './beats.ts';
 import { CalmFooter } from './calm_footer.tsx';
 import { contentsOf, type Entry, lessonAddress, titleOf } from './contents.ts';
 import { Ending } from './ending.tsx';
@@ -63,7 +63,9 @@ function whyOf({ file, lesson, steps, at, judged, beats, beat, ran: { run } }: P
   const step = steps[at];
   const verdict = step.kind === 'reveal' ? verdictAt({ judged }, step.question.id) : undefined;
   const proof = beats.findIndex(({ isProof }) => isProof);
-  const told = beats.slice(0, Math.max(beat, proof) + 1).filter(({ introduces }) => !introduces)
+  // The steps of the situation have the fault that began it all.
+  const situation = 'question' in step ? beatsOfIntro(run, lesson.parts[step.part]).slice(1) : [];
+  const told = [...situation, ...beats.slice(0, Math.max(beat, proof) + 1)].filter(({ introduces }) => !introduces)
     .map(({ moment, headline }) => ({ moment, text: headline }));
   const own = (file.isTopic || lesson.language !== 'en') && told.every(({ text }) => text) ? { told } : {};
   if (!verdict) return { ...own, hidesRules: true };

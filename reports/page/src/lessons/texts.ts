@@ -7,6 +7,7 @@ export const ENGLISH = {
   homeTitle: 'Fencepost: see how Kafka replication works',
   lead: 'A simulated Kafka cluster runs in this page. Predict what it does, then watch the logs.',
   crashLeader: 'Crash the leader',
+  startCourse: 'New to Kafka? Start with lesson 1.',
   breakIt: 'Break a cluster yourself',
   livePicture: 'A running cluster',
   liveHint: 'Click a broker to break it',

@@ -75,7 +75,7 @@ function cursorFor(data: RunData, { t, row = Infinity, nth, fresh }: Change): Cu
   if (t === undefined && data.faults.some((fault) => fault.kind !== 'create_topic')) return openingCursor(data);
   // A new fault opens on its own sentence, although it may have effects at the same time.
   const stops = fresh === undefined ? [] : data.faults.map((fault) => cursorBefore(data, fault.row).moment + 1);
-  const own = stops.findLast((stop) => data.moments.at(stop)?.t === t);
+  const own = stops.filter((stop) => data.moments.at(stop)?.t === t).at(-1);
   if (own !== undefined) return cursorAt(data, own);
   let { moment } = cursorAtTime(data, t ?? Math.min(QUIET_OPENING, data.until - 1));
   while (data.moments[moment].row > row && data.moments[moment - 1]?.t === t) moment--;

@@ -6,7 +6,8 @@ const ownFaults = ({ faults }: RunAnswer) => faults.filter(({ index }) => index 
 
 function changedFaults(before: RunAnswer, after: RunAnswer): string[] {
   const left = ownFaults(after);
-  const take = (fits: (fault: PlannedFault) => boolean) => (left.some(fits) ? left.splice(left.findIndex(fits), 1) : []);
+  const take = (fits: (fault: PlannedFault) => boolean) =>
+    (left.some(fits) ? left.splice(left.findIndex(fits), 1) : []);
   return ownFaults(before)
     .filter((old) => take(({ text, at }) => text === old.text && at === old.at).length === 0)
     .map((old) => {

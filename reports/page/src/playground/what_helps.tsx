@@ -94,7 +94,8 @@ function Harms({ answer, earlier = [], onPlay }: HarmsProps): JSX.Element {
   const { harms, range, caveats } = answer;
   const say = useSay();
   const gone = earlier.filter(({ label }) => harms.every((one) => one.label !== label));
-  const scaleOf = (isTime: boolean) => Math.max(...harms.filter((one) => one.is_time === isTime).map((one) => one.most));
+  const scaleOf = (isTime: boolean) =>
+    Math.max(...harms.filter((one) => one.is_time === isTime).map((one) => one.most));
   return (
     <div class="harms">
       <h3>{say('The same failure at other moments')}</h3>
