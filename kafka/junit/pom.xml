@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>fencepost</groupId>
   <artifactId>fencepost-junit</artifactId>
-  <version>0.7.0</version>
+  <version>0.8.0</version>
   <name>Fencepost for JUnit</name>
   <description>Runs JUnit tests beside Kafka's own servers on a virtual clock, and injects faults.</description>
   <licenses>
