@@ -123,8 +123,10 @@ void write_mode_switch(reports::JsonWriter& json, const sim::Plan& plan, const V
   for (const std::string_view key : {"expect", "exposes", "lesson", "pins"}) remove_key(edits, tree, "", key);
   if (tree.find("faults") != nullptr)
     rename_metadata_target(edits, scenarios::member_in(tree, "faults"), R"("faults")");
+  // An open end must not refuse a late fault.
+  if (tree.find("until") == nullptr) member_in(tree, "until") = scenarios::time_value({plan.until.us});
 
-  Value& cluster = scenarios::member_in(tree, "cluster");
+  Value& cluster = scenarios::member_in(tree, "cluster");  // a new member of `tree` would invalidate this reference
   set_cluster_text(edits, cluster, "mode", edits.to_kraft ? "kraft" : "zookeeper");
   carry_session_timeout(edits, cluster);
   const std::string version = nearest_version(plan.version, edits.to_kraft);
@@ -134,8 +136,6 @@ void write_mode_switch(reports::JsonWriter& json, const sim::Plan& plan, const V
   }
 
   scenarios::Problems problems(source);
-  // An open end must not refuse a late fault.
-  if (tree.find("until") == nullptr) member_in(tree, "until") = scenarios::time_value({plan.until.us});
   scenarios::read_plan(tree, plan.file, problems);
   const std::vector<scenarios::Problem> errors = problems.finish(0).errors;
   remove_refused(edits, tree.find("faults"), R"("faults")", errors);

@@ -3,6 +3,7 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, picturePath, ROOT, scratchPath, test } from './fixture.ts';
+import { passTerms } from './lesson_files.ts';
 import { curtain, press } from './stage.ts';
 
 const TREE = scratchPath('a fresh clone');
@@ -32,5 +33,6 @@ test('a visitor opens the playground in a tree without a build, and crashes the 
 test('a lesson opens in a tree without a build', async ({ page }) => {
   await page.goto(PAGE);
   await page.getByRole('link', { name: 'What happens when the leader dies?' }).click();
+  await passTerms(page);
   await expect(curtain(page)).toBeVisible();
 });

@@ -176,7 +176,7 @@ test('the question about the replicas draws no follower, and its answer draws al
   await passTerms(page);
   await advance(page, curtain(page).getByRole('button', { name: '1, after A' }));
   await goOn(page);
-  await expect(curtain(page)).toContainText('Which other brokers copy record C?');
+  await expect(curtain(page)).toContainText('Which of them copy record C?');
   await expect(page.locator('.broker-card b')).toHaveText(['b1']);
   await advance(page, curtain(page).getByRole('button', { name: 'only b2' }));
   await expect(page.locator('.broker-card b')).toHaveText(['b1', 'b2', 'b3']);

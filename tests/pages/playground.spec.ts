@@ -100,7 +100,7 @@ for (const mode of ['zookeeper', 'kraft'] as const) {
       await node(page, 'b3').click();
       await item(page, 'More…').click();
       await item(page, label).click();
-      await button(page, 'Add').click();
+      await button(page, 'Add').press('Enter'); // a click this soon could count as a double click
       await expect(curtain(page), label).toContainText(/Fault added|The run restarted/);
       await button(page, 'Undo').click();
       await expect(curtain(page)).toContainText('Your turn');

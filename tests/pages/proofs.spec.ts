@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import type { Page } from '@playwright/test';
 import { expect, picturePath, test, writePlayground } from './fixture.ts';
 import {
-  advance, goOn, holdPlayback, type LessonFile, LESSONS, linkTo, type Question, rightAnswer,
+  advance, goOn, holdPlayback, type LessonFile, LESSONS, linkTo, passTerms, type Question, rightAnswer,
 } from './lesson_files.ts';
 import { curtain, sentence } from './stage.ts';
 
@@ -54,6 +54,7 @@ async function expectProof(page: Page, name: string, file: LessonFile, question:
 async function expectProofs(page: Page, name: string, address: string, file: LessonFile): Promise<void> {
   const questions = [...file.lesson.questions, ...file.lesson.switch.questions];
   await page.goto(writePlayground().url + address);
+  await passTerms(page);
   await expect(curtain(page)).toContainText('The situation');
   for (let asked = 0, proved = 0; proved < questions.length;) {
     const tag = await page.locator('.panel-tag').innerText();

@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, expectNoSidewaysScroll, ROOT, test } from './fixture.ts';
+import { passTerms } from './lesson_files.ts';
 import { curtain } from './stage.ts';
 
 const SITE = `${pathToFileURL(resolve(ROOT, process.env.FENCEPOST_BUILD ?? 'build', 'site')).href}/`;
@@ -20,6 +21,7 @@ test("a stored link to the site's root opens the playground", async ({ page }) =
     await expect(page.locator('[data-node="b2"]').first()).toBeVisible();
   }
   await page.goto(`${SITE}index.html#lesson=103`, { waitUntil: 'commit' });
+  await passTerms(page);
   await expect(curtain(page)).toBeVisible();
 });
 

@@ -1,5 +1,5 @@
 // Keeps the user's place in the page's address, so that a reload, Back and a link return to that place.
-import { useLayoutEffect } from 'preact/hooks';
+import { useLayoutEffect, useRef } from 'preact/hooks';
 import type { ChosenView } from './views.tsx';
 
 /** Browsers limit how often the address may change. */
@@ -33,11 +33,20 @@ export function viewIn(address: URLSearchParams): ChosenView {
 
 /** Rewrites the present entry of the history, without an event. A reload keeps `state` too, but a link does not. */
 export function useAddress(address: string | undefined, state: unknown = null): void {
+  // A link changes the address some time before its event arrives. A write in between would undo the click.
+  const known = useRef(location.hash);
+  useLayoutEffect(() => {
+    const follow = () => (known.current = location.hash);
+    addEventListener('hashchange', follow);
+    return () => removeEventListener('hashchange', follow);
+  }, []);
   useLayoutEffect(() => {
     let timer: ReturnType<typeof setTimeout> | undefined;
     const write = () => {
+      if (address === undefined || location.hash !== known.current) return;
       try {
-        if (address !== undefined) history.replaceState(state, '', address);
+        history.replaceState(state, '', address);
+        known.current = location.hash;
       } catch {
         timer = setTimeout(write, RETRY_MS);
       }
