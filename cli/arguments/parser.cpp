@@ -188,7 +188,8 @@ std::optional<int> parse(const CommandHelp& help, const Call& call, const Option
   command->footer(help.text);
   // The help has the headings in the order of their first options.
   std::vector<Option> listed = options.all;
-  std::ranges::stable_partition(listed, [](const Option& option) { return option.heading != kDeveloperOptions; });
+  std::stable_partition(listed.begin(), listed.end(),
+                        [](const Option& option) { return option.heading != kDeveloperOptions; });
   for (const Option& option : listed) declare(*command, option);
   Call own = call;
   if (const auto dashes = std::ranges::find(own.words, "--"); options.command != nullptr && dashes != own.words.end()) {

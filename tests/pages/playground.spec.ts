@@ -326,6 +326,7 @@ test('a damaged, oversized or endless scenario gets a message, and the page stay
     await expect(page.getByRole('main')).toContainText(message);
     await page.getByRole('link', { name: 'Start with a healthy cluster' }).click();
     await expect(sentence(page)).toBeVisible();
+    await page.mouse.move(0, 0); // or the next click could count as the second half of a double click
   }
 });
 
