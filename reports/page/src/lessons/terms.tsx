@@ -1,4 +1,4 @@
-// Terms of the glossary: as buttons in a text, as a list, and on the screen that introduces them.
+// Terms of the glossary: as buttons in a text, and as a list.
 import { type ComponentChildren, createContext, Fragment, type JSX } from 'preact';
 import { useContext, useState } from 'preact/hooks';
 import { Popup } from '../stage/popup.tsx';

@@ -33,7 +33,7 @@ interface KeptPlace {
 }
 
 export function useKeptPlace({ shown: { text, past, future, fresh }, source, place, draft }: KeptPlace): void {
-  const [code, draftCode] = [useCode(text), useCode(draft)];
+  const [code, draftCode] = [useCode(text), useCode(draft === text ? '' : draft)];
   const state = useMemo(() => {
     const count = Math.ceil(REMEMBERED_LETTERS / (2 * text.length));
     return { text, fresh, past: past.slice(-count), future: future.slice(0, count) };
