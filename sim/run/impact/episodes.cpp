@@ -203,7 +203,21 @@ class EpisodeFinder {
         episode.impairments.merge(diagnosis_.around(one));
       add_acts(one, has_obstacle, episode.faults);
     }
+    if (episode.impairments.empty() && episode.faults.empty()) add_fault_in_flight(periods.back(), episode);
     name_faults(episode);
+  }
+
+  // A loss with acks=0 has the time of the sending, so the fault that met the record on its way can be later.
+  void add_fault_in_flight(Harmed loss, Episode& episode) const {
+    if (loss.kind != EpisodeKind::records_lost || plan_.config.producer(loss.node).acks != model::Acks::none) return;
+    for (const RecordedFault& fault : outcome_.faults) {
+      if (fault.applied.at <= episode.until || fault.applied.at > episode.until + kLate) continue;
+      loss.until = fault.applied.at;
+      episode.impairments = diagnosis_.around(loss);
+      if (episode.impairments.empty()) continue;
+      episode.until = loss.until;
+      return;
+    }
   }
 
   // An operator's act is a cause if it concerns the partition and the harm begins or ends with it.
