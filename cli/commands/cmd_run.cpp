@@ -296,7 +296,7 @@ int run_command(const RunCommandArguments& arguments) {
 constexpr const char* kRunHelp = R"(
 Runs each scenario and prints its setup, one line for each change in the cluster, what the clients
 suffered and why, and the verdict. docs/reference/output.md explains each line. LOST means
-that acknowledged records were lost and the scenario does not allow that; the exit code is then 11.
+that records were lost and the scenario does not allow that; the exit code is then 11.
 
 Unless you choose an end, a run lasts until the faults are over, every partition has a leader and no
 client waits, but at most 30 minutes beyond the last fault. Faults with exact times strike at those

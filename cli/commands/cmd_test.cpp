@@ -192,10 +192,10 @@ constexpr const char* kTestHelp = R"(
 Runs the given scenarios, and all scenarios in the given folders and their subfolders. It skips
 hidden files and *.schema.json, and lists other files that are not scenarios.
 
-A scenario fails if it breaks an invariant, misses an expectation, loses an acknowledged record that
-it does not allow, has a fault without effect (it is "vacuous"), or cannot be loaded. The last line
-is "N passed, N failed". The command exits with the code of the worst scenario. From worst to best,
-the codes are 65, 10, 11, 12 and 0.
+A scenario fails if it breaks an invariant, misses an expectation, loses a record that it does not
+allow, has a fault without effect (it is "vacuous"), or cannot be loaded. The last line is
+"N passed, N failed". The command exits with the code of the worst scenario. From worst to best, the
+codes are 65, 10, 11, 12 and 0.
 
 The limits must hold, and no record may be lost, at 20 moments, just after a heartbeat, and in races
 with a write in flight. Faults with exact times move together, and the other expectations

@@ -195,6 +195,7 @@ void add_played_losses(const sim::Plan& plan, const PlayEvidence& evidence, sim:
   for (const sim::HarmedRecords& loss : evidence.impact->records) {
     const auto expects_it = [&](const sim::Expectation& row) { return expects_played_loss(row, loss); };
     if (is_promised_loss(loss) && !model::has_any(plan.expectations, expects_it)) unexpected += loss.records;
+    if (loss.kind == sim::EpisodeKind::records_lost && !is_promised_loss(loss)) outcome.lost_silently += loss.records;
   }
   outcome.losses_are_expected = promised_losses(evidence) > 0 && unexpected == 0;
   add_loss_check(plan, unexpected, outcome);
@@ -280,6 +281,7 @@ void add_play(sim::Summary& summary, const sim::Moment& moment, sim::Outcome out
   sim::RunResult result{moment, verdict, outcome.impact.harms};
   const std::int64_t lost = promised_losses(evidence);
   (verdict == sim::Verdict::safety_violated ? result.lost_to_bugs : result.lost_by_design) = lost;
+  result.lost_silently = outcome.lost_silently;
   result.losses_are_expected = outcome.losses_are_expected;
   add_run(summary, std::move(result), std::move(outcome));
 }

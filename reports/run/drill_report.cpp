@@ -135,7 +135,7 @@ std::string text_of_row(const DrilledRow& row, bool colour, std::size_t columns)
   constexpr std::size_t kTitleWidth = 32, kResultWidth = 10;
   std::string text = padded(row.title, kTitleWidth);
   const std::string_view result = result_of(row) == "failed" ? "FAILED" : result_of(row);
-  text += paint(result, ink_of_word(word_of(row.verdict, 0, false)), colour);
+  text += paint(result, ink_of_word(word_of(row.verdict, false, false)), colour);
   if (row.text.empty()) return text + "\n";
   text.append(kResultWidth - result.size(), ' ');
   append_wrapped(text, row.text, kTitleWidth + kResultWidth, columns);
@@ -168,7 +168,7 @@ std::string text_after_rows(const DrillReport& report, bool colour, std::size_t 
   const DrilledRow& worst = worst_row(report);
   if (worst.verdict != sim::Verdict::passed)
     text += fmt::format("The program's output is in {}.\n", one_line(worst.log));
-  const std::string_view word = word_of(verdict_of(report), 0, false);
+  const std::string_view word = word_of(verdict_of(report), false, false);
   text = with_broken_lines(text, columns) + paint(word, ink_of_word(word), colour);
   if (verdict_of(report) != worst.verdict) return text + "  no failure was tried\n";
   const auto alike = std::ranges::count(report.rows, result_of(worst), result_of);

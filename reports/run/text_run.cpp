@@ -173,7 +173,7 @@ VerdictLine verdict_of_range(const sim::Plan& plan, const sim::Outcome& worst, c
   std::vector<std::string> parts = leading_findings(plan, worst);
   if (!worst.expectations.empty()) parts.back() = score_text(range);
   count_dropped(plan.notes.dropped_expectations, parts);
-  const auto losing = std::ranges::count_if(range.runs, [](const sim::RunResult& run) { return run.lost() > 0; });
+  const auto losing = std::ranges::count_if(range.runs, &sim::RunResult::has_loss);
   parts.push_back(word_of(range) == "LOST" ? fmt::format("{} of {} runs lost records", losing, range.runs.size())
                                            : passed_text(range));
   return verdict_line(parts, "", "");

@@ -41,24 +41,25 @@ std::string bug_loss_text(std::int64_t lost, std::int64_t to_bugs) {
   return counted(lost, "acknowledged record") + part + " lost to a Kafka bug";
 }
 
-std::string_view word_of(sim::Verdict verdict, std::int64_t lost, bool is_expected) {
-  if (verdict == sim::Verdict::passed) return lost == 0 ? "PASS" : is_expected ? "PASS WITH LOSS" : "LOST";
+std::string_view word_of(sim::Verdict verdict, bool has_loss, bool is_expected) {
+  if (verdict == sim::Verdict::passed) return !has_loss ? "PASS" : is_expected ? "PASS WITH LOSS" : "LOST";
   return verdict == sim::Verdict::vacuous ? "VACUOUS" : "FAIL";
 }
 
 std::string_view word_of(const sim::Outcome& outcome) {
   if (outcome.failing_loss > 0) return "LOST";
-  return word_of(outcome.verdict, lost_with_reason(outcome), outcome.losses_are_expected);
+  return word_of(outcome.verdict, lost_with_reason(outcome) + outcome.lost_silently > 0, outcome.losses_are_expected);
 }
 
 std::string_view word_of(const sim::Summary& summary) {
   if (summary.worst.failing_loss > 0) return "LOST";
-  return word_of(summary.worst.verdict, worst_loss_of(summary).lost(), losses_are_expected(summary));
+  const bool has_loss = std::ranges::any_of(summary.runs, &sim::RunResult::has_loss);
+  return word_of(summary.worst.verdict, has_loss, losses_are_expected(summary));
 }
 
 bool losses_are_expected(const sim::Summary& summary) {
   return std::ranges::all_of(summary.runs,
-                             [](const sim::RunResult& run) { return run.lost() == 0 || run.losses_are_expected; });
+                             [](const sim::RunResult& run) { return !run.has_loss() || run.losses_are_expected; });
 }
 
 Ink ink_of_word(std::string_view word) {
@@ -100,7 +101,8 @@ const sim::RunResult& worst_loss_of(const sim::Summary& summary) {
 std::vector<std::string> findings_of(const sim::Outcome& outcome) {
   std::vector<std::string> parts;
   const std::int64_t lost = lost_with_reason(outcome);
-  const bool names_loss = lost > 0 && (outcome.verdict == sim::Verdict::passed || outcome.failing_loss > 0);
+  const bool fails_on_acknowledged = outcome.failing_loss > 0 && outcome.lost_silently == 0;
+  const bool names_loss = lost > 0 && (outcome.verdict == sim::Verdict::passed || fails_on_acknowledged);
   const bool is_named = outcome.verdict == sim::Verdict::passed || outcome.verdict == sim::Verdict::vacuous;
   if (!is_named && !names_loss)
     parts.emplace_back(outcome.failing_loss > 0 ? counted(outcome.failing_loss, "record")

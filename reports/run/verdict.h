@@ -19,9 +19,9 @@ std::string_view loss_standing(bool is_expected, bool settings_allow_it);
 // "1 acknowledged record lost to a Kafka bug", "41 acknowledged records, 1 of them lost to a Kafka bug"
 std::string bug_loss_text(std::int64_t lost, std::int64_t to_bugs);
 
-// PASS, FAIL, VACUOUS. A run that lost acknowledged records never reads PASS alone: it is PASS WITH LOSS if the
+// PASS, FAIL, VACUOUS. A run that lost records never reads PASS alone: it is PASS WITH LOSS if the
 // scenario allows the loss, and LOST if only the loss fails it.
-std::string_view word_of(sim::Verdict verdict, std::int64_t lost, bool is_expected);
+std::string_view word_of(sim::Verdict verdict, bool has_loss, bool is_expected);
 std::string_view word_of(const sim::Outcome& outcome);
 std::string_view word_of(const sim::Summary& summary);
 bool losses_are_expected(const sim::Summary& summary);  // in each run that has any

@@ -177,7 +177,8 @@ void write_scenario_members(JsonWriter& json, const TestedScenario& scenario) {
     json.member("seed", loss.lost() > 0 ? loss.moment.seed : 0);
     json.member("kind", name_of(worst_harms_of(summary)[sim::harm_index("records_lost")].kind()));
     json.end_object();
-    json.member("losses_are_expected", loss.lost() > 0 && losses_are_expected(summary));
+    json.member("losses_are_expected",
+                std::ranges::any_of(summary.runs, &sim::RunResult::has_loss) && losses_are_expected(summary));
     write_spread(json, summary);
     json.member("repeat", scenario.repeat);
   }

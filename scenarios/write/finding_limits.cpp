@@ -74,7 +74,9 @@ void allow_excused_losses(Value& scenario) {
   Value sound = scenario;
   erase_member(sound, "defects");
   const std::optional<sim::Plan> plan = plan_of_tree(sound);
-  if (plan && lost_with_reason(sim::run(*plan, {})) > 0)
+  if (!plan) return;
+  const sim::Outcome outcome = sim::run(*plan, {.keep_figures = true, .totals_only = true});
+  if (lost_with_reason(outcome) + outcome.lost_silently > 0)
     add_expectation(R"({"harm": "records_lost", "at_least": 0, "note": "Kafka permits some losses here."})", scenario);
 }
 

@@ -59,8 +59,18 @@ std::int64_t unexpected_losses(const Plan& plan, const Outcome& outcome) {
   return lost;
 }
 
+std::int64_t silent_losses(const Impact& impact) {
+  std::int64_t lost = 0;
+  for (const ProducerFigures& producer : impact.producers) {
+    for (const StreamEnd& stream : producer.streams) lost += stream.silently_lost;
+  }
+  return lost;
+}
+
 void add_loss_check(const Plan& plan, std::int64_t unexpected, Outcome& outcome) {
-  if (unexpected == 0) return;
+  const std::int64_t lost = unexpected + outcome.lost_silently;
+  if (lost == 0) return;
+  outcome.losses_are_expected = false;
   const auto is_limit = [](const Expectation& row) {
     return row.form == Expectation::Form::harm && row.harm == kLostRecords;
   };
@@ -73,14 +83,15 @@ void add_loss_check(const Plan& plan, std::int64_t unexpected, Outcome& outcome)
   if (model::has_any(outcome.checks, reports_loss)) return;
   outcome.losses_are_expected = model::has_any(plan.expectations, is_limit);
   if (outcome.losses_are_expected || plan.origins.allows_losses) return;
-  if (!model::has_any(outcome.checks, is_broken)) outcome.failing_loss = unexpected;
-  // A limit counts the expected losses too, and those with acks=0.
-  const std::int64_t all = std::max(unexpected, outcome.impact.harms[kLostRecords].value);
+  if (!model::has_any(outcome.checks, is_broken)) outcome.failing_loss = lost;
+  // A limit counts the expected losses too.
+  const std::int64_t all = std::max(lost, outcome.impact.harms[kLostRecords].value);
+  const char* noun = outcome.lost_silently > 0 ? "record" : "acknowledged record";
   Check check{Check::Subject::run,
               0,
               std::string(kLossCheck),
               CheckState::broken,
-              counted(unexpected, "acknowledged record") + (unexpected == 1 ? " was lost" : " were lost"),
+              counted(lost, noun) + (lost == 1 ? " was lost" : " were lost"),
               fmt::format("to allow that, expect 'records_lost <= {}'", all)};
   check.amount = all;
   outcome.checks.insert(outcome.checks.begin(), std::move(check));

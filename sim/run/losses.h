@@ -1,4 +1,4 @@
-// The acknowledged records that a run has lost without breaking an invariant, and the rule that such a loss fails.
+// The records that a run has lost without breaking an invariant, and the rule that such a loss fails.
 #pragma once
 
 #include "sim/run/run.h"
@@ -14,11 +14,16 @@ bool settings_allow_losses(const Outcome& outcome);
 
 // Returns how many acknowledged records were lost although no expected record_lost matches them.
 std::int64_t unexpected_losses(const Plan& plan, const Outcome& outcome);
+// Returns how many records that were sent with acks=0 are lost. That is 0 in a run that keeps no figures.
+std::int64_t silent_losses(const Impact& impact);
 
 inline constexpr std::string_view kLossCheck = "no acknowledged record is lost";
 // Adds a broken check of that name to the outcome's other checks if records were lost unexpectedly, and sets
 // Outcome::failing_loss if no other check is broken. A limit on records_lost replaces that check, and so does a guard
 // or an invariant that has failed on the loss. Both engines use this rule.
+//
+// `unexpected` counts acknowledged records. The rule adds Outcome::lost_silently, because a producer with acks=0 counts
+// a sent record as acknowledged, and the weakest setting must not pass a test that acks=1 fails.
 void add_loss_check(const Plan& plan, std::int64_t unexpected, Outcome& outcome);
 
 }  // namespace sim

@@ -146,6 +146,7 @@ void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& out
   if (plan.config.has_application()) {
     add_session_checks(plan, outcome);
   } else {
+    outcome.lost_silently = silent_losses(outcome.impact);
     add_loss_check(plan, unexpected, outcome);
   }
   outcome.verdict = verdict_of(outcome.checks);

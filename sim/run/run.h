@@ -62,7 +62,8 @@ struct Outcome {
   Impact impact;
   // A limit on records_lost allows the losses, or an expectation {"fact": "record_lost", ...} names each.
   bool losses_are_expected = false;
-  std::int64_t failing_loss = 0;  // lost records that nothing allows, if they decide the word of the verdict
+  std::int64_t failing_loss = 0;   // lost records that nothing allows, if they decide the word of the verdict
+  std::int64_t lost_silently = 0;  // lost records of the scenario's producers with acks=0, which have no fact
   // If facts or figures were asked for, has_figures:
   bool has_figures = false;
   std::vector<RecordedImpairment> impairments;

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Losing an acknowledged record fails. `failing_loss_test.py PROGRAM`; speaks TAP."""
+"""Losing a record fails. `failing_loss_test.py PROGRAM`; speaks TAP."""
 
 import json
 import re
@@ -34,6 +34,37 @@ def test_loss_fails():
         same(re.search(r"expect 'records_lost <= (\d+)'", text)[1], str(lost))
         has(ask(PLACE, f"{command} {LOSS} --expect 'records_lost <= {lost}'"), "PASS WITH LOSS")
         ask(PLACE, f"{command} {LOSS} --expect 'records_lost <= {lost - 1}'", 11)
+
+
+def test_loss_with_acks_0():
+    """acks=0 fails wherever acks=1 does, and the same limit allows its loss"""
+    silent = LOSS.replace("--acks 1", "--acks 0")
+    lost = ask_json(PLACE, f"run {silent}")["impact"]["harms"]["records_lost"]
+    for command in ("run", "test", "run -q", "test -q"):
+        text = ask(PLACE, f"{command} {silent}", 11)
+        has(text, "LOST ", f"{lost} records were lost", f"expect 'records_lost <= {lost}'")
+        assert "acknowledged record" not in text
+        has(ask(PLACE, f"{command} {silent} --expect 'records_lost <= {lost}'"), "PASS WITH LOSS")
+        ask(PLACE, f"{command} {silent} --expect 'records_lost <= {lost - 1}'", 11)
+    has(ask(PLACE, "test --acks 0 --fault 'crash b1 for 20s'", 11), "LOST ")
+
+
+def test_cause_with_acks_0():
+    """A crash is the cause of a loss with acks=0, although the record was sent just before it"""
+    text = ask(PLACE, "run -q --acks 0 --rate 10/s --fault 'crash b1 for 20s'", 11)
+    has(text, "(counting those sent with acks=0), because of the crash of b1")
+
+
+def test_late_with_acks_0():
+    """Records with acks=0 that only arrive late are no loss"""
+    has(ask(PLACE, "test --rate 5/s --acks 0 --fault 'delay b1 by 3s at 10s for 5s'"), "PASS command line", "No record was lost")
+
+
+def test_expected_fact_beside_acks_0():
+    """An expected loss of one producer does not hide what another one loses with acks=0"""
+    scenario = json.loads(PLACE.read(with_two_producers({"fact": "record_lost", "producer": "orders"})))
+    scenario["clients"][0]["acks"] = 0
+    has(ask(PLACE, f"test {PLACE.write('mixed.json', json.dumps(scenario))}", 11), "LOST ")
 
 
 def test_other_limit():

@@ -36,7 +36,7 @@ def plays() -> int:
 
 
 def test_loss_fails() -> None:
-    """A loss fails `run` and `test`, but not with acks=0, and not in a test of the protocol"""
+    """A loss fails `run` and `test`, also with acks=0, but not in a test of the protocol"""
     for command in (played, ran):
         result = command(story(), **LOSS)
         same(result.returncode, 11)
@@ -45,7 +45,9 @@ def test_loss_fails() -> None:
     unanswered["scenario"]["clients"][0] |= {"acks": 0, "config": {"enable.idempotence": False}}
     result = ran(story(), "--acks", "0", recording=unanswered, **LOSS)
     has(result.text, "3 records of p1 were lost")
-    same((result.returncode, "LOST" in result.text), (0, False))
+    same((result.returncode, "LOST" in result.text), (11, True))
+    allowed = ran(story("records_lost <= 3"), "--acks", "0", recording=unanswered, **LOSS)
+    same((allowed.returncode, "PASS WITH LOSS" in allowed.text), (0, True))
     report = json.loads(played(story(), "--protocol", "--kafka-version", "2.8", "--format=json", **LOSS).out)
     assert "no acknowledged record is lost" not in json.dumps(report)
 

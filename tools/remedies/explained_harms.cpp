@@ -75,7 +75,7 @@ std::vector<sim::Episode> explained_episodes(const sim::Plan& plan, const sim::O
   std::erase_if(episodes, [&](const sim::Episode& one) {
     if (kind.empty() ? has_long_stop && one.kind == sim::EpisodeKind::records_read_again : name_of(one.kind) != kind)
       return true;
-    // The verdict counts acknowledged records, and acks=0 has none.
+    // Only an acknowledged record has a history to trace.
     return one.kind == sim::EpisodeKind::records_lost && !impact.losses.empty() &&
            std::ranges::all_of(one.clients, has_no_acks);
   });

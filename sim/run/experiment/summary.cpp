@@ -77,6 +77,7 @@ RunResult result_of(const Plan& plan, const Outcome& outcome, Race race) {
   });
   result.lost_to_bugs = lost_to_bugs(outcome);
   result.lost_by_design = lost_with_reason(outcome) - result.lost_to_bugs;
+  result.lost_silently = outcome.lost_silently;
   result.losses_are_expected = outcome.losses_are_expected;
   result.settings_allow_losses = settings_allow_losses(outcome);
   return result;

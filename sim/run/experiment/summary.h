@@ -25,10 +25,12 @@ struct RunResult {
   std::set<std::string> idle_clients{};  // they are dead or stuck at the end, or have never worked
   std::int64_t felt_faults = 0;
   std::int64_t lost_to_bugs = 0, lost_by_design = 0;  // records (sim/run/losses.h)
+  std::int64_t lost_silently = 0;                     // as in Outcome
   bool losses_are_expected = false, settings_allow_losses = false;
   std::optional<Tally> tally{};  // if Experiment::keeps_tallies
 
-  std::int64_t lost() const { return lost_to_bugs + lost_by_design; }
+  std::int64_t lost() const { return lost_to_bugs + lost_by_design; }  // acknowledged records
+  bool has_loss() const { return lost() + lost_silently > 0; }
 };
 RunResult result_of(const Plan& plan, const Outcome& outcome, Race race = Race::none);
 
