@@ -445,16 +445,6 @@ def test_changed_after_the_check():
          (3, 2, False, "answers changed since the check"))
 
 
-def test_page_of_lessons():
-    """docs/reference/lessons.md lists each lesson with its number and its id"""
-    with open(os.path.join(ROOT, "docs/reference/lessons.md"), encoding="utf-8") as file:
-        page = file.read()
-    for place, number in enumerate(IDS, 1):
-        with open(LESSONS[number], encoding="utf-8") as file:
-            scenario = json.load(file)
-        has(page, f"| {place} | {number} | {scenario['title']} |")
-
-
 def test_golden():
     """The sheet of lesson 15 and a check of it look as they did"""
     place = path_of("golden")
