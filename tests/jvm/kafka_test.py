@@ -116,7 +116,8 @@ def another_installation():
         if os.geteuid() == 0:
             subprocess.run(["chown", "-R", str(NOBODY), home], check=True)
             options.update(user=NOBODY, group=NOBODY, extra_groups=[])
-            env["PATH"] = os.defpath
+            # A recording names its JDK, and the system's default may be another one.
+            env.update(PATH=os.defpath, JAVA_HOME=str(find_jdk(installed_homes()).home))
         yield options
 
 
