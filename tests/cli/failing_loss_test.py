@@ -57,7 +57,8 @@ def test_cause_with_acks_0():
 
 def test_late_with_acks_0():
     """Records with acks=0 that only arrive late are no loss"""
-    has(ask(PLACE, "test --rate 5/s --acks 0 --fault 'delay b1 by 3s at 10s for 5s'"), "PASS command line", "No record was lost")
+    text = ask(PLACE, "test --rate 5/s --acks 0 --fault 'delay b1 by 3s at 10s for 5s'")
+    has(text, "PASS command line", "No record was lost")
 
 
 def test_expected_fact_beside_acks_0():
