@@ -52,7 +52,7 @@ def case(name):
 
 def both_sides(file):
     scenario = json.loads(file.read_text())
-    assert "expect" not in scenario
+    assert scenario.get("expect") in (None, ["records_lost >= 0"])  # only an invariant may catch the bug
     releases = re.search(r"Kafka (\S+) has the bug, and Kafka (\S+) has the fix\.$", scenario["story"]).groups()
     buggy, fixed = (results(str(file), "--kafka-version", release)[0] for release in releases)
     ticket = re.search(r"\(KAFKA-(\d+)\)$", scenario["title"])[1]
