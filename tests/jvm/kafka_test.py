@@ -21,7 +21,7 @@ from kafka_edits import SKIPPED_EPOCH_FIX, write_classes  # noqa: E402
 
 import tap  # noqa: E402
 from fencepost_player.machines.virtual.jdk import find_jdk, installed_homes  # noqa: E402
-from fencepost_player.releases.distribution import from_maven  # noqa: E402
+from fencepost_player.releases.distribution import asm_jars, from_maven  # noqa: E402
 from place import Place  # noqa: E402
 from tap import has, same  # noqa: E402
 
@@ -108,8 +108,8 @@ def another_installation():
         program = shutil.copy(PLACE.program, home / "bin")
         for folder in ("kafka/player", "kafka/jvm"):
             shutil.copytree(ROOT / folder, home / "share/fencepost" / folder)
-        for jars in (from_maven(version).jars[0].parent for version in ("3.9", "4.4")):
-            shutil.copytree(jars, home / ".cache/fencepost" / jars.name)
+        for jar in (from_maven("3.9").jars[0], from_maven("4.4").jars[0], asm_jars()[0]):
+            shutil.copytree(jar.parent, home / ".cache/fencepost" / jar.parent.name)
         shutil.copytree(SCENARIOS / "repeatable", home / "repeatable")
         env = {"HOME": name, "TMPDIR": name, "XDG_CACHE_HOME": "", "TZ": "Asia/Seoul", "LC_ALL": "C"}
         options = {"program": program, "cwd": home, "env": env}
