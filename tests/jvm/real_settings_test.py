@@ -57,10 +57,11 @@ def test_each_line():
     """The releases have each needed line, and no other class hides its rewording"""
     old, new = from_maven("3.9"), from_maven("4.4")
     same([*missing_lines(LINES, old)], [])
-    of_zookeeper = [*missing_lines(LINES, new)]
+    removed = [*missing_lines(LINES, new)]
+    of_zookeeper = [each for each in removed if each.until > (4, 4)]
     same({each.source for each in of_zookeeper}, {"KafkaController", "KafkaServer", "FinalizedFeatureChangeListener"})
     for number, line in enumerate(LINES):
-        kafka = old if line in of_zookeeper else new
+        kafka = old if line in removed else new
         changed = Kafka(kafka.release, kafka.jars, (reworded(kafka, line, f"reworded-{number}"),))
         same([*missing_lines([line], changed)], [line])
 

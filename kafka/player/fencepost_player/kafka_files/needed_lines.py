@@ -62,7 +62,10 @@ _OF_WEAK_PRODUCERS = [
 ]
 _OF_PROGRAMS = [
     Line("Subscribed to topic", "ClassicKafkaConsumer"),
+    Line("Subscribed to topic", "AsyncKafkaConsumer", (3, 7)),
+    Line("Subscribed to topic", "ShareConsumerImpl", (3, 9)),
     Line("Assigned to partition(s)", "ClassicKafkaConsumer", (3, 3)),
+    Line("Assigned to partition(s)", "ApplicationEventProcessor", (3, 7)),
     Line("Adding newly assigned partitions", "ConsumerRebalanceListenerInvoker"),
     Line("Setting offset for partition {} to the committed offset", "ConsumerUtils"),
     Line("Removed ... expired offsets in", "GroupMetadataManager", until=(4, 0)),
