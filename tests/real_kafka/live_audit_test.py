@@ -62,8 +62,8 @@ def live():
     return audit("live", kafka().command_config("auditor", PASSWORDS["auditor"]))
 
 
-def json_of(result):
-    same((result.returncode, result.err if result.returncode else ""), (0, ""))
+def json_of(result, code=0):
+    assert result.returncode == code, (result.returncode, result.err)
     return json.loads(result.out)
 
 
@@ -148,11 +148,11 @@ def test_fixes():
     kafka().administer("kafka-topics", "--create", *capped)
     config = kafka().command_config("admin", PASSWORDS["admin"])
 
-    def fixable(result):
-        findings = json_of(result)["findings"]
+    def fixable(result, code):
+        findings = json_of(result, code)["findings"]
         return {topic for each in findings if "only one replica" in each["cause"] for topic in each["topics"]}
 
-    same(fixable(audit("before", config)), {"orders", "capped"})
+    same(fixable(audit("before", config), 10), {"orders", "capped"})
     rate, replicas = "leader.replication.throttled.rate=10000000", "leader.replication.throttled.replicas="
     kafka().administer("kafka-configs", "--alter", "--broker", "2", "--add-config", rate)
     kafka().administer("kafka-configs", "--alter", "--topic", "orders", "--add-config", replicas + "[0:1,1:1]")
@@ -160,7 +160,11 @@ def test_fixes():
     for script in sorted(Path(PLACE.path("before")).glob("fix-*.txt")):
         ended = subprocess.run(["sh", script], cwd=PLACE.name, capture_output=True, text=True, timeout=300)
         assert ended.returncode == 0, ended.stdout + ended.stderr
-    same(fixable(audit("after", config)), set())
+    # No group has created the offsets topic, which would get one replica, so the audit cannot pass.
+    after = audit("after", config)
+    same(fixable(after, 12), set())
+    (unknown,) = json_of(after, 12)["not_understood"]
+    has(unknown, "__consumer_offsets")
     topics = kafka().administer("kafka-topics", "--describe")
     brokers = kafka().administer("kafka-configs", "--describe", "--entity-type", "brokers")
     same((topics.count("min.insync.replicas=2"), topics.count("throttled")), (2, 1))
