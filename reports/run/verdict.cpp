@@ -48,7 +48,7 @@ std::string_view word_of(sim::Verdict verdict, bool has_loss, bool is_expected) 
 
 std::string_view word_of(const sim::Outcome& outcome) {
   if (outcome.failing_loss > 0) return "LOST";
-  return word_of(outcome.verdict, lost_with_reason(outcome) + outcome.lost_silently > 0, outcome.losses_are_expected);
+  return word_of(outcome.verdict, has_lost_records(outcome), outcome.losses_are_expected);
 }
 
 std::string_view word_of(const sim::Summary& summary) {

@@ -76,7 +76,7 @@ void allow_excused_losses(Value& scenario) {
   const std::optional<sim::Plan> plan = plan_of_tree(sound);
   if (!plan) return;
   const sim::Outcome outcome = sim::run(*plan, {.keep_figures = true, .totals_only = true});
-  if (lost_with_reason(outcome) + outcome.lost_silently > 0)
+  if (has_lost_records(outcome))
     add_expectation(R"({"harm": "records_lost", "at_least": 0, "note": "Kafka permits some losses here."})", scenario);
 }
 

@@ -10,6 +10,7 @@
 #include <array>
 #include <cstdint>
 #include <map>
+#include <utility>
 #include <vector>
 
 #include "model/ids.h"
@@ -121,6 +122,8 @@ class Connections {
 
   // A packet or an attempt to connect waits for a retransmission, or will not arrive before `soon_us`.
   bool has_late_packets(std::int64_t soon_us) const;
+  // The ProduceRequests that have not reached their broker, and whose connection is still open there.
+  std::vector<std::pair<model::ConnectionId, const model::ProduceRequest*>> undelivered_writes() const;
   // When the last packet arrives that a delay has slowed so far, including attempts to connect. INT64_MIN: none.
   std::int64_t last_delayed_arrival_us() const { return last_delayed_arrival_us_; }
   std::size_t open_connections(model::NodeId node) const { return sockets_[static_cast<std::size_t>(node)].size(); }

@@ -7,6 +7,7 @@
 
 #include "model/ids.h"
 #include "sim/kernel/observer.h"
+#include "sim/kernel/plan.h"
 
 namespace sim {
 
@@ -17,6 +18,13 @@ class Cuts {
   bool is_cut(model::NodeId from, model::NodeId to) const { return covers_[cell(from, to)] != 0; }
 
   bool any() const { return !active_.empty(); }
+
+  // Whether a fault without "for" cuts either direction between the two nodes.
+  bool is_cut_for_good(model::NodeId a, model::NodeId b, const Plan& plan) const {
+    return std::ranges::any_of(active_, [&](const Active& cut) {
+      return std::minmax(cut.from, cut.to) == std::minmax(a, b) && !plan.faults[cut.row].lasts;
+    });
+  }
 
   void list(std::vector<Impairment>& all) const {
     for (const Active& cut : active_) all.push_back({cut.from, cut.to, Impairment::Kind::cut, cut.id});

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <utility>
 #include <vector>
 
@@ -68,6 +69,7 @@ class PacketPool {
   }
   Packet& operator[](std::uint32_t slot) { return packets_[slot]; }
   const Packet& operator[](std::uint32_t slot) const { return packets_[slot]; }
+  std::span<const Packet> slots() const { return packets_; }  // including the free ones
 
  private:
   template <typename Visit>

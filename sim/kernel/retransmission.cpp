@@ -195,6 +195,17 @@ bool Connections::has_late_packets(std::int64_t soon_us) const {
   });
 }
 
+std::vector<std::pair<model::ConnectionId, const model::ProduceRequest*>> Connections::undelivered_writes() const {
+  std::vector<std::pair<model::ConnectionId, const model::ProduceRequest*>> writes;
+  for (const Packet& packet : packets_.slots()) {
+    const auto* request = std::get_if<model::ProduceRequest>(&packet.body);
+    if (request == nullptr || is_swept_away(packet)) continue;
+    const Connection& c = connections_[packet.connection];
+    if (c.sides[kServer].open) writes.emplace_back(c.id, request);
+  }
+  return writes;
+}
+
 bool Connections::heal_application(std::int64_t now_us, std::uint32_t application) {
   bool any = cuts_.heal_id(application);
   any |= disturbances_.end(application);

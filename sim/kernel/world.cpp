@@ -19,6 +19,13 @@ bool advance_and_report(Engine& engine, std::int64_t limit_us) {
   return true;
 }
 
+bool is_blocked_for_good(Engine& engine, const model::ConnectionId& via) {
+  const auto is_endless = [&](const auto& fault) { return !engine.plan.faults[fault.row].lasts; };
+  const Process& server = engine.process(via.server);
+  return std::ranges::any_of(server.holds, is_endless) || std::ranges::any_of(server.disk.faults, is_endless) ||
+         engine.connections.cuts().is_cut_for_good(via.client, via.server, engine.plan);
+}
+
 }  // namespace
 
 World::World(const Plan& plan, Observer* observer) : engine_(std::make_unique<Engine>(plan, observer)) {}
@@ -75,6 +82,17 @@ bool World::has_late_packets() const {
   return engine_->connections.has_late_packets((now() + kUsual).us);
 }
 Time World::last_delayed_arrival() const { return {engine_->connections.last_delayed_arrival_us()}; }
+
+std::vector<BatchInFlight> World::unanswered_batches() const {
+  std::vector<BatchInFlight> batches;
+  for (const auto& [via, request] : engine_->connections.undelivered_writes()) {
+    if (request->acks != model::Acks::none || is_blocked_for_good(*engine_, via)) continue;
+    for (const model::ProduceData& data : request->partitions)
+      batches.push_back({via.server, data.partition, data.batch});
+  }
+  return batches;
+}
+
 ClusterView World::view() const { return engine_->view(); }
 model::NodeId World::controller() const { return controller_of(engine_->view()); }
 const model::PartitionState* World::partition_state(model::PartitionId partition) const {

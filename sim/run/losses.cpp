@@ -35,6 +35,8 @@ std::int64_t lost_with_reason(const Outcome& outcome) {
   return lost;
 }
 
+bool has_lost_records(const Outcome& outcome) { return lost_with_reason(outcome) + outcome.lost_silently > 0; }
+
 std::int64_t lost_to_bugs(const Outcome& outcome) {
   std::int64_t lost = 0;
   for (const RecordedFact& told : outcome.impact.losses) {

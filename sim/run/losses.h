@@ -7,7 +7,9 @@ namespace sim {
 
 // How many acknowledged records a later leader lacked although no invariant was broken.
 std::int64_t lost_with_reason(const Outcome& outcome);
-// How many of those records were lost to a Kafka bug. The rest were lost by design.
+// Whether such a record is lost, or one that was sent with acks=0.
+bool has_lost_records(const Outcome& outcome);
+// How many of the acknowledged records were lost to a Kafka bug. The rest were lost by design.
 std::int64_t lost_to_bugs(const Outcome& outcome);
 // Whether only settings of the scenario allowed the losses, and no power failure or the like.
 bool settings_allow_losses(const Outcome& outcome);

@@ -61,6 +61,25 @@ def test_late_with_acks_0():
     has(text, "PASS command line", "No record was lost")
 
 
+def test_in_flight_with_acks_0():
+    """Records with acks=0 that can still reach their leader at the end are no loss, and leave a limit undecided"""
+    for fault in ("pause b1 at 10s", "isolate b1 at 10s", "hang_disk b1 at 10s", "delay b1 by 5s at 10s"):
+        asked = f"run -q --rate 2/s --acks 0 --fault '{fault} for 5s' --until 14s"
+        has(ask(PLACE, asked), "PASS no limit was set")
+        has(ask(PLACE, f"{asked} --expect 'records_lost == 0'", 12), "never decided")
+    # The cut is over, but TCP repeats the records only later.
+    ask(PLACE, "run -q --rate 2/s --acks 0 --fault 'cut p1 from b1 at 10s for 8s' --until 19s")
+
+
+def test_stranded_with_acks_0():
+    """Records with acks=0 are lost behind a fault that never ends, or on their way to a dead or deposed leader"""
+    for fault in ("pause b1", "cut p1 from b1", "hang_disk b1", "power_loss b1"):
+        has(ask(PLACE, f"run -q --rate 2/s --acks 0 --fault '{fault} at 10s' --until 14s", 11), "LOST ")
+    has(ask(PLACE, "run -q --rate 2/s --acks 0 --fault 'pause b1 at 10s for 50s' --until 30s", 11), "LOST ")
+    held = "run -q --rate 2/s --acks 0 --fault 'cut p1 from b1 at 10s for 9s' --until 16s"
+    has(ask(PLACE, f"{held} --fault 'crash b1 at 14s for 1s'", 11), "LOST ")
+
+
 def test_expected_fact_beside_acks_0():
     """An expected loss of one producer does not hide what another one loses with acks=0"""
     scenario = json.loads(PLACE.read(with_two_producers({"fact": "record_lost", "producer": "orders"})))

@@ -57,6 +57,8 @@ class Ledger {
 
   // The run is over. This is the log of the partition's leader, or one of its replicas' logs if it has no leader.
   void on_last_log(model::PartitionId partition, std::span<const model::Batch> log, bool leads);
+  // The run is over, and this batch with acks=0 can still reach the leader. It is neither stored nor lost.
+  void on_last_in_flight(model::PartitionId partition, const model::Batch& batch);
   // Fills in the producers, the consumers and the imbalances. Silence::fault is left open.
   void conclude(Time end, Impact& impact, std::vector<FaultPeriod> faults = {});
 
@@ -132,6 +134,7 @@ class Ledger {
   };
   struct Partition {
     RecordSet lost, removed, stored;  // `removed`: from the committed log; `stored`: at the end
+    RecordSet in_flight;              // at the end, with acks=0
     RecordSet maybe_retried;          // by a real library, as other records
   };
 

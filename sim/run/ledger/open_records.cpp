@@ -113,12 +113,14 @@ StreamEnd Ledger::end_of_stream(Time end, model::NodeId producer, model::Partiti
   const std::int32_t committed = history_.committed_index(partition, config_.producer_index(producer));
   StreamEnd state{partition, static_cast<std::int32_t>(sender.terms.acks), !stream.entries.empty(),
                   stream.totals.acknowledged > 0};
+  const RecordSet& in_flight = partitions_[index(partition)].in_flight;
   const Entry* last = nullptr;  // with a known outcome
   model::Duration longest_gap;
   for (const Entry& entry : stream.entries) {
     const bool is_open = entry.first >= committed && entry.fate != Fate::lost && entry.fate != Fate::failed;
-    if (is_open && entry.fate == Fate::acknowledged && plan_.until - entry.sealed > kStillOnTheWay)
-      state.of_losses = Doubt::uncommitted;
+    const bool is_at_risk =
+        entry.fate == Fate::acknowledged || in_flight.count({producer, entry.first, entry.first + 1}) > 0;
+    if (is_open && is_at_risk && plan_.until - entry.sealed > kStillOnTheWay) state.of_losses = Doubt::uncommitted;
     if (entry.fate == Fate::lost && sender.terms.acks == model::Acks::none) state.silently_lost += entry.count;
     if (is_open || entry.fate == Fate::abandoned) continue;
     if (last != nullptr) longest_gap = std::max(longest_gap, entry.due - last->due);
