@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The names that the manual of the latest release shows still exist. `released_names_test.py PROGRAM`; speaks TAP.
+"""The names that the manuals of the releases show still exist. `released_names_test.py PROGRAM`; speaks TAP.
 
 The JSON members come from docs/reference/results.schema.json, which json_docs_test.py compares with real outputs.
 `released_names_test.py PROGRAM --list` prints the list for a new release.
@@ -21,6 +21,7 @@ PLACE = Place(sys.argv[1])
 PYTHON = "python" + source(".python-version").strip()
 Names = Iterator[tuple[str, list[str]]]  # an owner, such as "command run", and its names
 
+RELEASES = ("ee0867bf", "0d10c391")
 SIDE = "json compare.comparisons[].modes[]"
 # Each of these has an upgrade step in CHANGELOG.md. An entry also covers the members inside it.
 REMOVED = [
@@ -66,7 +67,8 @@ def todays_names() -> Names:
 
 def missing_names() -> list[str]:
     today = dict(todays_names())
-    lines = (line.split(": ") for line in source("tests/released/ee0867bf/documented.txt").splitlines())
+    stored = "".join(source("tests", "released", commit, "documented.txt") for commit in RELEASES)
+    lines = (line.split(": ") for line in stored.splitlines())
     return [f"{owner}.{name}" for owner, names in lines for name in names.split() if name not in today.get(owner, [])]
 
 

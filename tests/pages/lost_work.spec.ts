@@ -86,6 +86,17 @@ test('the answers that 0.7.0 stored open, and a renamed choice keeps its grade',
   expect(await gradesOf(page)).toMatchObject([{ first: 0 }, { first: 2, proved: true }]);
 });
 
+test('the links of 0.8.0 open at their step, with their view and their draft', async ({ page }) => {
+  const text = readFileSync(join(ROOT, 'tests/released/0d10c391/links.json'), 'utf8');
+  const links = JSON.parse(text) as Record<'step' | 'draft' | 'draft_text', string>;
+  await open(page, links.step);
+  await expect(clock(page)).toHaveText('16.187 s');
+  await expect(button(page, 'Cluster')).toHaveAttribute('aria-pressed', 'true');
+  await page.goto('about:blank');
+  await page.goto(writePlayground().url + links.draft);
+  await expect(editor(page)).toHaveValue(links.draft_text);
+});
+
 test('a lesson returns to its picture, shows the given answer, and reopens at its question', async ({ page }) => {
   await open(page, '#lesson=103&question');
   await advance(page, button(page, 'within a second'));
