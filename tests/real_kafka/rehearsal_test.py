@@ -99,6 +99,16 @@ def test_client():
     same(leftovers(), [])
 
 
+def test_librdkafka():
+    """A scenario's librdkafka producer is fetched for this Python, and writes to the real cluster"""
+    producer = {"producer": "p1", "library": "librdkafka", "rate": "5/s", "count": 10}
+    PLACE.write("librdkafka.json", json.dumps({"cluster": SMALL_CLUSTER, "clients": [producer], "until": "8s"}))
+    result = PLACE.run("rehearse", "librdkafka.json", "--kafka-version", VERSION, "--out", "librdkafka")
+    recordings = list(Path(PLACE.path("librdkafka")).glob("*/recording.json"))
+    assert recordings, result.err + result.out
+    same(json.loads(recordings[0].read_text())["clients"]["p1"]["partitions"]["0"]["acked"], 10)
+
+
 def main():
     probe = PLACE.run(*COMMAND, "--dry-run", "--as-written", "--out", "probe")
     if "does not let you create network namespaces" in probe.err:

@@ -175,7 +175,7 @@ def asm_jars() -> list[Path]:
 
 def confluent_kafka_folder() -> Path:
     """Has the package confluent-kafka, which contains librdkafka. pip fetches it, unless the cache has it."""
-    version = "2.16.0"
+    version = "2.17.0"
 
     def fetch(target: Path) -> None:
         command = [sys.executable, "-m", "pip", "install", "-q", "--only-binary=:all:", "--target", str(target)]
