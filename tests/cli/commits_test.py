@@ -26,6 +26,7 @@ def restarting(seed):
     }
     scenario["cluster"]["config"]["offsets.topic.num.partitions"] = draw.randint(1, 5)
     scenario["faults"].append({"at": f"{draw.randint(4000, 8000)}ms", "crash": "r", "for": "3s"})
+    scenario["expect"] = [{"harm": "records_lost", "at_least": 0}]  # the drawn producer may use acks=1
     return scenario
 
 
