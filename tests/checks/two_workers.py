@@ -19,7 +19,7 @@ CALLS: list[tuple[list[str], int]] = [
     (["find", str(RANDOM / "neutral.json"), "--runs", "600"], 14),
     (["find", str(RANDOM / "kraft.json"), "--runs", "400"], 14),
     (["find", "leader-crash", "--defect", "controller-epoch-reused", "--all", "--runs", "400"], 10),
-    (["audit", "leader-crash", "--pairs", "4", "--repair", "40s"], 0),
+    (["audit", "leader-crash", "--pairs", "4", "--repair", "40s"], 10),
     (["run", "zombie-controller", "--seeds", "1:8"], 0),
     (["test", "leader-crash", "kraft-leader-dies", "--seeds", "1:4"], 0),
     (["twice", "leader-crash", "--seeds", "1:4"], 0),

@@ -38,5 +38,12 @@ def test_remedies():
     has(done.out.split("What helps")[1], CURE)
 
 
+def test_audit():
+    """A weak topic fails an audit, which also tries more than two failures"""
+    done = PLACE.run("audit", "leader-crash", "--pairs", "4", "--repair", "40s")
+    assert done.returncode == 10, done.err
+    has(done.out, "DATA LOSS after two failures", "min.insync.replicas=2")
+
+
 if __name__ == "__main__":
     sys.exit(tap.main(tap.cases_of(globals())))

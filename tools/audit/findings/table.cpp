@@ -67,7 +67,10 @@ sim::TopicKind kind_for(const sim::Plan& cluster, const Classes& classes) {
     kind.replicas = std::min(kind.replicas,
                              static_cast<std::int32_t>(sim::first_replicas(one->tried->probe.plan.config, {}).size()));
     for (const sim::Attempt& attempt : one->tried->attempts) {
-      if (!attempt.failures.empty() && !attempt.is_quorum_check) ++kind.columns[attempt.failures.size() - 1].tried;
+      // An attempt that aims at a risk can have more failures than the table has columns.
+      const std::size_t failures = attempt.failures.size();
+      if (failures > 0 && failures <= kind.columns.size() && !attempt.is_quorum_check)
+        ++kind.columns[failures - 1].tried;
     }
   }
   for (const model::TopicId topic : topics) kind.topics.push_back(cluster.config.topics[index(topic)].name);
