@@ -1,6 +1,7 @@
 // Connections between processes, as TCP shows them: each direction keeps its order; a cut stalls a
 // direction until the first retransmission after the heal; the end of a process closes its connections,
-// and the peer hears of it behind the data that was sent before.
+// and the peer hears of it behind the data that was sent before. The stalled data of a closed end is lost if
+// none of its first eight retransmissions gets through.
 //
 // Each end of a connection is open or closed independently of the other. A packet takes effect when its event comes
 // up: latency, and processing by what has to be done, are part of its delay. What is processed on one
@@ -122,8 +123,9 @@ class Connections {
 
   // A packet or an attempt to connect waits for a retransmission, or will not arrive before `soon_us`.
   bool has_late_packets(std::int64_t soon_us) const;
-  // The ProduceRequests that have not reached their broker, and whose connection is still open there.
-  std::vector<std::pair<model::ConnectionId, const model::ProduceRequest*>> undelivered_writes() const;
+  // The ProduceRequests that TCP still tries to deliver to a broker whose end of the connection is open.
+  std::vector<std::pair<model::ConnectionId, const model::ProduceRequest*>> undelivered_writes(
+      std::int64_t now_us) const;
   // When the last packet arrives that a delay has slowed so far, including attempts to connect. INT64_MIN: none.
   std::int64_t last_delayed_arrival_us() const { return last_delayed_arrival_us_; }
   std::size_t open_connections(model::NodeId node) const { return sockets_[static_cast<std::size_t>(node)].size(); }
@@ -226,6 +228,9 @@ class Connections {
   void acknowledge(std::int64_t now_us, std::uint32_t connection, std::size_t direction);
   void release_stalled(std::int64_t now_us, Direction& direction);
   bool is_held_up(const Connection& c, std::size_t direction) const;
+  std::int64_t stalled_since_us(const Direction& direction) const;  // the direction must have a stalled packet
+  // Whether the sender has closed its end, and TCP no longer repeats the stalled data.
+  bool has_given_up(std::int64_t now_us, const Connection& c, std::size_t direction) const;
   void schedule_retransmission(std::int64_t now_us, std::uint32_t connection, std::size_t direction);
   void schedule_attempt(std::int64_t now_us, std::uint32_t connection);
   void on_lost_data(std::int64_t now_us, std::uint32_t connection, std::size_t receiving_side, std::int64_t sent_us);

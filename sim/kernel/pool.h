@@ -22,7 +22,7 @@ enum class PacketType : std::uint8_t {
   syn,
   syn_retry,   // at the client: the next attempt to connect is due
   retransmit,  // at the sender: the first stalled packet is sent again
-  unsent,      // an answer whose sender ended during a stall
+  unsent,      // an answer whose sender ended during a stall, or data that TCP has given up
 };
 
 inline constexpr std::uint32_t kNoSlot = UINT32_MAX;

@@ -9,6 +9,9 @@ namespace sim {
 namespace {
 
 constexpr std::int32_t kInitialCongestionWindow = 10;  // segments (RFC 6928); small requests are one each
+// Linux repeats the data of a closed socket eight times (tcp_orphan_retries), and gives up when the timer fires again.
+// The intervals double, so that is after this many first intervals, or 102 s by default.
+constexpr std::int64_t kOrphanIntervals = (1 << 9) - 1;
 
 // kernel/time/timer.c with 250 ticks a second: 64 slots a level, each level eight times as coarse.
 std::int64_t timer_slot_us(std::int64_t interval_us) {
@@ -113,6 +116,17 @@ bool Connections::is_held_up(const Connection& c, std::size_t direction) const {
   return c.directions[direction].unacknowledged_since != INT64_MIN && is_cut(c, 1 - direction);
 }
 
+std::int64_t Connections::stalled_since_us(const Direction& direction) const {
+  const bool repeats = direction.unacknowledged_since != INT64_MIN;
+  return repeats ? direction.unacknowledged_since : packets_[direction.first_stalled].sent_us;
+}
+
+bool Connections::has_given_up(std::int64_t now_us, const Connection& c, std::size_t direction) const {
+  const Direction& sending = c.directions[direction];
+  return !c.sides[direction].open && sending.first_stalled != kNoSlot &&
+         now_us - stalled_since_us(sending) >= kOrphanIntervals * links_.retransmit_first.us;
+}
+
 void Connections::report_retransmission(const Connection& c, std::int64_t sent_us, std::int64_t repeated_us) const {
   if (observer_ != nullptr && c.sides[kClient].open)
     observer_->on_retransmission({Time{sent_us}, Time{repeated_us}, c.id.client, c.id.server});
@@ -123,8 +137,7 @@ void Connections::schedule_retransmission(std::int64_t now_us, std::uint32_t con
   Direction& stalled = connections_[connection].directions[direction];
   if (stalled.first_stalled == kNoSlot || stalled.retransmit_queued || is_held_up(c, direction)) return;
   stalled.retransmit_queued = true;
-  const bool repeats = stalled.unacknowledged_since != INT64_MIN;
-  const std::int64_t since = repeats ? stalled.unacknowledged_since : packets_[stalled.first_stalled].sent_us;
+  const std::int64_t since = stalled_since_us(stalled);
   const std::uint64_t key = mix(seed_ ^ mix(name_of_stream(c.id) ^ static_cast<std::uint64_t>(since)) ^ direction);
   const std::int64_t at = next_retransmission(links_, since, now_us, key);
   report_retransmission(c, since, at);
@@ -152,6 +165,12 @@ void Connections::retry_attempt(std::int64_t now_us, std::uint32_t connection) {
   Direction& stalled = connections_[connection].directions[direction];
   stalled.retransmit_queued = false;
   if (is_held_up(connections_[connection], direction)) return;
+  if (has_given_up(now_us, connections_[connection], direction)) {
+    // The FIN stays, and stands for the reset or the timeout by which the peer learns of the end.
+    for (std::uint32_t packet = stalled.first_stalled; packet != kNoSlot; packet = packets_[packet].next) {
+      if (packets_[packet].type == PacketType::data) packets_[packet].type = PacketType::unsent;
+    }
+  }
   if (is_lost(connections_[connection], direction)) return schedule_retransmission(now_us, connection, direction);
   release_stalled(now_us, stalled);
   acknowledge(now_us, connection, 1 - direction);
@@ -195,13 +214,14 @@ bool Connections::has_late_packets(std::int64_t soon_us) const {
   });
 }
 
-std::vector<std::pair<model::ConnectionId, const model::ProduceRequest*>> Connections::undelivered_writes() const {
+std::vector<std::pair<model::ConnectionId, const model::ProduceRequest*>> Connections::undelivered_writes(
+    std::int64_t now_us) const {
   std::vector<std::pair<model::ConnectionId, const model::ProduceRequest*>> writes;
   for (const Packet& packet : packets_.slots()) {
     const auto* request = std::get_if<model::ProduceRequest>(&packet.body);
-    if (request == nullptr || is_swept_away(packet)) continue;
+    if (request == nullptr || packet.type != PacketType::data || is_swept_away(packet)) continue;
     const Connection& c = connections_[packet.connection];
-    if (c.sides[kServer].open) writes.emplace_back(c.id, request);
+    if (c.sides[kServer].open && !has_given_up(now_us, c, kClient)) writes.emplace_back(c.id, request);
   }
   return writes;
 }

@@ -85,7 +85,7 @@ Time World::last_delayed_arrival() const { return {engine_->connections.last_del
 
 std::vector<BatchInFlight> World::unanswered_batches() const {
   std::vector<BatchInFlight> batches;
-  for (const auto& [via, request] : engine_->connections.undelivered_writes()) {
+  for (const auto& [via, request] : engine_->connections.undelivered_writes(engine_->now_us)) {
     if (request->acks != model::Acks::none || is_blocked_for_good(*engine_, via)) continue;
     for (const model::ProduceData& data : request->partitions)
       batches.push_back({via.server, data.partition, data.batch});

@@ -56,9 +56,17 @@ bool has_waiting_client(const model::ClusterConfig& config, const Impact& impact
   return model::has_any(waiting, [&](model::NodeId client) { return is_alive(config, impact.ending, client); });
 }
 
+// A producer with acks=0 does not wait for its records, although TCP may still deliver or lose them.
+bool has_late_unanswered_records(const ProducerFigures& producer) {
+  return std::ranges::any_of(producer.streams, [](const StreamEnd& stream) {
+    return stream.acks == static_cast<std::int32_t>(model::Acks::none) && stream.of_losses == Doubt::uncommitted;
+  });
+}
+
 bool has_open_harm(const Plan& plan, const Outcome& outcome) {
   return outcome.impact.harms[harm_index("no_leader_us")].doubt == Doubt::ongoing ||
          has_waiting_client(plan.config, outcome.impact) ||
+         std::ranges::any_of(outcome.impact.producers, has_late_unanswered_records) ||
          std::ranges::any_of(outcome.checks, &Check::needs_later_end);
 }
 

@@ -80,6 +80,16 @@ def test_stranded_with_acks_0():
     has(ask(PLACE, f"{held} --fault 'crash b1 at 14s for 1s'", 11), "LOST ")
 
 
+def test_long_cut_with_acks_0():
+    """The run waits for TCP, which delivers the records of an open socket and gives up those of a closed one"""
+    cut = "run -q --rate 2/s --acks 0 --fault 'cut p1 from brokers at 10s for {}'"
+    has(ask(PLACE, f"{cut.format('60s')} --expect 'reads_stopped <= 60s'", 11), "FAIL not met")
+    ask(PLACE, cut.format("60s"))
+    # Kafka 3.9.1 loses 704 records on the virtual clock. The producer closes its sockets after about 330 s.
+    for end in ("", " --until 900s", " --until 600s"):
+        has(ask(PLACE, cut.format("10m") + end, 11), "704 records")
+
+
 def test_expected_fact_beside_acks_0():
     """An expected loss of one producer does not hide what another one loses with acks=0"""
     scenario = json.loads(PLACE.read(with_two_producers({"fact": "record_lost", "producer": "orders"})))
