@@ -121,10 +121,20 @@ def test_refused_producer() -> None:
 
 
 def test_deposed_leader() -> None:
-    """Acknowledgements of records that the leader lacks keep the loss open, except with acks=0"""
-    _, story, judge = played(answering(lambda value: [ack(value)]), writing(acks="1"))
-    same((story.is_cut_off, ending_of(judge, story)["is_losing"]), (True, True))
-    same(played(answering(lambda value: [ack(value)]), writing(acks="0"))[0], 60_000)
+    """Acknowledgements of records that the leader lacks keep the loss open, also with acks=0"""
+    for acks in ("1", "0"):
+        _, story, judge = played(answering(lambda value: [ack(value)]), writing(acks=acks))
+        same((story.is_cut_off, ending_of(judge, story)["is_losing"]), (True, True))
+
+
+def test_records_on_their_way() -> None:
+    """Records with acks=0 that arrive a second after their sending do not prolong the play"""
+
+    def sent(value: int) -> list[Fact]:
+        arrived = served(value - 4) if value - 4 >= PRODUCER.count else []
+        return [ack(value), *(fact for fact in arrived if not isinstance(fact, looks.Acknowledged))]
+
+    same(played(answering(sent), writing(acks="0"))[0], 60_000)
 
 
 def test_waiting_consumer() -> None:

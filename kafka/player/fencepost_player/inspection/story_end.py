@@ -16,6 +16,7 @@ from fencepost_player.script import Producer, split_partition
 
 _CHECK_INTERVAL = 0.25
 _LATE = 1.0  # kLate of sim/run/impact/episode.h
+_STILL_ON_THE_WAY = 2.0  # kStillOnTheWay of sim/run/ledger/ledger.h
 _AFTER_HARM = 5.0  # a record that begins to wait is not late at once
 _AFTER_FAULT = 30.0  # a broker that returns needs a while to register, and can only then do harm
 _LOOK_INTERVAL = 1.0  # at most
@@ -93,13 +94,14 @@ class StoryEnd:
         return value < self._judge.stored.count_of(producer) and producer.due(value) + patience <= now
 
     def _last_answers(self, producer: Producer, now: float) -> list[Acknowledged | GivenUp]:
-        """The latest answer, and the others of the last second. A producer that has finished has none."""
+        """The latest answer until `now`, and the others of that second. A producer that has finished has none."""
         history, answers = self._judge.history, list[Acknowledged | GivenUp]()
         if self._answered[producer.name] < self._judge.stored.count_of(producer):
             for call in reversed(history.writes[producer.name].values()):
                 if answers and call.t < history.zero + now - _LATE:
                     break
-                answers.append(call.subject)
+                if call.t <= history.zero + now:
+                    answers.append(call.subject)
         return answers
 
     def _is_refused(self, producer: Producer, now: float) -> bool:
@@ -107,10 +109,11 @@ class StoryEnd:
         return any(isinstance(each, GivenUp) for each in self._last_answers(producer, now))
 
     def _is_losing(self, producer: Producer, now: float) -> bool:
-        """Whether a deposed leader still acknowledges records. With acks=0, a record may just be on its way."""
+        """Whether a deposed leader still acknowledges records, or records with acks=0 still fail to arrive."""
         stored, logs = self._judge.stored, self._judge.history.logs
-        acks = (each for each in self._last_answers(producer, now) if isinstance(each, Acknowledged))
-        return producer.config["acks"] != "0" and any(
+        sent_by = now - _STILL_ON_THE_WAY if producer.config["acks"] == "0" else now
+        acks = (each for each in self._last_answers(producer, sent_by) if isinstance(each, Acknowledged))
+        return any(
             not stored.logs[stored.leader_of(ack.partition), ack.partition].contents[ack.content]
             for ack in acks
             if stored.is_read(ack.partition)
