@@ -12,7 +12,7 @@ from typing import Any
 
 import tap
 from asking import ask, ask_json
-from place import Place
+from place import ROOT, Place
 from tap import has, same
 
 PLACE = Place(sys.argv[1])
@@ -203,14 +203,8 @@ def test_unused_settings() -> None:
 
 def test_plays_and_secrets() -> None:
     """A play gets each client with its own settings and list, and no output has a secret or a host"""
-    player = """#!/bin/sh
-if [ "$3" = check ]; then echo '{"refused": [[]]}'; exit; fi
-for last; do :; done
-cp "$last/script.json" "$SAVED" && echo enough >"$last/failure.txt"
-exit 12
-"""
-    Path(PLACE.path(PLACE.write("player", player))).chmod(0o755)
-    PLACE.env.update(FENCEPOST_PYTHON=PLACE.path("player"), SAVED=PLACE.path("script.json"))
+    PLACE.write("play/failure.txt", "enough\n")
+    PLACE.env.update(FENCEPOST_PYTHON=f"{ROOT}/tests/cli/saved_player", PLAY=PLACE.path("play"))
     secrets = f"ssl.key.password={SECRET}\nclient.id={SECRET}\nmy.token={SECRET}\nsasl.jaas.config=x {SECRET};\n"
     texts = [
         "acks=1\nsend.buffer.bytes=4096\nbootstrap.servers=kafka-2:9092\n",

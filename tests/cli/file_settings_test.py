@@ -5,23 +5,15 @@ import json
 import re
 import shlex
 import sys
-from pathlib import Path
 
 import tap
 from asking import ask
-from place import Place
+from place import ROOT, Place
 from tap import has, same
 
 PLACE = Place(sys.argv[1])
-# Saves the script, and ends the play.
-PLAYER = """#!/bin/sh
-if [ "$3" = check ]; then echo '{"refused": [[]]}'; exit; fi
-for last; do :; done
-cp "$last/script.json" "$SAVED" && echo enough >"$last/failure.txt"
-exit 12
-"""
-Path(PLACE.path(PLACE.write("player", PLAYER))).chmod(0o755)
-PLACE.env.update(FENCEPOST_PYTHON=PLACE.path("player"), SAVED=PLACE.path("script.json"))
+PLACE.write("play/failure.txt", "enough\n")  # the player saves the script, and ends the play
+PLACE.env.update(FENCEPOST_PYTHON=f"{ROOT}/tests/cli/saved_player", PLAY=PLACE.path("play"))
 QUESTION = "--rate 2/s --fault 'restart b1 at 5s'"
 SECRET = "86753091"
 BROKER = {
