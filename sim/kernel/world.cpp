@@ -26,6 +26,20 @@ bool is_blocked_for_good(Engine& engine, const model::ConnectionId& via) {
          engine.connections.cuts().is_cut_for_good(via.client, via.server, engine.plan);
 }
 
+// A broker queues the requests of a connection while an earlier one waits, for example for ZooKeeper.
+void add_queued_writes(Engine& engine,
+                       std::vector<std::pair<model::ConnectionId, const model::ProduceRequest*>>& writes) {
+  for (const model::Node& node : engine.nodes) {
+    const auto* broker = std::get_if<model::Broker>(&node);
+    if (broker == nullptr || !engine.process(broker->id).running) continue;
+    for (const model::Served& served : broker->memory.served) {
+      for (const model::Body& body : served.queue) {
+        if (const auto* request = std::get_if<model::ProduceRequest>(&body)) writes.emplace_back(served.via, request);
+      }
+    }
+  }
+}
+
 }  // namespace
 
 World::World(const Plan& plan, Observer* observer) : engine_(std::make_unique<Engine>(plan, observer)) {}
@@ -84,8 +98,10 @@ bool World::has_late_packets() const {
 Time World::last_delayed_arrival() const { return {engine_->connections.last_delayed_arrival_us()}; }
 
 std::vector<BatchInFlight> World::unanswered_batches() const {
+  auto writes = engine_->connections.undelivered_writes(engine_->now_us);
+  add_queued_writes(*engine_, writes);
   std::vector<BatchInFlight> batches;
-  for (const auto& [via, request] : engine_->connections.undelivered_writes(engine_->now_us)) {
+  for (const auto& [via, request] : writes) {
     if (request->acks != model::Acks::none || is_blocked_for_good(*engine_, via)) continue;
     for (const model::ProduceData& data : request->partitions)
       batches.push_back({via.server, data.partition, data.batch});

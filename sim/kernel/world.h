@@ -57,8 +57,8 @@ class World {
   bool has_late_packets() const;
   // When the last packet that a delay has slowed arrives. It is before the boot if there is no such packet.
   Time last_delayed_arrival() const;
-  // The batches with acks=0 that can still reach their broker. A pause, a cut or a disk fault without "for" rules
-  // that out.
+  // The batches with acks=0 that their broker can still append, from the network or from its queue. A pause, a cut or
+  // a disk fault without "for" rules that out.
   std::vector<BatchInFlight> unanswered_batches() const;
 
   // Roles now, from what ZooKeeper has stored or the metadata quorum has committed.

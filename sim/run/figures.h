@@ -36,9 +36,7 @@ class Figures {
   std::int64_t bytes_moved() const { return bytes_moved_; }  // by all reassignments so far
   // The run is over. `leader`: who leads the partition in the eyes of the invariant checker, or kNoNode.
   void on_last_leader(model::PartitionId partition, model::NodeId leader);
-  void on_last_in_flight(model::PartitionId partition, const model::Batch& batch) {
-    ledger_.on_last_in_flight(partition, batch);
-  }
+  void on_last_in_flight(std::span<const model::ProduceData> batches) { ledger_.on_last_in_flight(batches); }
   void on_last_metadata(const World& world);
 
   // Fills in the figures of an outcome that has its faults already.

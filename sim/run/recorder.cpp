@@ -275,11 +275,13 @@ void Recorder::sum_up() {
     const bool is_known = leader != model::kNoNode && model::is_known_to_cluster(judge_->view(), leader);
     figures_->on_last_leader(model::partition_id(i), is_known ? leader : model::kNoNode);
   }
+  std::vector<model::ProduceData> in_flight;
   for (const auto& [broker, partition, batch] : world_->unanswered_batches()) {
     // A deposed leader refuses the batch, or truncates it.
     const model::NodeId leader = model::current_leader(judge_->view(), partition);
-    if (leader == broker || leader == model::kNoNode) figures_->on_last_in_flight(partition, batch);
+    if (leader == broker || leader == model::kNoNode) in_flight.push_back({partition, batch});
   }
+  figures_->on_last_in_flight(in_flight);
   figures_->on_last_metadata(*world_);
   figures_->conclude(plan_.until, outcome_);
   note_frozen_metadata(plan_.config, *world_, judge_->history().quorum.voters, outcome_.impact.ending);

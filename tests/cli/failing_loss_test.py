@@ -80,6 +80,24 @@ def test_stranded_with_acks_0():
     has(ask(PLACE, f"{held} --fault 'crash b1 at 14s for 1s'", 11), "LOST ")
 
 
+def test_last_moments_with_acks_0():
+    """A record with acks=0 is lost even just before the end, unless it can still arrive"""
+    for fault in ("cut p1 from b1 at 10s", "power_loss b1 at 10s", "power_loss b1 at 10s for 200ms"):
+        asked = f"run -q --partitions 1 --rate 10/s --acks 0 --fault '{fault}' --until 11s"
+        has(ask(PLACE, asked, 11), "LOST ")
+        has(ask(PLACE, f"{asked} --expect 'records_lost == 0'", 11), "not met")
+    ask(PLACE, "run -q --rate 1000/s --acks 0 --racks 3 --latency 300ms --until 11s --expect 'records_lost == 0'")
+
+
+def test_queued_with_acks_0():
+    """Records with acks=0 are no loss while they wait in a leader that awaits ZooKeeper's answer about its ISR"""
+    cluster = "--mode zookeeper --kafka-version 2.6 --partitions 1 --set replica.lag.time.max.ms=10000"
+    faults = "--fault 'cut b2 from b1 at 5s for 40s' --fault 'pause zookeeper at 14s for 11s'"
+    asked = f"run -q {cluster} --rate 2/s --acks 0 {faults} --expect 'records_lost == 0'"
+    has(ask(PLACE, f"{asked} --until 24s", 12), "never decided")
+    ask(PLACE, f"{asked} --until 60s")
+
+
 def test_long_cut_with_acks_0():
     """The run waits for TCP, which delivers the records of an open socket and gives up those of a closed one"""
     cut = "run -q --rate 2/s --acks 0 --fault 'cut p1 from brokers at 10s for {}'"

@@ -135,9 +135,12 @@ void Ledger::on_last_log(model::PartitionId partition, std::span<const model::Ba
   if (!leads) records.stored.remove(records.lost);
 }
 
-void Ledger::on_last_in_flight(model::PartitionId partition, const model::Batch& batch) {
-  const std::int64_t first = model::first_index(batch);
-  partitions_[index(partition)].in_flight.add(RecordRange{batch.producer, first, first + batch.count});
+void Ledger::on_last_in_flight(std::span<const model::ProduceData> batches) {
+  knows_in_flight_ = true;
+  for (const auto& [partition, batch] : batches) {
+    const std::int64_t first = model::first_index(batch);
+    partitions_[index(partition)].in_flight.add(RecordRange{batch.producer, first, first + batch.count});
+  }
 }
 
 void Ledger::conclude(Time end, Impact& impact, std::vector<FaultPeriod> faults) {

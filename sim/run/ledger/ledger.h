@@ -57,8 +57,9 @@ class Ledger {
 
   // The run is over. This is the log of the partition's leader, or one of its replicas' logs if it has no leader.
   void on_last_log(model::PartitionId partition, std::span<const model::Batch> log, bool leads);
-  // The run is over, and this batch with acks=0 can still reach the leader. It is neither stored nor lost.
-  void on_last_in_flight(model::PartitionId partition, const model::Batch& batch);
+  // The run is over, and these are all the batches with acks=0 that can still reach their leader. They are neither
+  // stored nor lost. Without this call, any record of the last kStillOnTheWay may be in flight.
+  void on_last_in_flight(std::span<const model::ProduceData> batches);
   // Fills in the producers, the consumers and the imbalances. Silence::fault is left open.
   void conclude(Time end, Impact& impact, std::vector<FaultPeriod> faults = {});
 
@@ -295,6 +296,7 @@ class Ledger {
   ApplicationFigures application_;
   std::optional<Time> application_end_;
   std::vector<FaultPeriod> faults_;  // known at the end
+  bool knows_in_flight_ = false;
   std::size_t cuts_seen_ = 0;
   std::int64_t waiting_ = 0, lag_ = 0;  // records, over all clients
   Sample sample_;

@@ -179,8 +179,9 @@ void Ledger::balance_writes(Time end, model::NodeId producer) {
       if (stored.count(records) == entry.count) continue;
       if (entry.fate == Fate::acknowledged)
         note_imbalance(producer, partition, "acknowledged records are neither stored nor lost");
-      const bool is_in_flight = partitions_[index(partition)].in_flight.count(records) > 0;
-      if (entry.fate == Fate::unanswered && end - entry.sealed > kStillOnTheWay && !is_in_flight)
+      const bool may_arrive = partitions_[index(partition)].in_flight.count(records) > 0 ||
+                              (!knows_in_flight_ && end - entry.sealed <= kStillOnTheWay);
+      if (entry.fate == Fate::unanswered && !may_arrive)
         note_harm(EpisodeKind::records_lost, entry.sealed, partition, records);
     }
   }
