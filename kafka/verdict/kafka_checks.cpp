@@ -166,9 +166,13 @@ bool is_promised_loss(const sim::HarmedRecords& some) {
   return some.kind == sim::EpisodeKind::records_lost && some.acks != model::Acks::none;
 }
 
+std::int64_t promised_losses_of_program(const PlayEvidence& evidence) {
+  return evidence.findings ? evidence.findings->of_program.lost - evidence.findings->of_program.lost_silently : 0;
+}
+
 std::int64_t promised_losses(const PlayEvidence& evidence) {
   if (!evidence.impact) return 0;
-  std::int64_t lost = evidence.findings ? evidence.findings->of_program.lost : 0;
+  std::int64_t lost = promised_losses_of_program(evidence);
   for (const sim::HarmedRecords& some : evidence.impact->records) lost += is_promised_loss(some) ? some.records : 0;
   return lost;
 }
@@ -191,7 +195,8 @@ bool expects_played_loss(const sim::Expectation& row, const sim::HarmedRecords& 
 
 void add_played_losses(const sim::Plan& plan, const PlayEvidence& evidence, sim::Outcome& outcome) {
   if (!evidence.impact) return;
-  std::int64_t unexpected = evidence.findings ? evidence.findings->of_program.lost : 0;
+  std::int64_t unexpected = promised_losses_of_program(evidence);
+  if (evidence.findings) outcome.lost_silently += evidence.findings->of_program.lost_silently;
   for (const sim::HarmedRecords& loss : evidence.impact->records) {
     const auto expects_it = [&](const sim::Expectation& row) { return expects_played_loss(row, loss); };
     if (is_promised_loss(loss) && !model::has_any(plan.expectations, expects_it)) unexpected += loss.records;

@@ -86,7 +86,8 @@ void read_ending(const Value& root, const model::ClusterConfig& config, KafkaFin
 }
 
 ProgramRecords found_records(const Value& row) {
-  ProgramRecords records{part_or_null(row, "acknowledged").integer, part_or_null(row, "lost").integer};
+  ProgramRecords records{part_or_null(row, "acknowledged").integer, part_or_null(row, "lost").integer,
+                         part_or_null(row, "lost_silently").integer};
   for (const Value& line : part_or_null(row, "story").items) records.story.push_back(line.text);
   return records;
 }

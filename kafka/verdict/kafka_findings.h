@@ -33,8 +33,9 @@ struct PlayedAppend {
 
 // What the Java clients of the user's program were told, and what became of those records.
 struct ProgramRecords {
-  std::int64_t acknowledged = 0;  // with an offset, so without acks=0
-  std::int64_t lost = 0;          // the acknowledged records that their partition's log lacks
+  std::int64_t acknowledged = 0;   // with acks=0, the sent records whose outcome is known
+  std::int64_t lost = 0;           // those of them that their partition's log lacks
+  std::int64_t lost_silently = 0;  // the lost records with acks=0
   std::vector<std::string>
       story{};  // sentences about harmed records; empty if the play has neither failed nor lost any
 };

@@ -54,7 +54,7 @@ endforeach
 player_areas = ['excuses', 'invariants', 'metadata', 'overlaps', 'parts', 'releases', 'saved_logs', 'search']
 player_areas += ['commits', 'exceptions', 'history', 'programs', 'diagnosis', 'service', 'signatures', 'start_errors', 'virtual']
 player_areas += ['bounded_log', 'bytecode', 'permissions', 'internal_topics', 'kafka_home', 'needed_lines']
-player_areas += ['obstacles', 'hints', 'program_commits', 'snapshots', 'history_file', 'explanation']
+player_areas += ['obstacles', 'hints', 'program_commits', 'snapshots', 'history_file', 'explanation', 'unanswered_writes']
 foreach area : player_areas + ['client_transactions', 'compaction', 'directories', 'markers', 'requests', 'story_end', 'verdicts']
   test(
     'player_' + area,

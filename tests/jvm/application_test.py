@@ -102,6 +102,26 @@ def test_own_topics():
     assert "isr-complete" in broken(*CLUSTER, *client, *cut, "--classpath", classes)
 
 
+def test_acks_0():
+    """A program's record with acks=0 is lost if it never arrives or is truncated, but not if it is only late"""
+
+    def played(code, fault, *more, arguments=()):
+        client = java(SOURCES / "Unanswered.java", "{bootstrap}", *arguments)
+        found, output = printed("test", *CLUSTER, "--seed", "1", "--client", client, *faults(fault), *more)
+        assert found == code, output
+        return output
+
+    none_lost, append_time = ["--expect", "records_lost == 0"], ["--set", "log.message.timestamp.type=LogAppendTime"]
+    for more in ([], append_time):
+        output = played(11, "power_loss leader(t-0) at 9.9s for 20s", *more)
+        has(output, 'no broker stored 6 records ("9a", "9b",', "BROKEN 6 records were lost")
+        # The cut ends after the program, and TCP repeats the records some seconds later.
+        played(0, "cut application from leader(t-0) at 9.9s for 14s", *none_lost, *more)
+    played(0, "power_loss leader(t-0) at 9.9s for 20s", "--expect", "records_lost <= 6")
+    has(played(11, "cut leader(t-0) from brokers,controllers at 9.9s for 20s"), 'truncated 6 records ("9a",', "acks=0")
+    has(played(11, "power_loss leader(t-0) at 9.9s for 5s", arguments=["deletes"]), "no broker stored")
+
+
 def passes_twice(name, leader, coordinator_at):
     crashes = faults(
         f"crash leader({leader}) at 5s for 5s",

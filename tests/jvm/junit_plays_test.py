@@ -14,9 +14,10 @@ LOST = '3 acknowledged records ("lost 1", "lost 2", "lost 3")'
 def test_sequence():
     """Each harm fails only its own method, and no test passes beside the cluster"""
     project = Project("a sequence")
-    passing = ("aLeavesFaults", "bHasRecovered", "fStopsBrokers", "gCrashesOnlyReplica", "mayLose")
+    passing = ("aLeavesFaults", "bHasRecovered", "cSendsLate", "fStopsBrokers", "gCrashesOnlyReplica", "mayLose")
     wanted = {name: ["passed"] for name in passing} | {
         "cLoses": ["failure", f"truncated {LOST}", 'after "cut leader(orders-0)', "acks=1", "kafka:   4.1.1"],
+        "cLosesUnanswered": ["failure", "1 record was lost", 'no broker stored 1 record ("unanswered")', "acks=0"],
         "dKillsThread": ["failure", 'the thread "worker" dies', "faults:  none"],
         "eMissesFault": ["error", 'no client tried to reach b1, b2 or b3 after the fault "crash b2'],
         "eOnlyPolls": ["error", "ended without waiting for anything after the fault"],

@@ -48,6 +48,8 @@ class FaultEnding:
                 return now + _LOOK_INTERVAL
             if now < self._rest_until:
                 return self._rest_until
+        if not self._records.have_settled(now):
+            return now + _LOOK_INTERVAL
         self._rest_until = None
         while self._waiting:
             self._waiting.pop(0)()

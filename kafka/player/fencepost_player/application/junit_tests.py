@@ -59,6 +59,7 @@ class JUnitTests:
         yield from (("undecided", f"{each.what}; {each.cure}") for each in self.doubts)
         yield from (("fault", each) for each in faults)
         yield "lost", len(lost)
+        yield "lost-silently", sum(each.acks == "0" for each in lost)
         if has_failed or lost or self._breaches:
             story = RecordStory(self._cluster, self._stored, self._records, zero, self._since)
             yield from (("record", each) for each in story.lines(lost))

@@ -228,7 +228,7 @@ class Application:
             yield ApplicationEnded(log_of(host), what, exception=error)
         elif host == CHECK or (host in self.instances and self.has_exited and not self.has_check and not self.feed):
             who = "each instance" if host != CHECK and len(self.instances) > 1 else words_for(host)
-            result = f"{who} exits with code 0; of its records, only the acknowledged ones were checked"
+            result = f"{who} exits with code 0; of its records, only the successful sends were checked"
             yield ApplicationEnded(log_of(host), result=result)
 
     def _tell(self, host: str, what: str) -> None:

@@ -7,7 +7,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from typing import NamedTuple
 
-from fencepost_player.application.client_records import Acknowledged, ClientRecords, GivenUp, Reread
+from fencepost_player.application.client_records import NEVER_STORED, Acknowledged, ClientRecords, GivenUp, Reread
 from fencepost_player.application.output import committed_records
 from fencepost_player.application.processes import StruckFault
 from fencepost_player.cluster.cluster import Cluster
@@ -61,7 +61,8 @@ class RecordStory:
 
     def lines(self, lost: Sequence[Acknowledged]) -> list[Line]:
         """In the order of their times. The losses are never left out."""
-        losses = [*self._losses(lost)]
+        stored = [each for each in lost if each.record != NEVER_STORED]
+        losses = [*self._losses(stored), *self._never_stored(each for each in lost if each.record == NEVER_STORED)]
         others = sorted([*self._given_up(), *self._written_twice(), *self._rereads()])
         shown, hidden = others[:_MOST_LINES], others[_MOST_LINES:]
         more = [Line(hidden[0].t, f"{_counted(len(hidden), 'more line')} like these would follow")] if hidden else []
@@ -84,11 +85,21 @@ class RecordStory:
         for (partition, acks, node, t), writes in groups.items():
             offsets = sorted(each.record.offset for each in writes)
             span = f"offset {offsets[0]}" if len(offsets) == 1 else f"offsets {offsets[0]} to {offsets[-1]}"
-            records = f"{_counted(len(writes), 'acknowledged record')}{_examples(each.label for each in writes)}"
+            noun = "record" if acks == "0" else "acknowledged record"
+            records = f"{_counted(len(writes), noun)}{_examples(each.label for each in writes)}"
             subject = f"{node} truncated" if node else "the new leader lacks"
             cause = self._after(writes[0].t, writes[-1].t + 1)
             setting = f"the producer has acks={'all' if acks == '-1' else acks}"
             yield Line(t, f"{subject} {records} at {span} of {name_in_kafka(partition)}{cause}; {setting}")
+
+    def _never_stored(self, lost: Iterable[Acknowledged]) -> Iterator[Line]:
+        groups: defaultdict[tuple[str, str], list[Acknowledged]] = defaultdict(list)
+        for write in sorted(lost, key=lambda each: each.t):
+            groups[write.partition, self._after(write.t, write.t + 1)].append(write)
+        for (partition, cause), writes in groups.items():
+            records = f"{_counted(len(writes))}{_examples(each.label for each in writes)}"
+            what = f"no broker stored {records} for {name_in_kafka(partition)}{cause}; the producer has acks=0"
+            yield Line(writes[0].t, what)
 
     def _given_up(self) -> Iterator[Line]:
         groups: defaultdict[tuple[str, str, str], list[GivenUp]] = defaultdict(list)

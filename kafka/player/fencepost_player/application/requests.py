@@ -52,6 +52,7 @@ from fencepost_player.player import Player
 from fencepost_player.script import Condition, step_of
 
 _LONGEST_LINE = 4096
+_RECORD_CHECK_INTERVAL = 0.5  # seconds
 
 
 @dataclass(frozen=True)
@@ -73,7 +74,7 @@ class Requests:
         assert isinstance(machine, VirtualMachine)
         self._cluster, self._machine, self._player, self._judge = cluster, machine, player, judge
         self._agenda, self._application = player.agenda, cluster.application
-        self._records = records = ClientRecords(judge.stored, judge.history)
+        self._records = records = ClientRecords(judge.stored, judge.history, machine.network.addresses)
         self._contact = Contact(cluster.script, machine, records)
         self._faults = AskedFaults(cluster, machine, player, self._contact)
         self._services = Services(cluster, machine, player.agenda)
@@ -123,6 +124,14 @@ class Requests:
             times.append(self._draws.latest)
         return min([*times, math.inf if self._has_ended else self._tests.deadline])
 
+    def await_records(self) -> None:
+        """Follows the program's end. TCP may still deliver what the program has sent with acks=0."""
+        if not self._application.instances or self._judge.findings.breaches:
+            return
+        self._take_news()
+        while not self._records.have_settled(self._agenda.now()):
+            self._player.play_on(self._agenda.now() + _RECORD_CHECK_INTERVAL, lambda: False)
+
     def findings(self) -> Row:
         """The members of findings.json. Also adds the story of the records to the timeline."""
         records, lines = self._records, []
@@ -135,7 +144,8 @@ class Requests:
             self._agenda.tell("app", line.what, line.t)
         if self._faults.texts:  # such a fault has no exact time to keep, and a shutdown may outlast it
             self._agenda.deviations = [each for each in self._agenda.deviations if each.code != "late-step"]
-        counts = {"acknowledged": len(records.acknowledged), "lost": len(records.lost)}
+        silently = sum(each.acks == "0" for each in records.lost)
+        counts = {"acknowledged": len(records.acknowledged), "lost": len(records.lost), "lost_silently": silently}
         return {
             "requested_faults": self._faults.texts,
             "program_records": {**counts, "story": [*map(str, lines)]},
@@ -143,7 +153,7 @@ class Requests:
         }
 
     def _take_news(self) -> None:
-        self._records.note_rows(self._machine.take_client_events())
+        self._records.note_rows(self._machine.take_client_events(), self._agenda.now())
         for port, t in self._machine.take_silences():
             self._notes.setdefault(f"port {port}", note_on_silence(port, t - self._agenda.zero))
         for fault in self._application.struck[self._faults_noted :]:

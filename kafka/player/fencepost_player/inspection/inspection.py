@@ -186,6 +186,8 @@ class Inspection:
             self._judge.findings.report("the end", f"the play ends; {reason}")
         self._save_and_judge([looks.End(self._overdue)])
         ending.conclude(self._save_and_judge)
+        if self._of_program is not None:
+            self._of_program.await_records()
         self._cluster.observer.on_poll = None
         self._save_deleted()
         return player.agenda.now() if player.agenda.now() > before else end

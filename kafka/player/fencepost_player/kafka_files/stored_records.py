@@ -40,6 +40,7 @@ class Record(NamedTuple):
     timestamp_ms: int = -1
     size: int = 0  # the bytes of its batch, for the batch's last record
     is_tombstone: bool = False
+    has_append_time: bool = False  # the broker has set the timestamp
 
 
 def numbered(text: str, producers: Sequence[Producer]) -> Numbered | None:
@@ -88,6 +89,7 @@ def records_of(batch: Batch, producers: Sequence[Producer]) -> list[Record]:
             time_ms,
             len(batch.data) if body is bodies[-1] else 0,
             body.is_tombstone,
+            header.has_append_time,
         )
         records.append(record)
     return records

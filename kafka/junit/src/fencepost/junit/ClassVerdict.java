@@ -38,7 +38,7 @@ final class ClassVerdict {
     List<String> harms = new ArrayList<>(found.brokenInvariants());
     if (hasForbiddenLoss(outcome)) {
       long lost = found.lostRecords();
-      harms.add(lost + (lost == 1 ? " acknowledged record was" : " acknowledged records were")
+      harms.add(lost + (found.hasSilentLoss() ? "" : " acknowledged") + (lost == 1 ? " record was" : " records were")
           + " lost; to allow that, write expect = \"records_lost >= 0\" in the annotation");
     }
     List<String> doubts = report.lackOfClients().map(List::of).orElse(found.doubts());

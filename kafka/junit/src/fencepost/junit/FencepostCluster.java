@@ -104,7 +104,7 @@ public @interface FencepostCluster {
   /** The rack of each broker of {@link #from}, such as "a,b,c". */
   String brokerRacks() default "";
 
-  /** Expectations about the whole play. "records_lost &gt;= 0" allows the loss of acknowledged records. */
+  /** Expectations about the whole play. "records_lost &gt;= 0" allows the loss of records. */
   String[] expect() default {};
 
   /** Facts that must not occur, such as "truncates". They do not cover the test's own records. */

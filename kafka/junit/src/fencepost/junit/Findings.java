@@ -34,6 +34,11 @@ record Findings(List<String> lines) implements Serializable {
     return textsOf("lost").stream().mapToLong(Long::parseLong).sum();
   }
 
+  /** Whether a lost record was sent with acks=0, and so had no acknowledgement. */
+  boolean hasSilentLoss() {
+    return textsOf("lost-silently").stream().anyMatch(count -> Long.parseLong(count) > 0);
+  }
+
   private List<String> textsOf(String kind) {
     String start = kind + " ";
     return lines.stream().filter(line -> line.startsWith(start)).map(line -> line.substring(start.length())).toList();

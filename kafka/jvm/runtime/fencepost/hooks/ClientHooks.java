@@ -18,7 +18,8 @@ import java.util.UUID;
  * use only the clients' public types, run none of the program's code, and never block, so they do not change a play.
  *
  * <p>The rows are "setting KEY VALUE", "acknowledged TOPIC PARTITION OFFSET TIMESTAMP ACKS LABEL",
- * "failed TOPIC SENT EXCEPTION LABEL" and "read GROUP TOPIC PARTITION FIRST LAST COUNT".
+ * "sent TOPIC PARTITION TIMESTAMP SERVERS LABEL" for acks=0, "failed TOPIC SENT EXCEPTION LABEL" and
+ * "read GROUP TOPIC PARTITION FIRST LAST COUNT".
  */
 public final class ClientHooks {
   private static final List<String> SETTINGS = List.of("bootstrap.servers", "default.api.timeout.ms",
@@ -65,7 +66,10 @@ public final class ClientHooks {
   }
 
   private static void completed(Object config, Object record, long sent, Object metadata, Throwable error) {
-    if (error == null) {
+    if (error == null && "0".equals(setting(config, "acks"))) {
+      events().add("sent", get(metadata, "topic"), get(metadata, "partition"), get(metadata, "timestamp"),
+          setting(config, "bootstrap.servers").toString(), labelOf(record));
+    } else if (error == null) {
       events().add("acknowledged", get(metadata, "topic"), get(metadata, "partition"), get(metadata, "offset"),
           get(metadata, "timestamp"), setting(config, "acks"), labelOf(record));
     } else {

@@ -42,6 +42,16 @@ class SequenceTest {
   }
 
   @Test
+  void cLosesUnanswered(Cluster cluster) throws InterruptedException {
+    sendUnanswered(cluster, "power_loss leader(orders-0) for 20s");
+  }
+
+  @Test
+  void cSendsLate(Cluster cluster) throws InterruptedException {
+    sendUnanswered(cluster, "cut application from leader(orders-0) for 20s");
+  }
+
+  @Test
   void dKillsThread() throws InterruptedException {
     Thread thread = new Thread(() -> Integer.parseInt("none"), "worker");
     thread.start();
@@ -109,6 +119,15 @@ class SequenceTest {
 
   @FencepostTest
   void hasNoClient() {}
+
+  private static void sendUnanswered(Cluster cluster, String fault) throws InterruptedException {
+    try (var producer = Clients.producer("acks", "0")) {
+      Clients.send(producer, "orders", "kept");
+      Thread.sleep(1000);
+      cluster.fault(fault);
+      Clients.send(producer, "orders", "unanswered");
+    }
+  }
 
   /** The leader acknowledges three records that no follower gets. */
   private static void lose(Cluster cluster) throws InterruptedException {
