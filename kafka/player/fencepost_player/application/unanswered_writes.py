@@ -15,12 +15,12 @@ from itertools import islice
 from operator import attrgetter
 from typing import NamedTuple
 
+from fencepost_player.invariants import deadlines
 from fencepost_player.invariants.stored import Stored
 from fencepost_player.kafka_files.stored_records import Numbered, Record, is_copy
 from fencepost_player.script import split_partition
 
-_STILL_ON_THE_WAY = 2.0  # kStillOnTheWay of sim/run/ledger/ledger.h
-_PATIENCE = 120 + _STILL_ON_THE_WAY  # TCP repeats stalled data after 120 s at the latest (TCP_RTO_MAX)
+_PATIENCE = 120 + deadlines.STILL_ON_THE_WAY  # TCP repeats stalled data after 120 s at the latest (TCP_RTO_MAX)
 _TIMESTAMP = attrgetter("timestamp_ms")
 
 
@@ -86,7 +86,7 @@ class UnansweredWrites:
                 continue
             self._pair_new_records(partition, pairing)
             if split_partition(partition)[0] not in self._stored.topics:
-                self._give_up(partition, pairing, now - _STILL_ON_THE_WAY)
+                self._give_up(partition, pairing, now - deadlines.STILL_ON_THE_WAY)
                 pairing.writes.clear()
         outcomes, self._outcomes = self._outcomes, []
         return outcomes

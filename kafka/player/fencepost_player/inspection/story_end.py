@@ -16,7 +16,6 @@ from fencepost_player.script import Producer, split_partition
 
 _CHECK_INTERVAL = 0.25
 _LATE = 1.0  # kLate of sim/run/impact/episode.h
-_STILL_ON_THE_WAY = 2.0  # kStillOnTheWay of sim/run/ledger/ledger.h
 _AFTER_HARM = 5.0  # a record that begins to wait is not late at once
 _AFTER_FAULT = 30.0  # a broker that returns needs a while to register, and can only then do harm
 _LOOK_INTERVAL = 1.0  # at most
@@ -111,7 +110,7 @@ class StoryEnd:
     def _is_losing(self, producer: Producer, now: float) -> bool:
         """Whether a deposed leader still acknowledges records, or records with acks=0 still fail to arrive."""
         stored, logs = self._judge.stored, self._judge.history.logs
-        sent_by = now - _STILL_ON_THE_WAY if producer.config["acks"] == "0" else now
+        sent_by = now - deadlines.STILL_ON_THE_WAY if producer.config["acks"] == "0" else now
         acks = (each for each in self._last_answers(producer, sent_by) if isinstance(each, Acknowledged))
         return any(
             not stored.logs[stored.leader_of(ack.partition), ack.partition].contents[ack.content]

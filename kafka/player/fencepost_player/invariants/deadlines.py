@@ -13,6 +13,7 @@ from fencepost_player.script import Consumer, Producer, Script, Server
 
 # No setting bounds the backoff of TCP, or the number of split votes. Work that depends on them gets at least this long.
 LEAST = 120.0
+STILL_ON_THE_WAY = 2.0  # kStillOnTheWay of sim/run/ledger/ledger.h
 
 _SERVER_DEFAULTS_MS: Mapping[str, float] = {
     "broker.heartbeat.interval.ms": 2_000,
