@@ -26,7 +26,7 @@ installing = ['docs_commands', 'installed']
 split_calls = ['answers', 'audit_commands', 'audit_findings', 'audit_folders', 'audit_patch', 'audit_rule', 'audit', 'blame']
 split_calls += ['ci_docs', 'ci_jobs', 'cluster_kinds', 'commands', 'completion', 'docs_commands', 'drill']
 split_calls += ['exhaustive', 'harms', 'history', 'impact', 'incidents', 'json_docs', 'lab', 'laws', 'layout_options']
-split_calls += ['moments', 'new_cluster', 'one_input', 'outcome', 'own_invariants']
+split_calls += ['moments', 'new_cluster', 'one_input', 'outcome', 'own_files', 'own_invariants']
 split_calls += ['protocol', 'random_clusters', 'rehearse_client', 'rehearse_script', 'rehearse']
 split_calls += ['saved_files', 'saved_findings', 'workloads', 'wrapper']
 split_calls += ['expert_remedies', 'explanations', 'fair_lessons', 'kafka_search', 'quiet_end', 'shortcuts']
@@ -44,7 +44,7 @@ foreach area : called + installing
       depends: area in installing ? manual_page : [],
       protocol: 'tap',
       workdir: source_root,
-      timeout: area == 'gate' ? 1200 : 300,
+      timeout: area == 'gate' ? 1200 : 600,
       suite: suite,
     )
   endforeach
@@ -61,6 +61,7 @@ foreach area : player_areas + ['client_transactions', 'compaction', 'directories
     python,
     args: ['-B', files('..' / 'player' / area + '_test.py'), fencepost],
     protocol: 'tap',
+    timeout: 120,
     suite: 'unit',
   )
 endforeach

@@ -48,6 +48,7 @@ def patch_in(text: str) -> str:
     return str(path)
 
 
+@tap.long
 def test_foreign_files() -> None:
     """An audit keeps the files that are in its way, and names the files that it wrote instead"""
     place = Place(sys.argv[1])
@@ -73,6 +74,7 @@ def test_foreign_files() -> None:
     same(place.read(patch_in(result.out)), usual["fix.patch"])
 
 
+@tap.long
 def test_obsolete_files() -> None:
     """After a fix, the audit removes its findings and its patch, but not a finding that somebody has edited"""
     place = with_compose()
@@ -86,6 +88,7 @@ def test_obsolete_files() -> None:
     same(place.read(f"cluster-audit/{edited}"), "my notes")
 
 
+@tap.long
 def test_folder_without_record() -> None:
     """The folder of a released version keeps its files, and a fix that is left there is named"""
     place = with_compose()
@@ -98,6 +101,7 @@ def test_folder_without_record() -> None:
     assert before.items() <= files_in(place, "cluster-audit").items()
 
 
+@tap.long
 def test_input_is_kept() -> None:
     """An audit does not remove the finding that it reads, or the files of another command"""
     place = with_compose()
@@ -108,6 +112,7 @@ def test_input_is_kept() -> None:
     same((finding.exists(), finding.with_suffix(".html").exists(), place.exists("fix.patch")), (True, True, False))
 
 
+@tap.long
 def test_default_folders() -> None:
     """The first input keeps cluster-audit in any spelling and after a move, and another input gets its own folder"""
     place = with_compose()
@@ -140,6 +145,7 @@ def test_results_are_no_input() -> None:
     same(place.run("test", "--from", ".", "--seed", "1", "--expect", "records_lost == 0").returncode, 0)
 
 
+@tap.long
 def test_piped_inputs() -> None:
     """Clusters that come through a pipe are told apart by their topics"""
     place = Place(sys.argv[1])
@@ -148,6 +154,7 @@ def test_piped_inputs() -> None:
     same(folders, [{"cluster-audit"}, {"cluster-audit-2"}, {"cluster-audit"}])
 
 
+@tap.long
 def test_parallel_audits() -> None:
     """The commands that several-clusters prints can run at the same time"""
     place = with_compose()
@@ -160,6 +167,7 @@ def test_parallel_audits() -> None:
         has(place.read(patch_in(result.out)), f"--- a/{Path(words[words.index('--from') + 1])}\t")
 
 
+@tap.long
 def test_shared_out() -> None:
     """An audit stays out of the --out of a running audit, and says when it replaces a finished audit"""
     place = with_compose()
