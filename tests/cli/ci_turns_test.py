@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""How .ci/run chooses its slow checks: `ci_turns_test.py PROGRAM`; speaks TAP."""
+"""How .ci/run chooses and schedules its slow checks: `ci_turns_test.py PROGRAM`; speaks TAP."""
 
 import glob
 import os
@@ -71,6 +71,34 @@ def test_clang_parses_changes():
     files = [("old.cpp", "no C++", 1), ("a.h", "Missing one;", 8), ("b.h", "int b();", 9), ("b.cpp", "int b();", 9)]
     printed = repository(*files)(sys.executable, "-B", os.path.join(ROOT, "tests/checks/parse_changes.py"))
     has(printed, "a.h:1:1: error", "1 passed, 1 failed")
+
+
+def queued_steps(budget, minutes_gone, number):
+    """Queues three steps, of which only `broken` fails. Returns the steps that ran, the output and the exit code."""
+    script = f"""set -uo pipefail; source .ci/steps; budget={budget} SECONDS={minutes_gone * 60}
+        queue "Kafka's bugs" 30 test 'a b' = 'a b'; queue quick 3 true; queue broken 60 false
+        run_queue {number}; report"""
+    done = subprocess.run(["bash", "-c", script], cwd=ROOT, check=False, capture_output=True, text=True)
+    return re.findall(r"^== (.*)", done.stdout, re.M)[:3], done.stdout, done.returncode
+
+
+def test_steps_that_fit():
+    """The commit chooses the first step of a turn, and a failed step fails the run"""
+    for number, order in [(3, ["Kafka's bugs", "quick", "broken"]), (5, ["broken", "Kafka's bugs", "quick"])]:
+        steps, output, code = queued_steps(55, 20, number)
+        same((steps, output.splitlines()[-1], code), (order, "2 passed, 1 failed", 1))
+
+
+def test_steps_that_do_not_fit():
+    """A step that would exceed the budget is named instead of counted, and a shorter step after it still runs"""
+    steps, output, code = queued_steps(55, 50, 0)
+    left = [f"not run, to stay within 55 minutes: {name}" for name in ("Kafka's bugs", "broken")]
+    same((steps, output.splitlines()[-3:], code), (["quick", "summary"], [*left, "1 passed, 0 failed"], 0))
+
+
+def test_without_budget():
+    """Without a budget, every step runs in the written order"""
+    same(queued_steps("", 600, 5)[0], ["Kafka's bugs", "quick", "broken"])
 
 
 if __name__ == "__main__":
