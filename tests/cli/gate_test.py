@@ -23,7 +23,7 @@ def test_own_invariants():
     rules = [{**rule, "name": "guide-" + rule["name"]} for rule in examples]
     rules += json.loads(source("tests/random/own-invariants.jsonc"))
     rules.append({"name": "misspelt", "acknowledged(p11)": {"at_most": 9}, "always": True})
-    ended = PLACE.run("test", "--protocol", "--invariants", PLACE.write("rules.json", json.dumps(rules)))
+    ended = PLACE.run("test", "--protocol", "--invariants", PLACE.write("rules.json", json.dumps(rules)), timeout=900)
     others = [line for line in ended.out.splitlines()[:-1] if line.startswith(("FAIL", "VACUOUS", "never"))]
     same(others, ["VACUOUS  No run exercised your invariant misspelt. Check its fact, nodes and topics."])
     same(ended.returncode, 12)

@@ -54,10 +54,10 @@ class Place:
             file.write(text)
         return name
 
-    def run(self, *arguments, cwd=None, env=None, commands=""):
+    def run(self, *arguments, cwd=None, env=None, commands="", timeout=300):
         """What came of it: `returncode`, `out` and `err`. `commands` are its standard input."""
         result = subprocess.run([self.program, *arguments], cwd=cwd or self.name, env={**self.env, **(env or {})},
-                                input=commands.encode(), capture_output=True, check=False, timeout=300)
+                                input=commands.encode(), capture_output=True, check=False, timeout=timeout)
         result.out = result.stdout.decode("utf-8")
         result.err = result.stderr.decode("utf-8")
         return result
