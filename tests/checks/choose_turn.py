@@ -32,6 +32,7 @@ COVERED = {
     OF_CHECKS: (
         *(f"{PLAYER}{name}/" for name in ("inspection", "invariants", "kafka_files", "workloads")),
         *("kafka/history/", "kafka/verdict/", "scenarios/kafka/fixed/", "tests/jvm/scenarios/verdicts/"),
+        *("tests/jvm/fixed_bugs_test", "tests/jvm/verdicts_test"),
     ),
     "kafka-suite": ("scenarios/kafka/", "kafka/script/", f"{PLAYER}cluster/", f"{PLAYER}faults/"),
     "known-bugs": ("kafka/search/", f"{PLAYER}search/", "tests/jvm/known_bugs_test"),
