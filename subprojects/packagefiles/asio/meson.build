@@ -1,4 +1,4 @@
 # Fencepost's own build of standalone Asio, where the machine has none.
-project('asio', 'cpp', version: '1.30.2', license: 'BSL-1.0', meson_version: '>= 1.0.1')
+project('asio', 'cpp', version: '1.40.0', license: 'BSL-1.0')
 
 asio_dep = declare_dependency(include_directories: include_directories('include', is_system: true))

@@ -1,5 +1,5 @@
 # Fencepost's own build of fmt, where the machine has none.
-project('fmt', 'cpp', version: '12.0.0', license: 'MIT', meson_version: '>= 1.0.1', default_options: ['cpp_std=c++20'])
+project('fmt', 'cpp', version: '12.2.1', license: 'MIT', default_options: ['cpp_std=c++23'])
 
 fmt_headers = include_directories('include', is_system: true)
 fmt_dep = declare_dependency(

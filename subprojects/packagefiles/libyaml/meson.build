@@ -1,5 +1,5 @@
 # Fencepost's own build of libyaml's parser, where the machine has none.
-project('libyaml', 'c', version: '0.2.5', license: 'MIT', meson_version: '>= 1.0.1')
+project('libyaml', 'c', version: '0.2.5', license: 'MIT')
 
 yaml_headers = include_directories('include', is_system: true)
 yaml_lib = static_library(

@@ -1,5 +1,5 @@
 # Fencepost's own build of LZ4, where the machine has none.
-project('lz4', 'c', version: '1.10.0', license: 'BSD-2-Clause', meson_version: '>= 1.0.1')
+project('lz4', 'c', version: '1.10.0', license: 'BSD-2-Clause')
 
 lz4_lib = static_library(
   'lz4',

@@ -1,5 +1,5 @@
 # Fencepost's own build of Snappy, where the machine has none.
-project('snappy', 'cpp', version: '1.2.2', license: 'BSD-3-Clause', meson_version: '>= 1.0.1')
+project('snappy', 'cpp', version: '1.2.2', license: 'BSD-3-Clause')
 
 configure_file(
   input: 'snappy-stubs-public.h.in',

@@ -1,5 +1,5 @@
 # Fencepost's own build of utf8proc, where the machine has none.
-project('utf8proc', 'c', version: '2.8.0', license: ['MIT', 'Unicode-DFS-2015'], meson_version: '>= 1.0.1')
+project('utf8proc', 'c', version: '2.12.0', license: ['MIT', 'Unicode-DFS-2015'])
 
 utf8proc_lib = static_library(
   'utf8proc',

@@ -1,5 +1,5 @@
 # Fencepost's own build of zlib's decoder, where the machine has none.
-project('zlib', 'c', version: '1.3.1', license: 'Zlib', meson_version: '>= 1.0.1')
+project('zlib', 'c', version: '1.4', license: 'Zlib')
 
 zlib_lib = static_library(
   'zlib',

@@ -1,5 +1,5 @@
 # Fencepost's own build of Zstandard's decoder, where the machine has none.
-project('zstd', 'c', version: '1.5.7', license: 'BSD-3-Clause', meson_version: '>= 1.0.1')
+project('zstd', 'c', version: '1.6.0', license: 'BSD-3-Clause')
 
 zstd_lib = static_library(
   'zstd',
