@@ -120,7 +120,7 @@ version_source = custom_target(
   'version_source',
   output: 'version.cpp',
   command: [
-    find_program('python3'),
+    python,
     files('embed_version.py'),
     meson.project_source_root(),
     meson.project_version(),

@@ -21,7 +21,7 @@ install_data('../kafka/junit/fencepost-junit.jar', install_dir: share / 'kafka' 
 emulator = get_option('emulator') == '' ? [] : [get_option('emulator')]
 manual = {
   'output': 'fencepost.1',
-  'command': [find_program('python3'), files('manual.py'), emulator, fencepost],
+  'command': [python, files('manual.py'), emulator, fencepost],
   'capture': true,
   'install': true,
   'install_dir': (get_option('python_module').enabled() ? in_wheel / 'man' : get_option('mandir')) / 'man1',

@@ -19,7 +19,7 @@ module_asset = custom_target(
   'module_asset',
   input: files('dist/engine.js', 'dist/licences.txt'),
   output: 'module_asset.cpp',
-  command: [find_program('python3'), files('file/embed_module.py'), '@INPUT@', '@OUTPUT@'],
+  command: [python, files('file/embed_module.py'), '@INPUT@', '@OUTPUT@'],
 )
 
 playground_lib = static_library(

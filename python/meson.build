@@ -1,8 +1,6 @@
 # What a wheel has besides the program; pyproject.toml turns it on.
 
-# Pure, so that one wheel is for every version of Python.
-interpreter = import('python').find_installation(pure: true)
-interpreter.install_sources(
+python.install_sources(
   'fencepost/__init__.py',
   'fencepost/__main__.py',
   'fencepost/audits.py',
@@ -21,13 +19,13 @@ interpreter.install_sources(
 )
 install_subdir(
   '../kafka/player/fencepost_player',
-  install_dir: interpreter.get_install_dir(),
+  install_dir: python.get_install_dir(),
   exclude_directories: player_caches,
   install_tag: 'python-runtime',
 )
 install_subdir(
   '../kafka/jvm',
-  install_dir: interpreter.get_install_dir() / 'fencepost_player',
+  install_dir: python.get_install_dir() / 'fencepost_player',
   install_tag: 'python-runtime',
 )
 

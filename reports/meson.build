@@ -146,7 +146,7 @@ page_asset = custom_target(
   'page_asset',
   input: files('page/dist/page.js', 'page/dist/page.css'),
   output: 'page_asset.cpp',
-  command: [find_program('python3'), files('page/embed.py'), '@INPUT@', '@OUTPUT@'],
+  command: [python, files('page/embed.py'), '@INPUT@', '@OUTPUT@'],
 )
 
 reports_lib = static_library(

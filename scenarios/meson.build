@@ -106,7 +106,7 @@ schema_text = custom_target(
   'schema_text',
   input: files('scenario.schema.json'),
   output: 'schema_text.cpp',
-  command: [find_program('python3'), files('embed_schema.py'), '@INPUT@', '@OUTPUT@', meson.project_version()],
+  command: [python, files('embed_schema.py'), '@INPUT@', '@OUTPUT@', meson.project_version()],
 )
 
 scenarios_lib = static_library(

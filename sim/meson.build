@@ -1,6 +1,6 @@
 subdir('kernel')
 
-# These files handle the events and facts of every run. Meson 1.0 cannot link a whole library of exactly 24 files.
+# These files handle the events and facts of every run.
 run_sources = files(
   'run/alike.cpp',
   'run/expect.cpp',

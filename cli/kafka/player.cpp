@@ -141,8 +141,8 @@ PlayerRefusals check_in_folder(Player& player, const std::vector<std::string>& s
   end_by_signal(answer);
   if (lacks_package(answer)) {
     print_error(
-        "fencepost rehearse: this command needs Python 3 with Fencepost's Python package; install Fencepost's wheel "
-        "with pip (docs/guide/install.md), or run ./fencepost in a clone\n");
+        "fencepost rehearse: this command needs Python 3.15 with Fencepost's Python package; install Fencepost's "
+        "wheel with pip (docs/guide/install.md), or run ./fencepost in a clone\n");
     return {sim::kMissingTool, {}};
   }
   const int exit = exit_of(player, answer);
@@ -236,7 +236,7 @@ int exit_of(const Player& player, const ProcessResult& result) {
   if (result.start_error == 0) return result.exit_code;
   const std::string reason = std::strerror(result.start_error);
   print_error("fencepost rehearse: cannot start " + player.python + ": " + reason +
-              "; install Python 3 (on Debian: apt-get install python3), or name an interpreter in FENCEPOST_PYTHON\n");
+              "; install Python 3.15 (docs/guide/install.md), or name an interpreter in FENCEPOST_PYTHON\n");
   return sim::kMissingTool;
 }
 

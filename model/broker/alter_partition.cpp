@@ -19,11 +19,9 @@ void retry_later(const Context& context, Broker& broker, Duration min, Duration 
   context.arm({TimerKind::alter_partition_retry}, min, max);
 }
 
-// This file moves and then clears its lists, because g++ 12 warns falsely about std::exchange with an empty one.
 void requeue_sent(AlterPartitionChannel& channel) {
   for (const AlterPartitionItem& item : channel.waiting) channel.sent.push_back(item);
-  channel.waiting = std::move(channel.sent);
-  channel.sent.clear();
+  channel.waiting = std::exchange(channel.sent, {});
   channel.in_flight = false;
 }
 
@@ -121,8 +119,7 @@ void send_waiting(const Context& context, Broker& broker) {
   if (channel.state != AlterPartitionChannel::State::open) return;
   AlterPartitionRequest request{broker.id, broker.memory.broker_epoch, {}};
   for (const AlterPartitionItem& item : channel.waiting) request.partitions.push_back(item);
-  channel.sent = std::move(channel.waiting);
-  channel.waiting.clear();
+  channel.sent = std::exchange(channel.waiting, {});
   channel.in_flight = true;
   context.send(connection_of(broker, ChannelKind::alter_partition), std::move(request));
   // The channel's client has no other limit (NodeToControllerChannelManagerImpl.newRequestThread).
@@ -172,8 +169,7 @@ void on_alter_partition_answer(const Context& context, Broker& broker, const Alt
     return retry_later(context, broker, kRetryAfterError, kRetryAfterError);
   }
   channel.in_flight = false;
-  const SmallVec<AlterPartitionItem, 1> sent = std::move(channel.sent);
-  channel.sent.clear();
+  const SmallVec<AlterPartitionItem, 1> sent = std::exchange(channel.sent, {});
   for (const AlterPartitionItem& item : sent) channel.queued.erase(item.partition);
   std::map<PartitionId, const AlterPartitionResult*> results;
   for (const AlterPartitionResult& result : response.partitions) results.emplace(result.partition, &result);

@@ -6,6 +6,7 @@ import re
 import shutil
 import subprocess
 import sys
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -28,7 +29,7 @@ FUTURES = ("sim/search/futures.cpp", "sim/search/scout.cpp")
 HEADER_LIBRARIES = ("fmt", "nlohmann", "utf8cpp")
 
 COMPILE = [
-    "-std=c++20", "-Os", "-I.", "-isystem", f"{WORK}/include",
+    "-std=c++23", "-Os", "-I.", "-isystem", f"{WORK}/include",
     # -Wconversion finds code that assumes a size_t of 64 bits.
     "-Wall", "-Wextra", "-Wconversion", "-Wno-sign-conversion",
     # Nothing catches an exception, so a `throw` ends the module (see exports.cpp).
@@ -98,8 +99,12 @@ def compile_group(group: Path) -> bool:
     return subprocess.run(command, cwd=ROOT, check=False).returncode == 0
 
 
-def build(jobs: int) -> Path:
-    """Builds the module and returns its path. The script exits if the compiler reports an error."""
+def parse_group(group: Path) -> bool:
+    return subprocess.run([*COMPILER, *COMPILE, "-fsyntax-only", str(group)], cwd=ROOT, check=False).returncode == 0
+
+
+def for_each_group(action: Callable[[Path], bool], jobs: int) -> list[Path]:
+    """Returns the groups. The script exits if the compiler reports an error."""
     # /usr/include itself cannot be searched, because it has the headers of the native C library.
     include = ROOT / WORK / "include"
     include.mkdir(parents=True, exist_ok=True)
@@ -108,9 +113,20 @@ def build(jobs: int) -> Path:
             os.symlink(f"/usr/include/{library}", include / library)
     groups = write_groups()
     with ThreadPoolExecutor(jobs) as pool:
-        compiled = list(pool.map(compile_group, groups))
+        compiled = list(pool.map(action, groups))
     if not all(compiled):
         sys.exit("the module does not compile")
+    return groups
+
+
+def parse(jobs: int) -> None:
+    """Checks that libc++ has all that the sources use. It lacks some parts of C++23 that GCC's library has."""
+    for_each_group(parse_group, jobs)
+
+
+def build(jobs: int) -> Path:
+    """Builds the module and returns its path."""
+    groups = for_each_group(compile_group, jobs)
     module = WORK / "engine.wasm"
     objects = [str(group.with_suffix(".o")) for group in groups]
     if subprocess.run([*COMPILER, *LINK, *objects, "-o", str(module)], cwd=ROOT, check=False).returncode != 0:

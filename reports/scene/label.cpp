@@ -27,11 +27,7 @@ Label Label::in(Layer layer, Label otherwise) && {
   return std::move(*this);
 }
 
-// Clang 14 crashes on a comparison that is defaulted outside its class.
-bool Label::operator==(const Label& other) const {
-  return words_ == other.words_ && is_verbatim_ == other.is_verbatim_ && layer_ == other.layer_ &&
-         values_ == other.values_ && otherwise_ == other.otherwise_;
-}
+bool Label::operator==(const Label& other) const = default;
 
 std::string Label::english() const {
   std::string text;

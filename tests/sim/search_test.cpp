@@ -112,8 +112,7 @@ TEST_CASE("the pruned and the unpruned search break the same invariants" * docte
   for (const auto& [whom, defect] :
        {std::pair{"controller", "takes-older-controller-epoch"}, std::pair{"quorum-leader", "votes-for-shorter-log"},
         std::pair{"quorum-leader", "restarted-leader-leads-on"}}) {
-    const std::string name = defect;  // clang 14 cannot capture a structured binding
-    INFO(name);
+    INFO(std::string(defect));
     Plan plan = election_of(whom);
     plant(*model::find_defect(defect), plan);
     const std::set<std::string> causes = causes_in(schedules_of(plan, 1));
