@@ -31,7 +31,7 @@ std::vector<std::string> assumptions_of(const scenarios::DescribedCluster& clust
                     cluster.release_doubt + ")");
   }
   for (const std::string& assumption : cluster.assumptions) {
-    if (!model::is_among(cluster.knowledge.not_understood, assumption)) lines.push_back("assumed: " + assumption);
+    if (!std::ranges::contains(cluster.knowledge.not_understood, assumption)) lines.push_back("assumed: " + assumption);
   }
   if (cluster.knowledge.has_source_code) lines.emplace_back(scenarios::kApplicationsNote);
   return lines;

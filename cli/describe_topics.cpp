@@ -209,11 +209,12 @@ reports::Table entries_about(const std::string& name, const DescribeTopic* only)
 
 std::string nearest_entry(const std::string& name) {
   if (const std::string_view advice = scenarios::advice_on_fault(name); !advice.empty()) return std::string(advice);
-  if (model::is_among(library_names(), name)) return fmt::format("\"fencepost list {}\" shows that scenario", name);
+  if (std::ranges::contains(library_names(), name))
+    return fmt::format("\"fencepost list {}\" shows that scenario", name);
   std::vector<std::string> names = describe_topic_names();
   for (const DescribeTopic& topic : kTopics) {
     for (const reports::TableRow& row : whole_table(topic).rows) {
-      if (!model::is_among(names, row.name)) names.push_back(row.name);
+      if (!std::ranges::contains(names, row.name)) names.push_back(row.name);
     }
   }
   return scenarios::did_you_mean(name, std::vector<std::string_view>(names.begin(), names.end()));

@@ -9,7 +9,6 @@
 #include "cli/own_files.h"
 #include "cli/standard_input.h"
 #include "model/base/lower_case.h"
-#include "model/base/small_vec.h"
 #include "scenarios/json/text_parts.h"
 #include "tools/audit/report/audit_report.h"
 #include "tools/cluster_files/readers/file_roles.h"
@@ -102,7 +101,7 @@ bool is_hidden_or_backup(const std::string& path) {
   // The mark follows the file's own extension, and a number or a date may follow the mark.
   const std::string_view marked = std::string_view(name).substr(0, name.find_last_not_of("0123456789.-_") + 1);
   const bool has_mark = marked.find('.') != std::string_view::npos &&
-                        model::is_among(kBackups, marked.substr(marked.find_last_of(".-_ ") + 1));
+                        std::ranges::contains(kBackups, marked.substr(marked.find_last_of(".-_ ") + 1));
   return name.starts_with('.') || name.ends_with('~') || has_mark;
 }
 

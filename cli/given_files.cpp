@@ -70,14 +70,15 @@ class FileGatherer {
     std::size_t place = 0;
     for (const std::string& word : run_.words) {
       const bool is_option = word == "--from" || word.starts_with("--from=");
-      is_in_from = is_option || (is_in_from && model::is_among(run_.from, word));
+      is_in_from = is_option || (is_in_from && std::ranges::contains(run_.from, word));
       if (is_option && place == 0) place = command.size();
       if (!is_in_from) command += " " + shell_word(word);
     }
     std::string files;
     for (const ClusterFile& file : found)
       files += " " + shell_word(file.name.starts_with('-') ? "./" + file.name : file.name);
-    for (const std::string& path : run_.from) files += model::is_among(folders_, path) ? "" : " " + shell_word(path);
+    for (const std::string& path : run_.from)
+      files += std::ranges::contains(folders_, path) ? "" : " " + shell_word(path);
     if (!files.empty()) files.insert(0, " --from");
     for (const std::string& name : ignored) files += " --ignore " + shell_word(name);
     return reports::one_line(command.insert(place == 0 ? command.size() : place, files));

@@ -45,7 +45,7 @@ bool load_lesson_of(LoadedSheet& loaded, std::vector<std::string> own, Problems&
   if (!lesson.value) return false;
   loaded.lesson = std::move(*lesson.value);
   // A teacher may have changed the lesson since the sheet was written.
-  if (!model::is_among(lesson_files(), loaded.lesson_path)) {
+  if (!std::ranges::contains(lesson_files(), loaded.lesson_path)) {
     for (const int part : {1, 2}) scenarios::corrected_key(loaded.lesson, part);
   }
   return true;

@@ -6,7 +6,6 @@
 #include <map>
 #include <string_view>
 
-#include "model/base/small_vec.h"
 #include "reports/text/words.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/json/value_tree.h"
@@ -39,7 +38,7 @@ bool is_real_key(std::string_view key) {
 // No key of a play is about security, so none of these has a password as its value.
 bool needs_value(std::string_view key) {
   const bool is_feature_level = key.ends_with(".version") && std::ranges::count(key, '.') <= 3;
-  return is_feature_level || model::is_among(scenarios::setting_keys(), key) ||
+  return is_feature_level || std::ranges::contains(scenarios::setting_keys(), key) ||
          (is_real_key(key) && scenarios::is_played_key(key));
 }
 
@@ -101,7 +100,7 @@ class SecretHider {
     std::string saved = scenarios::value_to_save(key, value);
     if (saved != kUnsavedValue) return saved;
     std::vector<std::string>& known = values_[std::string(key)];
-    if (!model::is_among(known, value)) known.push_back(value);
+    if (!std::ranges::contains(known, value)) known.push_back(value);
     const std::ptrdiff_t number = std::ranges::find(known, value) - known.begin() + 1;
     return number == 1 ? saved : saved + std::to_string(number);
   }
@@ -131,7 +130,7 @@ class SecretHider {
       if (is_setting) {
         word = of_settings_in(word);
         is_in_secret = word.find(kUnsavedValue) != std::string::npos;
-      } else if (model::is_among(kTimeWords, word)) {
+      } else if (std::ranges::contains(kTimeWords, word)) {
         is_in_secret = false;
       } else if (is_in_secret) {
         word = kUnsavedValue;  // the value had a blank

@@ -4,7 +4,7 @@
 
 #include <version>
 
-#if !(__cpp_lib_containers_ranges && __cpp_lib_expected && __cpp_lib_optional >= 202110L &&    \
+#if !(__cpp_lib_containers_ranges && __cpp_lib_expected && __cpp_lib_optional >= 202110L &&      \
       __cpp_lib_ranges_contains && __cpp_lib_ranges_to_container && __cpp_lib_string_contains && \
       __cpp_lib_to_underlying)
 #error "this compiler lacks parts of C++23's library"

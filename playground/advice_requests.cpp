@@ -127,7 +127,7 @@ Subject subject_of(sim::Plan own, const KeptRange& kept) {
   const sim::Harms& seen = outcome.impact.harms;
   std::ranges::copy_if(harms, std::back_inserter(worst.unseen), [&](std::size_t one) { return seen[one].value == 0; });
   for (const std::size_t harm : own_harms) {
-    if (!model::is_among(harms, harm) && worst.outcome.impact.harms[harm].value > 0) harms.push_back(harm);
+    if (!std::ranges::contains(harms, harm) && worst.outcome.impact.harms[harm].value > 0) harms.push_back(harm);
   }
   return worst;
 }
@@ -199,7 +199,8 @@ ProblemList answer_advice(const scenarios::Value& request, Session& session, rep
   json.key("remedies");
   json.begin_array();
   for (const remedies::Trial& trial : advice.trials) {
-    if (trial.is_recommended) write_remedy(json, kept, advice, trial, !model::is_among(subject.unseen, trial.harm));
+    if (trial.is_recommended)
+      write_remedy(json, kept, advice, trial, !std::ranges::contains(subject.unseen, trial.harm));
   }
   json.end_array();
   return {};

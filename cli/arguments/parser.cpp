@@ -120,7 +120,7 @@ Wrong find_empty_value(const std::vector<std::string>& words, const Options& opt
   const auto is_blank = [](std::string_view text) { return scenarios::trimmed(text, " \t\r\n").empty(); };
   const auto find_option = [&](const std::string& name) {
     return std::ranges::find_if(options.all, [&](const Option& option) {
-      return name.starts_with('-') && model::is_among(CLI::detail::split(option.names, ','), name);
+      return name.starts_with('-') && std::ranges::contains(CLI::detail::split(option.names, ','), name);
     });
   };
   for (std::size_t i = 0; i < words.size(); ++i) {

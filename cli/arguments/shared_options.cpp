@@ -1,5 +1,7 @@
 #include "cli/arguments/shared_options.h"
 
+#include <algorithm>
+
 #include "cli/cluster_files.h"
 #include "cli/known_words.h"
 #include "cli/load.h"
@@ -140,7 +142,7 @@ Wrong choose_scenario(RunArguments& run) {
   if (!has_scenario_options(run))
     return "FILE is required, unless you give --fault, --from or another option that describes a scenario";
   if (names_scenario_file(run) ||
-      (run.from.size() == 1 && model::is_among(library_names(), run.from.front()) && run.topics.empty())) {
+      (run.from.size() == 1 && std::ranges::contains(library_names(), run.from.front()) && run.topics.empty())) {
     run.files = {scenario_named(run.from.front())};
     run.from.clear();
     return std::nullopt;

@@ -7,7 +7,6 @@
 
 #include "cli/arguments/values.h"
 #include "cli/known_words.h"
-#include "model/base/small_vec.h"
 
 namespace cli {
 namespace {
@@ -50,8 +49,8 @@ std::string advice_on_option(const std::string& name, const std::string& value,
       dashed, [](char c) { return c == '.' || c == '_'; }, '-');
   const auto row = std::ranges::find(kOtherNames, dashed, &std::pair<std::string_view, std::string_view>::first);
   std::string meant(row == kOtherNames.end() ? "" : row->second);
-  if (meant.empty() && model::is_among(setting_names(), key)) meant = "--set " + key;
-  if (!model::is_among(options, meant.substr(0, meant.find(' ')))) return suggestion(name, options);
+  if (meant.empty() && std::ranges::contains(setting_names(), key)) meant = "--set " + key;
+  if (!std::ranges::contains(options, meant.substr(0, meant.find(' ')))) return suggestion(name, options);
   return "; did you mean \"" + meant + (!meant.ends_with('=') ? "" : value.empty() ? "VALUE" : value) + "\"?";
 }
 

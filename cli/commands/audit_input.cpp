@@ -101,7 +101,7 @@ scenarios::AuditInput input_of_saved(scenarios::SavedCluster saved, const std::s
   scenarios::DescribedCluster& cluster = saved.described;
   if (cluster.plausible.empty()) {
     cluster.plausible = {cluster.release};
-  } else if (!model::is_among(cluster.plausible, cluster.release)) {
+  } else if (!std::ranges::contains(cluster.plausible, cluster.release)) {
     const auto nearest = std::ranges::max_element(cluster.plausible, {}, [&](const scenarios::KafkaRelease& one) {
       return std::tuple(one.mode == cluster.release.mode, !one.has_eligible_leader_replicas, &one);
     });
@@ -193,7 +193,7 @@ std::string place_controllers(const std::string& list, scenarios::AuditInput& in
   if (known.empty()) return "this cluster has no dedicated controllers";
   // A misspelt rack would make the quorum look safer than it is.
   for (const std::string& rack : std::set(racks.begin(), racks.end())) {
-    if (!model::is_among(known, rack))
+    if (!std::ranges::contains(known, rack))
       input.assumptions.push_back("Rack " + rack + " of --controller-racks is a separate site without brokers.");
   }
   return "";
@@ -202,7 +202,8 @@ std::string place_controllers(const std::string& list, scenarios::AuditInput& in
 void take_acks(const RunArguments& run, scenarios::AuditInput& input) {
   for (const std::string& setting : run.settings) {
     if (setting.starts_with("acks=")) input.judges_acks1 = setting == "acks=1" || setting == "acks=0";
-    if (setting == "acks=0" && !model::is_among(input.assumptions, kNoAcks)) input.assumptions.emplace_back(kNoAcks);
+    if (setting == "acks=0" && !std::ranges::contains(input.assumptions, kNoAcks))
+      input.assumptions.emplace_back(kNoAcks);
   }
 }
 

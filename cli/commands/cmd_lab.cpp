@@ -28,7 +28,7 @@ std::optional<scenarios::Lesson> load(const std::string& path) {
 
 // A teacher's lesson may be a copy of one of ours, so only the name of its file can number it.
 int number_of(const scenarios::Lesson& lesson, const std::string& path) {
-  return model::is_among(lesson_files(), path) ? static_cast<int>(lesson.number) : lesson.id();
+  return std::ranges::contains(lesson_files(), path) ? static_cast<int>(lesson.number) : lesson.id();
 }
 
 int list_lessons(const LabArguments& arguments) {
@@ -55,7 +55,7 @@ reports::LessonPage page_of(const scenarios::Lesson& lesson, const std::string& 
   reports::LessonPage page;
   page.number = number_of(lesson, path);
   // With the path in the sheet, `lab check` finds a teacher's lesson again.
-  page.name = model::is_among(lesson_files(), path) ? lesson.name : path;
+  page.name = std::ranges::contains(lesson_files(), path) ? lesson.name : path;
   page.title = lesson.plan.title;
   page.story = lesson.plan.story;
   page.goal = lesson.goal;
@@ -78,7 +78,7 @@ int open_lesson(const LabArguments& arguments) {
   if (path.empty()) return refuse(wrong);
   const auto lesson = load(path);
   if (!lesson) return kBadScenario;
-  if (!model::is_among(lesson_files(), path)) warn_of_answer_key(path, text_of_file(path));
+  if (!std::ranges::contains(lesson_files(), path)) warn_of_answer_key(path, text_of_file(path));
   if (arguments.action == "screens") return print(text_of_screens(*lesson)) ? kGood : kUsage;
   const std::string out = arguments.out.empty() ? "lab-" + lesson->name + ".json" : arguments.out;
   const reports::LessonPage page = page_of(*lesson, path, out, arguments.run.program);

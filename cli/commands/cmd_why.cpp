@@ -152,7 +152,8 @@ std::string advice_text(const WhyArguments& arguments, const LoadedPlan& loaded,
 std::string wait_text(const sim::Plan& plan, const sim::Outcome& outcome, const sim::Episode& harm, sim::Episode wait) {
   constexpr std::size_t kMostPhases = 4;
   if (!wait.faults.empty())
-    std::erase_if(wait.reasons, [&](const sim::EpisodeReason& one) { return model::is_among(harm.reasons, one); });
+    std::erase_if(wait.reasons,
+                  [&](const sim::EpisodeReason& one) { return std::ranges::contains(harm.reasons, one); });
   std::string text = "\n" + wrapped_lines({reports::episode_sentence(plan, outcome, wait)});
   std::vector<std::string> phases = reports::phase_lines(plan, wait);
   if (phases.size() > kMostPhases + 1) {

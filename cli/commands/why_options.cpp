@@ -1,5 +1,6 @@
 #include "cli/commands/why_options.h"
 
+#include <algorithm>
 #include <filesystem>
 
 #include "cli/kafka/kafka_options.h"
@@ -46,7 +47,7 @@ Wrong read_why(const Texts& texts, WhyArguments& why) {
   const bool is_file = last == "-" || last.ends_with(".json") || std::filesystem::exists(last, error);
   const bool names_invariant = why.run.is_on_kafka && scenarios::invariant_named(last).has_value();
   if (why.event.empty() && !is_file &&
-      (why.run.describes_scenario() || names_invariant || model::is_among(event_names(), last))) {
+      (why.run.describes_scenario() || names_invariant || std::ranges::contains(event_names(), last))) {
     why.event = last;
     names.pop_back();
   }

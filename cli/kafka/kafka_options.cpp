@@ -88,7 +88,7 @@ Wrong check_log(const std::string& log) {
            "\"";
   }
   const std::string level = log.substr(equals + 1);
-  if (model::is_among(kLevels, level)) return std::nullopt;
+  if (std::ranges::contains(kLevels, level)) return std::nullopt;
   return "--log: \"" + reports::one_line(level) + "\" is not a level; write TRACE, DEBUG, INFO, WARN or ERROR";
 }
 

@@ -16,8 +16,8 @@ namespace {
 
 bool counts_no_records(const sim::Condition& condition) {
   using enum sim::Condition::Word;
-  return model::is_among(std::array{isr, leader, controller, role, running, registered, in_sync, believes_controller},
-                         condition.word);
+  return std::ranges::contains(
+      std::array{isr, leader, controller, role, running, registered, in_sync, believes_controller}, condition.word);
 }
 
 bool ignores_rate(const sim::Expectation& row) {
@@ -26,7 +26,7 @@ bool ignores_rate(const sim::Expectation& row) {
                                        "no_controller", "under_replicated", "recovery"});
   if (row.form == sim::Expectation::Form::state) return counts_no_records(row.condition);
   return row.form == sim::Expectation::Form::harm && row.least == 0 &&
-         model::is_among(kOfTimeouts, sim::kHarmMeasures[row.harm].name());
+         std::ranges::contains(kOfTimeouts, sim::kHarmMeasures[row.harm].name());
 }
 
 // The other faults can take records, change a setting, or let the load build up a queue.
@@ -37,7 +37,7 @@ bool ignores_rate(const sim::Fault& fault) {
                                  create_topic, reassign, add_voter, remove_voter, expire_session};
   if (has_trigger(fault) && !(fault.when_state && counts_no_records(*fault.when_state))) return false;
   if (fault.unclean) return false;
-  return model::is_among(kHarmless, fault.kind) || scenarios::is_upgrade(fault);
+  return std::ranges::contains(kHarmless, fault.kind) || scenarios::is_upgrade(fault);
 }
 
 bool ignores_rate(const std::string& setting) {

@@ -204,7 +204,7 @@ class RecordedEpisodes {
       const auto is_cut_off = [&](const Impairments& now) {
         return is_unreachable_leader(config_, now, leader, topic);
       };
-      if (!model::is_among(reached_, leader)) append_cut_off(term, is_cut_off, leaderless);
+      if (!std::ranges::contains(reached_, leader)) append_cut_off(term, is_cut_off, leaderless);
       if (std::ssize(states[i].isr) < config_.topic_of(partition).min_insync_replicas) below_minimum.push_back(term);
     }
     add_outages(EpisodeKind::no_leader, leaderless, {partition});

@@ -177,7 +177,7 @@ class PlayedTimeline {
 Line line_of_harmed_records(const model::ClusterConfig& config, const sim::Episode& episode) {
   std::vector<std::string> names;
   for (const model::NodeId client : episode.clients) {
-    if (std::string name = account_name(config, client); !model::is_among(names, name))
+    if (std::string name = account_name(config, client); !std::ranges::contains(names, name))
       names.push_back(std::move(name));
   }
   const bool is_alone = episode.clients.size() == 1;

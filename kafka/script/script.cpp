@@ -62,7 +62,8 @@ std::string text_of_step(const sim::Fault& fault) {
 void write_external_target(const sim::Target& target, const sim::Plan& plan, Value& row) {
   const std::string& text = target.text;
   const Call call = parse_call(text).value_or(Call{});
-  const bool is_node = model::is_among(plan.external_clients, text) || names_application(text) || names_service(text);
+  const bool is_node =
+      std::ranges::contains(plan.external_clients, text) || names_application(text) || names_service(text);
   member_in(row, is_node ? "node" : "role") = string_value(std::string(call.role));
   if (!target.group.empty()) member_in(row, "key") = string_value(target.group);
   if (call.arguments.empty()) return;

@@ -80,7 +80,7 @@ sim::ExpectationResult judged_on_kafka(const sim::Expectation& row, const sim::P
 }
 
 sim::OpenHarm open_harm_of(const sim::Plan& plan, const KafkaFindings& findings) {
-  const auto is_impaired = [&](model::NodeId node) { return model::is_among(findings.impaired, node); };
+  const auto is_impaired = [&](model::NodeId node) { return std::ranges::contains(findings.impaired, node); };
   const auto is_lasting = [&](const sim::RecordedFault& strike) {
     return model::has_any(strike.applied.who, is_impaired) || model::has_any(strike.applied.from, is_impaired);
   };

@@ -96,7 +96,7 @@ ProgramRecords found_records(const Value& row) {
 bool is_unrecorded(const sim::Fault& fault, const sim::Plan& plan) {
   if (fault.external) return !is_upgrade(fault) && traits_of(fault).kind != sim::FaultKind::create_topic;
   const auto is_copier = [&](const sim::Target& target) {
-    return target.text != kApplicationKey && model::is_among(plan.external_clients, target.text);
+    return target.text != kApplicationKey && std::ranges::contains(plan.external_clients, target.text);
   };
   const auto has_only_copiers = [&](const std::vector<sim::Target>& targets) {
     return !targets.empty() && std::ranges::all_of(targets, is_copier);

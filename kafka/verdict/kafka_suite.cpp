@@ -79,7 +79,7 @@ std::string_view standing_of_bug(std::string_view name, const sim::Summary& summ
     if (!prevents_pass(check)) return true;
     if (check.state != sim::CheckState::broken) return false;
     return check.subject == sim::Check::Subject::expectation ? check.row == 0
-                                                             : model::is_among(row->breaks, check.name);
+                                                             : std::ranges::contains(row->breaks, check.name);
   };
   return std::ranges::all_of(summary.checks, is_documented) ? "known" : "";
 }

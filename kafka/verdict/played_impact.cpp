@@ -34,7 +34,7 @@ std::vector<model::NodeId> reached_by_application(const sim::Plan& plan, const K
     if (!is_source && !row.to.empty() && !model::has_any(row.to, is_application)) continue;
     if (row.times > 1) return {};  // the findings have only the nodes of its first time
     const std::vector<model::NodeId>& far_side = is_source ? fault.applied.to : fault.applied.from;
-    std::erase_if(brokers, [&](model::NodeId broker) { return model::is_among(far_side, broker); });
+    std::erase_if(brokers, [&](model::NodeId broker) { return std::ranges::contains(far_side, broker); });
   }
   return brokers;
 }
@@ -115,7 +115,7 @@ bool is_measured_by_play(const sim::Plan& plan, std::size_t harm) {
   if (is_of_leaders && (has_fault("fail_directory") || has_fault("fill_disk") || has_fault("fail_io") ||
                         (has_copiers(plan) && has_fault("cut"))))
     return false;
-  return !model::is_among(kUnplayedHarms, harm);
+  return !std::ranges::contains(kUnplayedHarms, harm);
 }
 
 PlayedImpact played_impact(const sim::Plan& plan, const PlayedHistory& history, const sim::Recording& recording,

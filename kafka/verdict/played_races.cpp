@@ -117,9 +117,10 @@ class PlayWatcher {
         const sim::FaultTraits& traits = traits_of(plan_.faults[applied.row]);
         const model::NodeId leader = leader_at(leaders_[model::index(partition)], applied.at);
         const auto parts = [&](model::NodeId one, model::NodeId other) {
-          return model::is_among(applied.from, one) && (applied.to.empty() || model::is_among(applied.to, other));
+          return std::ranges::contains(applied.from, one) &&
+                 (applied.to.empty() || std::ranges::contains(applied.to, other));
         };
-        const bool kills = traits.ends_process && !traits.is_act && model::is_among(applied.who, leader);
+        const bool kills = traits.ends_process && !traits.is_act && std::ranges::contains(applied.who, leader);
         const bool resets =
             traits.kind == sim::FaultKind::reset && (parts(leader, producer) || parts(producer, leader));
         if (kills || resets || has_timed_out)

@@ -31,11 +31,6 @@ template <typename Items, typename Which>
   return false;
 }
 
-template <typename Items, typename Item>
-bool is_among(const Items& items, const Item& wanted) {
-  return has_any(items, [&](const auto& item) { return item == wanted; });
-}
-
 [[gnu::always_inline]] inline std::size_t checked_index(std::size_t index, [[maybe_unused]] std::size_t size) {
   ENSURE_INDEX(index < size);
   return index;

@@ -32,7 +32,9 @@ ErrorCode check_member(CoordinatedGroup& group, const GroupSender& from) {
 // The first of a member's protocols that all members support, including its own earlier request. Null: there is none.
 const std::string* common_protocol(const CoordinatedGroup& group, const MemberMetadata& member) {
   for (const std::string& protocol : member.protocols) {
-    const auto lacks_it = [&](const CoordinatedMember& other) { return !is_among(other.metadata.protocols, protocol); };
+    const auto lacks_it = [&](const CoordinatedMember& other) {
+      return !std::ranges::contains(other.metadata.protocols, protocol);
+    };
     if (!has_any(group.members, lacks_it)) return &protocol;
   }
   return nullptr;

@@ -56,7 +56,7 @@ void add_phase_rows(const BothPlans& sides, const BothOutcomes& outcomes, std::s
     if (worst[side] == nullptr) continue;
     if (!is_of_kind(*worst[side])) return;
     for (const Wait& wait : waits_of(sides[side].plan, worst[side]->phases)) {
-      if (!model::is_among(phases, wait.phases.front().kind)) phases.push_back(wait.phases.front().kind);
+      if (!std::ranges::contains(phases, wait.phases.front().kind)) phases.push_back(wait.phases.front().kind);
     }
   }
   for (const sim::PhaseKind phase : phases) {

@@ -76,7 +76,7 @@ class LineFinder {
         const auto told = lines_.find(run_.order(*step));
         if (told == lines_.end() || (wants_faults && !begins_fault(*step))) continue;
         std::ranges::copy_if(told->second, std::back_inserter(found),
-                             [&](std::size_t line) { return !model::is_among(found, line); });
+                             [&](std::size_t line) { return !std::ranges::contains(found, line); });
       }
     }
     return found;

@@ -175,7 +175,7 @@ std::vector<std::string> worst_episode_lines(const sim::Plan& plan, const sim::O
     lines.push_back(episode_sentence(plan, outcome, *wait));
     std::vector<sim::Episode> stops = joint_episodes(episodes);
     std::erase_if(stops, [&](const sim::Episode& one) {
-      return !sim::is_stop(one.kind) || model::is_among(wait->clients, one.clients.front());
+      return !sim::is_stop(one.kind) || std::ranges::contains(wait->clients, one.clients.front());
     });
     if (!stops.empty()) lines.push_back(episode_sentence(plan, outcome, std::ranges::min(stops, sim::is_worse)));
   }

@@ -114,7 +114,7 @@ std::vector<std::string> permitted_harm_notes(const sim::Plan& plan, const sim::
     if (note.empty() || worst[static_cast<std::size_t>(harm)].value > 0 || config.has_application()) return;
     // A range has tried the races.
     if (note.ends_with("in flight") && !has_windows(plan)) note += "; without a seed, `test` tries that race";
-    if (!model::is_among(notes, note)) notes.push_back(std::move(note));
+    if (!std::ranges::contains(notes, note)) notes.push_back(std::move(note));
   };
   for (const sim::Expectation& row : plan.expectations) {
     const std::size_t limited = limited_harm(row).value_or(sim::kEpisodeKinds);

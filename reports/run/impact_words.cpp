@@ -36,7 +36,7 @@ std::string client_names(const model::ClusterConfig& config, const Episode& epis
   std::vector<std::string> names;
   names.reserve(episode.clients.size());
   for (const model::NodeId client : episode.clients) {
-    if (std::string name = account_name(config, client); !model::is_among(names, name))
+    if (std::string name = account_name(config, client); !std::ranges::contains(names, name))
       names.push_back(std::move(name));
   }
   return first_few(names, "clients");

@@ -65,7 +65,7 @@ std::string errors_sentence(const model::ClusterConfig& config, const std::vecto
         if (config.is_producer(client) == of_producers) clients.insert(account_name(config, client));
       }
       for (const auto& [name, origin] : episode.errors) {
-        if (!model::is_among(by_origin[origin], name)) by_origin[origin].push_back(name);
+        if (!std::ranges::contains(by_origin[origin], name)) by_origin[origin].push_back(name);
       }
     }
     std::vector<std::string> clauses;

@@ -184,7 +184,7 @@ class Differences {
       const std::vector<Row> inherited =
           differing(settings_of(a_.config.brokers.front()), settings_of(b_.config.brokers.front()));
       for (const Row& row : differing(settings_of(a), settings_of(b))) {
-        if (!model::is_among(inherited, row)) rows[row].push_back(a.name);
+        if (!std::ranges::contains(inherited, row)) rows[row].push_back(a.name);
       }
       assignments(a, b);
     });

@@ -119,7 +119,7 @@ std::string header(const sim::Plan& plan, const sim::Outcome& outcome, const Tex
     append_wrapped(text, value, kRowIndent, options.columns);
   };
   if (!answers_first(plan)) row("cluster", assumptions_sentence(plan));
-  if (!model::is_among(note_lines(plan), plan.title)) row("about", plan.title);
+  if (!std::ranges::contains(note_lines(plan), plan.title)) row("about", plan.title);
   row("racks", racks_text(plan));
   std::vector<std::string> clients;
   for (const model::ProducerConfig& producer : config.producers) clients.push_back(producer_text(plan, producer));

@@ -38,7 +38,7 @@ std::vector<std::pair<std::size_t, LinkView>> joined_links(const std::vector<sim
     if (!one.is_of_link()) continue;
     const sim::AppliedFault& applied = faults[one.fault - 1].applied;
     const auto is_as_written = [&](model::NodeId from, model::NodeId to) {
-      return model::is_among(applied.from, from) && model::is_among(applied.to, to);
+      return std::ranges::contains(applied.from, from) && std::ranges::contains(applied.to, to);
     };
     const bool is_one_way = !impairments.all().contains({one.peer, one.node, one.kind, one.fault});
     const bool is_way_back =

@@ -187,7 +187,7 @@ bool is_whole_rack(const sim::Plan& plan, const std::vector<model::NodeId>& node
   if (nodes.size() <= 3 || plan.place_of(nodes.front()).empty()) return false;
   return std::ranges::all_of(nodes_of(plan.config), [&](model::NodeId node) {
     const bool is_server = !plan.config.is_producer(node) && !plan.config.is_consumer(node);
-    return model::is_among(nodes, node) == (is_server && plan.place_of(node) == plan.place_of(nodes.front()));
+    return std::ranges::contains(nodes, node) == (is_server && plan.place_of(node) == plan.place_of(nodes.front()));
   });
 }
 

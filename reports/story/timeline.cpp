@@ -39,7 +39,7 @@ void add_timeouts(const model::ClusterConfig& config, const sim::Impact& impact,
   std::map<std::tuple<std::ptrdiff_t, std::string, std::string>, std::vector<const sim::ClientTimeout*>> alike;
   for (const sim::ClientTimeout& timeout : impact.timeouts) {
     const auto episode = std::ranges::find_if(impact.episodes, [&](const sim::Episode& one) {
-      return one.from <= timeout.at && timeout.at <= one.until && model::is_among(one.clients, timeout.client);
+      return one.from <= timeout.at && timeout.at <= one.until && std::ranges::contains(one.clients, timeout.client);
     });
     if (episode == impact.episodes.end()) continue;
     const std::string broker = config.name_of(timeout.broker);
@@ -52,7 +52,7 @@ void add_timeouts(const model::ClusterConfig& config, const sim::Impact& impact,
     Line line{timeouts.front()->at, config.name_of(timeouts.front()->client), std::get<1>(key), std::get<2>(key)};
     std::vector<std::string> others;
     for (const sim::ClientTimeout* one : timeouts) {
-      if (model::is_among(line.waiting, one->client)) continue;
+      if (std::ranges::contains(line.waiting, one->client)) continue;
       if (!line.waiting.empty()) others.push_back(config.name_of(one->client));
       line.waiting.push_back(one->client);
     }

@@ -60,8 +60,8 @@ Line line_of_wait(const model::ClusterConfig& config, const sim::Episode& wait, 
 std::optional<sim::Time> first_read_from(const sim::Outcome& outcome, const sim::Episode& reads) {
   const auto read = std::ranges::find_if(outcome.facts, [&](const sim::RecordedFact& told) {
     const auto* consumed = std::get_if<model::RecordsConsumed>(&told.fact);
-    return consumed != nullptr && told.at >= reads.until && model::is_among(reads.clients, told.node) &&
-           model::is_among(reads.partitions, consumed->partition);
+    return consumed != nullptr && told.at >= reads.until && std::ranges::contains(reads.clients, told.node) &&
+           std::ranges::contains(reads.partitions, consumed->partition);
   });
   return read == outcome.facts.end() ? std::nullopt : std::optional(read->at);
 }
@@ -124,7 +124,7 @@ std::vector<Line> lines_of_waits(const model::ClusterConfig& config, const sim::
   for (sim::Episode& wait : joint_episodes(outcome.impact.episodes)) {
     std::optional<sim::Time> end = later_end_of_reads(outcome.impact, wait);
     const auto dropped = std::ranges::find_if(outcome.impact.episodes, [&](const sim::Episode& reads) {
-      return coincide(wait, reads) && model::is_among(wait.clients, reads.clients.front()) &&
+      return coincide(wait, reads) && std::ranges::contains(wait.clients, reads.clients.front()) &&
              !has_resumed(outcome, reads);
     });
     // Without a later read, the end stays one at which nothing has resumed.

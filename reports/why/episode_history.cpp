@@ -70,7 +70,7 @@ class EpisodeHistory {
     for (const sim::RecordedFact& told : outcome_.facts) {
       const auto* harm = std::get_if<Harm>(&told.fact);
       if (harm == nullptr || told.at < episode_.from || told.at > episode_.until ||
-          !model::is_among(episode_.clients, producer_of(told)) ||
+          !std::ranges::contains(episode_.clients, producer_of(told)) ||
           !std::ranges::binary_search(episode_.partitions, harm->partition))
         continue;
       if constexpr (requires { harm->error; }) {
@@ -198,7 +198,7 @@ class EpisodeHistory {
     bool has_reset = false, has_lost_commit = false, was_truncated = false;
     const std::vector<model::NodeId> members = config_.members_with(client);
     for (const sim::RecordedFact& told : outcome_.facts) {
-      if (!model::is_among(members, told.node) || told.at > episode_.until) continue;
+      if (!std::ranges::contains(members, told.node) || told.at > episode_.until) continue;
       if (const auto* one = here<model::OffsetCommitted>(told); one != nullptr && !has_reset) {
         committed = one->offset;
         commit = {told.at, fmt::format("{} commits offset {}.", name(told.node), committed)};

@@ -133,7 +133,7 @@ class LineChooser {
     return model::contains(kOfPartition, fact.index()) ||
            (is_former_leader && std::holds_alternative<model::RecordsAppended>(fact)) ||
            (std::holds_alternative<model::FetchesFrom>(fact) && at >= episode_.from &&
-            model::is_among(episode_.clients, node));
+            std::ranges::contains(episode_.clients, node));
   }
 
   model::NodeId first_controller() const {
@@ -164,8 +164,8 @@ model::PartitionId followed_partition(const sim::Outcome& outcome, const sim::Ep
         });
     const auto states = leaders.states.find(partition);
     const sim::Time settled = states == leaders.states.end() ? sim::Time{} : outcome.facts[states->second.back()].at;
-    return std::tuple(leaders.changes.contains(partition), model::is_among(episode.worst_hit, partition), is_impaired,
-                      settled);
+    return std::tuple(leaders.changes.contains(partition), std::ranges::contains(episode.worst_hit, partition),
+                      is_impaired, settled);
   });
 }
 

@@ -40,7 +40,7 @@ Value offsets_setting(const ClusterParts& parts, std::string_view key, std::int6
 void warn_of_offsets_settings(const ClusterParts& parts, const model::ClusterConfig& config, Problems& problems) {
   if (parts.config == nullptr || !has_groups(parts)) return;
   for (const Member& written : parts.config->members) {
-    if (!parts.has_application || !model::is_among(kNewTopicKeys, written.key)) continue;
+    if (!parts.has_application || !std::ranges::contains(kNewTopicKeys, written.key)) continue;
     problems.drop_warnings_at(written.key_at);
     const Complaint complaint = check_new_topic_setting(written.key, setting_text(written.value));
     if (!complaint.message.empty()) problems.warning(complaint.code, written.value, complaint.message);
@@ -96,7 +96,7 @@ void read_topics_with_offsets(const ClusterParts& parts, const model::BrokerSett
 
 std::optional<Complaint> check_offsets_setting(const model::ClusterConfig& config, std::string_view key,
                                                std::string_view text) {
-  if (config.has_application() && model::is_among(kNewTopicKeys, key)) return check_new_topic_setting(key, text);
+  if (config.has_application() && std::ranges::contains(kNewTopicKeys, key)) return check_new_topic_setting(key, text);
   if (key != kOffsetsPartitions && key != kOffsetsReplicas) return std::nullopt;
   const auto topic = std::ranges::find(config.topics, model::kOffsetsTopic, &model::TopicConfig::name);
   if (topic == config.topics.end() || topic->assignment.empty()) return std::nullopt;

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "model/base/lower_case.h"
-#include "model/base/small_vec.h"
 #include "scenarios/json/text_parts.h"
 
 namespace scenarios {
@@ -14,7 +13,8 @@ std::string_view client_key_of(model::Library library, std::string_view key) {
   constexpr auto kOfTopic =
       std::to_array<std::string_view>({"acks", "auto.offset.reset", "delivery.timeout.ms", "message.timeout.ms",
                                        "partitioner", "request.required.acks", "request.timeout.ms"});
-  if (key.starts_with(kTopic) && model::is_among(kOfTopic, key.substr(kTopic.size()))) key.remove_prefix(kTopic.size());
+  if (key.starts_with(kTopic) && std::ranges::contains(kOfTopic, key.substr(kTopic.size())))
+    key.remove_prefix(kTopic.size());
   // librdkafka's metadata.max.age.ms is another setting, and it lacks fetch.max.wait.ms.
   if (key == "topic.metadata.refresh.interval.ms" || key == "fetch.wait.max.ms") return key;
   const auto alias = std::ranges::find(kLibrdkafkaAliases, key, &LibrdkafkaName::theirs);

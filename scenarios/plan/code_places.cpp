@@ -84,7 +84,7 @@ Value read_code_place(const Member& member, const FaultContext& context) {
   }
   check_keys(written, kPlaceKeys, "a place", problems);
   for (const Member& kind : written.members) {
-    if (!model::is_among(kPlaceKinds, kind.key)) continue;
+    if (!std::ranges::contains(kPlaceKinds, kind.key)) continue;
     if (const Value* first = place.find("kind")) {
       problems.error_at_key("conflict", kind, fmt::format(R"(a place has either "{}" or "{}")", first->text, kind.key),
                             "make it two entries");

@@ -251,7 +251,7 @@ void read_field_relation(const FactField& field, const Member& relation, sim::Fa
                           : field.kind == other.kind;
     if (fits && other.name != field.name) known.push_back(other.name);
   }
-  if (!relation.value.is_string() || !model::is_among(known, relation.value.text))
+  if (!relation.value.is_string() || !std::ranges::contains(known, relation.value.text))
     return problems.error(
         "unknown-field", relation.value,
         describe(relation.value) + " is not a field that \"" + relation.key + "\" can relate to " +
@@ -267,7 +267,7 @@ bool read_comparisons(const FactField& field, const Value& object, const Names& 
   check_keys(object, keys, "a comparison", problems);
   const std::size_t before = pattern.fields.size();
   for (const Member& member : object.members) {
-    if (model::is_among(sim::kFieldRelations, member.key)) read_field_relation(field, member, pattern, problems);
+    if (std::ranges::contains(sim::kFieldRelations, member.key)) read_field_relation(field, member, pattern, problems);
   }
   if (const Value* other = object.find("not")) {
     if (const auto text = read_field(field, *other, names, problems))

@@ -100,14 +100,14 @@ constexpr auto kNeedBrokers = std::to_array<NeedsBroker>({
 // Kafka's own code can also close a transactional producer, and a consumer that is no member of a group.
 bool stops_on_kafka(const sim::Target& target, const FaultContext& context) {
   return context.plan.config.is_consumer(target.node) ||
-         model::is_among(context.names.on_kafka().transactional_producers, target.text);
+         std::ranges::contains(context.names.on_kafka().transactional_producers, target.text);
 }
 
 void check_copiers(const Member& verb, const Fault& fault, const FaultContext& context) {
   using enum FaultKind;
-  if (model::is_among(std::array{crash, stop, start, pause, resume}, fault.kind)) return;
+  if (std::ranges::contains(std::array{crash, stop, start, pause, resume}, fault.kind)) return;
   for (const sim::Target& target : fault.who) {
-    if (target.text == kApplicationKey || !model::is_among(context.plan.external_clients, target.text)) continue;
+    if (target.text == kApplicationKey || !std::ranges::contains(context.plan.external_clients, target.text)) continue;
     context.problems.error("bad-target", verb.value, "\"" + verb.key + "\" cannot hit the copier " + target.text,
                            "a copier can crash, stop, start, pause, resume, or lose its links");
   }

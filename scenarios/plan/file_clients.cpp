@@ -32,7 +32,7 @@ std::string note_on_unused_keys(const Value& root) {
 }  // namespace
 
 bool is_of_files(const Value& client, const std::vector<std::string>& files) {
-  return files.empty() || model::is_among(files, part_or_null(client, kClientFile).text);
+  return files.empty() || std::ranges::contains(files, part_or_null(client, kClientFile).text);
 }
 
 std::vector<std::string> notes_on_client_files(const Value& root, bool is_for_kafka) {

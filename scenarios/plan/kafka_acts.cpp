@@ -66,8 +66,8 @@ std::string read_servers(const Value& value, bool takes_controllers, const Kafka
     const bool is_controller =
         is_node ? config.is_controller(target.node)
                 : config.controllers > 0 && (target.form == Form::controller || target.form == Form::controllers);
-    const bool is_broker =
-        is_node ? config.is_broker(target.node) : !model::is_among(act.context.plan.external_clients, target.text);
+    const bool is_broker = is_node ? config.is_broker(target.node)
+                                   : !std::ranges::contains(act.context.plan.external_clients, target.text);
     if (is_controller ? takes_controllers : is_broker) continue;
     act.context.problems.error("bad-target", value,
                                fmt::format("{} needs a broker, and {} is not one", quoted_verb(act), target.text),
@@ -218,9 +218,9 @@ void read_move_replica(const KafkaAct& act) {
 void keep_altered_config(const Member& verb, const Value& config, sim::Fault& fault) {
   const auto is_modelled = [](const Member& setting) {
     return !setting.value.is(Value::Kind::null) &&
-           model::is_among(std::to_array<std::string_view>({kMinInsyncReplicas, "unclean.leader.election.enable",
-                                                            kThrottledLeaders, kThrottledFollowers}),
-                           setting.key);
+           std::ranges::contains(std::to_array<std::string_view>({kMinInsyncReplicas, "unclean.leader.election.enable",
+                                                                  kThrottledLeaders, kThrottledFollowers}),
+                                 setting.key);
   };
   if (std::ranges::all_of(config.members, is_modelled)) return;
   fault.text = fmt::format("alter the config of {}: {}", verb.value.text, text_of_changes(config));

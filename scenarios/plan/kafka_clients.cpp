@@ -119,7 +119,7 @@ void read_copier(const Value& copier, sim::Plan& plan, KafkaNames& names, Proble
   refuse_in_model(named, "the model has no transactions, so it has no copier", problems);
   check_keys(copier, kCopierKeys, "a copier", problems);
   const std::string name = read_client_name(named.value, "a copier's name", plan.config, problems);
-  if (model::is_among(plan.external_clients, name) || name == kApplicationKey)
+  if (std::ranges::contains(plan.external_clients, name) || name == kApplicationKey)
     problems.error("bad-name", named.value, "\"" + name + "\" is already a node", "choose another name");
   if (plan.external_clients.size() >= kConsumersMax) {
     problems.error("out-of-range", named.value, fmt::format("at most {} copiers", kConsumersMax));

@@ -118,7 +118,7 @@ void read_kafka_fault(const Member& verb, const Value& object, sim::Fault& fault
   Value step = tree_of_json("{}"), written = object;
   std::ranges::find(kFaultReaders, traits.name, &FaultReader::name)->read({verb, object, context, fault, step});
   std::erase_if(written.members, [&](const Member& member) {
-    return member.key != verb.key && !model::is_among(traits.members, member.key);
+    return member.key != verb.key && !std::ranges::contains(traits.members, member.key);
   });
   if (!fault.external->written.empty()) return;  // the reader has chosen its own spelling
   fault.external->written = json_of(written);

@@ -10,7 +10,7 @@ namespace scenarios {
 namespace {
 
 std::string rack_with(std::int32_t id, RackRole role, const std::vector<Rack>& racks) {
-  const auto rack = std::ranges::find_if(racks, [&](const Rack& one) { return model::is_among(one.*role, id); });
+  const auto rack = std::ranges::find_if(racks, [&](const Rack& one) { return std::ranges::contains(one.*role, id); });
   return rack == racks.end() ? "" : rack->name;
 }
 
@@ -23,7 +23,7 @@ void spread_role(const ServerIds& ids, RackRole role, const std::vector<std::str
   std::ranges::transform(ids, homes.begin(), [&](std::int32_t id) { return rack_with(id, role, racks); });
   spread_evenly(names, homes);
   for (Rack& rack : racks) {
-    std::erase_if(rack.*role, [&](std::int32_t id) { return model::is_among(ids, id); });
+    std::erase_if(rack.*role, [&](std::int32_t id) { return std::ranges::contains(ids, id); });
     for (std::size_t i = 0; i < ids.size(); ++i) {
       if (homes[i] == rack.name) (rack.*role).push_back(ids[i]);
     }
@@ -68,7 +68,7 @@ void spread_evenly(const std::vector<std::string>& racks, std::vector<std::strin
   for (const bool moves_placed : {false, true}) {
     for (std::string& home : homes) {
       const std::string& emptiest = *std::ranges::min_element(racks, {}, size_of);
-      if (moves_placed ? size_of(home) > size_of(emptiest) + 1 : !model::is_among(racks, home)) home = emptiest;
+      if (moves_placed ? size_of(home) > size_of(emptiest) + 1 : !std::ranges::contains(racks, home)) home = emptiest;
     }
   }
 }
@@ -79,10 +79,10 @@ void resize_racks(std::size_t count, const ServerIds& brokers, const ServerIds& 
   for (const Rack& rack : racks) {
     if (!rack.brokers.empty() && names.size() < count) names.push_back(rack.name);
     if (rack.brokers.empty())
-      std::erase_if(movable, [&](std::int32_t id) { return model::is_among(rack.controllers, id); });
+      std::erase_if(movable, [&](std::int32_t id) { return std::ranges::contains(rack.controllers, id); });
   }
   for (std::string letter = "a"; names.size() < count; ++letter.front()) {
-    if (!model::is_among(names, letter)) names.push_back(letter);
+    if (!std::ranges::contains(names, letter)) names.push_back(letter);
     if (std::ranges::count(racks, letter, &Rack::name) == 0) racks.push_back({letter});
   }
   spread_role(brokers, &Rack::brokers, names, racks);
@@ -92,7 +92,7 @@ void resize_racks(std::size_t count, const ServerIds& brokers, const ServerIds& 
 
 ReplicaResizer::ReplicaResizer(const ServerIds& brokers, const ServerIds& down, const std::vector<Rack>& racks) {
   for (const std::int32_t id : brokers)
-    brokers_[id] = {model::is_among(down, id), rack_with(id, &Rack::brokers, racks)};
+    brokers_[id] = {std::ranges::contains(down, id), rack_with(id, &Rack::brokers, racks)};
 }
 
 void ReplicaResizer::count(const ServerIds& replicas) {
@@ -109,7 +109,7 @@ void ReplicaResizer::resize(const std::string& topic, std::size_t wanted, Server
       if (brokers_.contains(id)) used_racks.emplace_back(brokers_.at(id).rack);
     }
     const auto best = std::ranges::min_element(brokers_, {}, [&](const auto& row) {
-      return std::tuple(model::is_among(replicas, row.first), row.second.is_down,
+      return std::tuple(std::ranges::contains(replicas, row.first), row.second.is_down,
                         std::ranges::count(used_racks, row.second.rack), row.second.replicas);
     });
     ++best->second.replicas;

@@ -108,8 +108,8 @@ void write_racks(const std::vector<Rack>& racks, const Value& place, Value& clus
 // New servers get ephemeral storage if all others of their role have it.
 void follow_servers(const ServerIds& old, const ServerIds& now, char letter, Value& cluster) {
   const auto id_of = [&](const Value& item) { return item.is_integer() && letter != 'b' ? -1 : id_in(item, letter); };
-  const auto is_old = [&](const Value& item) { return model::is_among(old, id_of(item)); };
-  const auto is_removed = [&](const Value& item) { return is_old(item) && !model::is_among(now, id_of(item)); };
+  const auto is_old = [&](const Value& item) { return std::ranges::contains(old, id_of(item)); };
+  const auto is_removed = [&](const Value& item) { return is_old(item) && !std::ranges::contains(now, id_of(item)); };
   for (Member& part : cluster.members) {
     if (part.key == "per_broker")
       std::erase_if(part.value.members,
@@ -118,7 +118,7 @@ void follow_servers(const ServerIds& old, const ServerIds& now, char letter, Val
     const bool has_all = std::ranges::count_if(part.value.items, is_old) == std::ssize(old);
     std::erase_if(part.value.items, is_removed);
     for (const std::int32_t id : now) {
-      if (part.key == "ephemeral" && has_all && !model::is_among(old, id))
+      if (part.key == "ephemeral" && has_all && !std::ranges::contains(old, id))
         part.value.items.push_back(without_place(tree_of_json(fmt::format(R"("{}{}")", letter, id))));
     }
   }

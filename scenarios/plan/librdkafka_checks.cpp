@@ -7,7 +7,6 @@
 #include <optional>
 
 #include "model/base/lower_case.h"
-#include "model/base/small_vec.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/plan/client_spelling.h"
 #include "scenarios/plan/ignored_settings.h"
@@ -252,7 +251,7 @@ std::string advice_on_librdkafka_value(std::string_view key, std::string_view te
   if ((key == "sasl.mechanism" || key == "sasl.mechanisms") &&
       trimmed(text).find_first_of(", ") != std::string_view::npos)
     return "write one mechanism";
-  if (model::is_among(kBooleanProperties, key) && !is_listed_word("true, t, 1, false, f, 0", text))
+  if (std::ranges::contains(kBooleanProperties, key) && !is_listed_word("true, t, 1, false, f, 0", text))
     return "write true or false";
   for (const PropertyWords& row : kPropertyWords) {
     if (row.key != key) continue;

@@ -5,7 +5,6 @@
 #include <optional>
 
 #include "model/base/lower_case.h"
-#include "model/base/small_vec.h"
 #include "scenarios/json/quantities.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/plan/names.h"
@@ -48,7 +47,7 @@ std::string written(std::string_view role, std::string_view argument) {
 
 // A rack's or a partition's name alone.
 std::string role_for(std::string_view name, const Names& names) {
-  if (model::is_among(names.racks(), name)) return written("rack", name);
+  if (std::ranges::contains(names.racks(), name)) return written("rack", name);
   const std::string partition = names.partition(name) ? std::string(name) : meant_partition(name, names);
   return partition.empty() ? "" : written("leader", partition);
 }
@@ -62,17 +61,17 @@ std::string meant_node(std::string_view name, const model::ClusterConfig& config
     if (ids.empty()) return found->number >= 1 && static_cast<std::size_t>(found->number) <= count;
     return std::binary_search(ids.begin(), ids.end(), found->number);
   };
-  if (model::is_among(kBrokers, found->kind) && is_one(config.brokers.size(), config.broker_ids)) {
+  if (std::ranges::contains(kBrokers, found->kind) && is_one(config.brokers.size(), config.broker_ids)) {
     return "b" + std::to_string(found->number);
   }
-  const bool is_controller = model::is_among(kControllers, found->kind) &&
+  const bool is_controller = std::ranges::contains(kControllers, found->kind) &&
                              is_one(static_cast<std::size_t>(config.controllers), config.controller_ids);
   return is_controller ? "c" + std::to_string(found->number) : "";
 }
 
 bool is_numbered_broker(std::string_view name) {
   const std::optional<Numbered> found = numbered(name);
-  return found && found->kind != "b" && model::is_among(kBrokers, found->kind);
+  return found && found->kind != "b" && std::ranges::contains(kBrokers, found->kind);
 }
 
 std::string meant_partition(std::string_view name, const Names& names) {

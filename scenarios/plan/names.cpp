@@ -101,7 +101,7 @@ std::optional<Target> read_transaction_coordinator(const Call& call, const Value
   Target target{.form = Target::Form::external, .rack = "", .text = std::string(trimmed(value.text))};
   if (call.has_parentheses || ids.size() == 1)
     target.group = call.has_parentheses ? call.arguments.front() : ids.front();
-  if (call.has_parentheses && (call.arguments.size() > 1 || !model::is_among(ids, target.group))) {
+  if (call.has_parentheses && (call.arguments.size() > 1 || !std::ranges::contains(ids, target.group))) {
     problems.error("bad-target", value, quoted_name(value.text) + " does not name a client's transactional.id",
                    did_you_mean_or_list(target.group, ids, "known"));
     return std::nullopt;
@@ -162,8 +162,8 @@ std::optional<Target> read_role(const Role& role, const Call& call, const Value&
 
 // A program makes its own topics, groups and transactions, so the loader knows only the form of their names.
 bool is_external(const Call& call, const Names& names) {
-  if (!call.has_parentheses && model::is_among(names.external_clients(), call.role)) return true;
-  if (!model::is_among(names.external_clients(), kApplicationKey)) return false;
+  if (!call.has_parentheses && std::ranges::contains(names.external_clients(), call.role)) return true;
+  if (!std::ranges::contains(names.external_clients(), kApplicationKey)) return false;
   if (names_application(call.role) || names_service(call.role)) return !call.has_parentheses && !names.node(call.role);
   if (call.role == "coordinator" || call.role == kTransactionCoordinator) return call.arguments.size() <= 1;
   const auto role = std::ranges::find(kTargetRoles, call.role, &Role::word);

@@ -1,5 +1,6 @@
 #include "scenarios/plan/settings.h"
 
+#include <algorithm>
 #include <optional>
 
 #include "model/rules/rules.h"
@@ -66,7 +67,7 @@ std::optional<model::Acks> acks_of(std::string_view word) {
 }
 
 std::string why_without_effect(std::string_view key, const sim::Plan& plan) {
-  if (model::is_among(kMemberKeys, key) &&
+  if (std::ranges::contains(kMemberKeys, key) &&
       std::ranges::none_of(plan.config.consumers, &model::ConsumerConfig::subscribes))
     return "\"" + std::string(key) + R"(" has no effect without --consumers or "subscribe": true)";
   const bool chooses_replica = key == "client.rack" || key == "replica.selector.class";

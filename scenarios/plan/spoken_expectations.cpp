@@ -125,7 +125,7 @@ std::string hint_with_harms(std::string_view words, bool is_never, const std::ve
   const bool is_negated = take_negation(subject);
   const auto is_qualifier = [](std::string_view word) {
     return word.find_first_of("0123456789(") != std::string_view::npos ||
-           model::is_among(split("no not never without always except unless", " "), word);
+           std::ranges::contains(split("no not never without always except unless", " "), word);
   };
   std::string bound;
   if (asked && !is_negated && !is_never && asked->sign != "is")

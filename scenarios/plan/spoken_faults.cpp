@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "model/base/lower_case.h"
-#include "model/base/small_vec.h"
 #include "scenarios/json/quantities.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/value_tree.h"
@@ -31,7 +30,7 @@ bool alters_settings(std::string_view verb) { return verb == "alter_config" || v
 // Whether the word is a member of a fault of kKafkaFaults, as "before" is in "delete_records t-0 before 40".
 bool is_own_member(std::string_view verb, std::string_view word) {
   const auto row = std::ranges::find(kKafkaFaults, verb, &sim::FaultTraits::name);
-  return row != kKafkaFaults.end() && word != "config" && model::is_among(row->members, word);
+  return row != kKafkaFaults.end() && word != "config" && std::ranges::contains(row->members, word);
 }
 
 // "key=value" as a member of "config". The value null deletes the setting.
@@ -55,7 +54,7 @@ std::string json_of_targets(std::string_view verb, const std::vector<std::vector
   }
   if (sides.front().empty()) return verb == "rolling_restart" ? R"("brokers")" : "true";
   if (sides.front().size() == 1) return json_string(sides.front().front());
-  return model::is_among(kTwoSided, verb) ? "[" + side_of(sides.front()) + "]" : side_of(sides.front());
+  return std::ranges::contains(kTwoSided, verb) ? "[" + side_of(sides.front()) + "]" : side_of(sides.front());
 }
 
 // Split at blanks and commas, but for the comma in a member's number: what is wrong with "for 1,5s" is told of all of
@@ -68,7 +67,7 @@ std::vector<std::string_view> parts_of_fault(std::string_view words) {
       parts.push_back(word);  // as in cleanup.policy=compact,delete
       continue;
     }
-    const bool is_value = parts.size() > 1 && model::is_among(kMembers, parts.back());
+    const bool is_value = parts.size() > 1 && std::ranges::contains(kMembers, parts.back());
     if (is_value && comma != std::string_view::npos && digit == comma + 1 &&
         word.find_first_not_of("0123456789.-") == comma) {
       parts.push_back(word);
@@ -163,8 +162,8 @@ std::string hint_for_verb(Parts parts) {
   });
   const std::string word = model::lower_case(parts.front());
   for (const auto& [verb, synonyms] : kSynonyms) {
-    if (!model::is_among(split(synonyms, " "), word)) continue;
-    const bool has_sides = model::is_among(parts, "from") || model::is_among(parts, "and");
+    if (!std::ranges::contains(split(synonyms, " "), word)) continue;
+    const bool has_sides = std::ranges::contains(parts, "from") || std::ranges::contains(parts, "and");
     parts.front() = verb == "isolate" && has_sides ? "cut" : verb;
     return parts.size() == 1 ? hint_on_fault(parts.front()) : write_one_of({joined(parts)});
   }
@@ -191,7 +190,7 @@ std::optional<model::Duration> take_time(Parts& parts, std::string_view key) {
 }
 
 std::string hint_for_repetition(Parts parts) {
-  const bool has_start = model::is_among(parts, "at");
+  const bool has_start = std::ranges::contains(parts, "at");
   const model::Duration interval = take_time(parts, "every").value_or(model::Duration{});
   const std::optional<model::Duration> start = take_time(parts, "at");
   if (interval.us <= 0 || has_start != start.has_value()) return "give each time its own fault";
@@ -199,14 +198,14 @@ std::string hint_for_repetition(Parts parts) {
   const sim::FaultTraits* row = find_fault_kind(parts.front());
   std::string fault = joined(parts);
   // A fault that has not ended cannot strike again.
-  if ((row == nullptr || row->can_last()) && !model::is_among(parts, "for"))
+  if ((row == nullptr || row->can_last()) && !std::ranges::contains(parts, "for"))
     fault += " for " + spelled_time({interval.us / 2});
   return "give each time its own fault: '" + fault + " at " + spelled_time({first.us}) + "' and '" + fault + " at " +
          spelled_time({(first + interval).us}) + "'";
 }
 
 std::string hint_for_bare_time(Parts parts, std::size_t place) {
-  if (model::is_among(split("during duration lasting over", " "), parts[place - 1])) {
+  if (std::ranges::contains(split("during duration lasting over", " "), parts[place - 1])) {
     parts[place - 1] = "for";
     return write_one_of({joined(parts)});
   }
@@ -218,12 +217,12 @@ std::string hint_for_bare_time(Parts parts, std::size_t place) {
   const sim::FaultTraits* row = find_fault_kind(parts.front());
   Parts keys{"at"};
   if (row == nullptr || row->can_last()) keys.emplace_back("for");
-  if (adds_time && !model::is_among(parts, "by") && !model::is_among(parts, "factor")) keys = {"by"};
+  if (adds_time && !std::ranges::contains(parts, "by") && !std::ranges::contains(parts, "factor")) keys = {"by"};
   std::vector<std::string> choices;
   for (const std::string_view key : keys) {
     Parts changed = parts;
     changed.insert(changed.begin() + static_cast<std::ptrdiff_t>(place), key);
-    if (!model::is_among(parts, key)) choices.push_back(joined(changed));
+    if (!std::ranges::contains(parts, key)) choices.push_back(joined(changed));
   }
   return write_one_of(choices);
 }
@@ -245,7 +244,7 @@ std::optional<Result<std::string>> misplaced_word(const Parts& parts) {
     if (parts[i] == "when" || parts[i] == "if")
       return wrong("a fault in words cannot wait for an event", R"(write this fault in JSON, which has "when")");
     if (i + 2 < parts.size() && parts[i + 1] == "of" &&
-        model::is_among(split("leader follower followers isr", " "), parts[i]))
+        std::ranges::contains(split("leader follower followers isr", " "), parts[i]))
       return wrong(word + " takes its partition in parentheses", hint_for_role(parts, i));
     if (parts[i].find('=') != std::string_view::npos && !alters_settings(verb))
       return wrong(in_quotes(verb) + " cannot change a setting", "");
@@ -253,8 +252,8 @@ std::optional<Result<std::string>> misplaced_word(const Parts& parts) {
       return wrong(word + " needs a value", example);
     if (spoken_duration(parts[i]))
       return wrong("the time " + word + " needs a word before it", hint_for_bare_time(parts, i));
-    if (!model::is_among(kMembers, parts[i]) || parts[i] == "one_way") continue;
-    if (i + 1 == parts.size() || model::is_among(kMembers, parts[i + 1]))
+    if (!std::ranges::contains(kMembers, parts[i]) || parts[i] == "one_way") continue;
+    if (i + 1 == parts.size() || std::ranges::contains(kMembers, parts[i + 1]))
       return wrong(word + " needs a value", example);
     if (std::ranges::count(parts, parts[i]) > 1) return wrong(word + " appears twice", "give each fault its own entry");
     if (parts[i] == "every" && verb != kRollingRestart)
@@ -271,7 +270,7 @@ std::optional<Result<std::string>> misplaced_word(const Parts& parts) {
 // In "cut b1 and b2 from b3", "and" joins the names of one side. In "cut b1 and b2", it separates the sides.
 bool names_sides(const Parts& parts) {
   for (std::size_t i = 2; i < parts.size(); ++i) {
-    if ((parts[i] == "from" || parts[i] == "to") && !model::is_among(kFillers, parts[i - 1])) return true;
+    if ((parts[i] == "from" || parts[i] == "to") && !std::ranges::contains(kFillers, parts[i - 1])) return true;
   }
   return false;
 }
@@ -326,12 +325,12 @@ Result<std::string> members_of_fault(std::string_view words) {
   Parts parts = parts_of_fault(plain);
   if (parts.empty()) return wrong("which fault?", hint_on_fault(""), "missing-key");
   const std::string_view verb = parts.front();
-  if (!model::is_among(fault_verbs(), verb))
+  if (!std::ranges::contains(fault_verbs(), verb))
     return wrong(in_quotes(verb) + " is not a fault", hint_for_verb(parts), "unknown-key");
   std::string length, members, config;
   use_keys_of_times(parts, length);
   if (std::optional<Result<std::string>> mistake = misplaced_word(parts)) return *std::move(mistake);
-  const bool is_two_sided = model::is_among(kTwoSided, verb);
+  const bool is_two_sided = std::ranges::contains(kTwoSided, verb);
   std::vector<Parts> sides(1);
   for (std::size_t i = 1; i < parts.size(); ++i) {
     const std::string_view word = parts[i], implied = implied_key(verb, word, !sides.front().empty());
@@ -339,7 +338,7 @@ Result<std::string> members_of_fault(std::string_view words) {
         word == "from" || (word == "and" && verb != "isolate" && !names_sides(parts)) || word == "to";
     if (word == "to" && verb == "reassign") {
       Parts replicas;
-      while (i + 1 < parts.size() && !model::is_among(kMembers, parts[i + 1])) replicas.push_back(parts[++i]);
+      while (i + 1 < parts.size() && !std::ranges::contains(kMembers, parts[i + 1])) replicas.push_back(parts[++i]);
       std::erase(replicas, "and");
       members += ", \"to\": " + side_of(replicas);
     } else if (word == "to" && verb == "upgrade") {
@@ -349,13 +348,13 @@ Result<std::string> members_of_fault(std::string_view words) {
       if (!sides.front().empty()) sides.emplace_back();
     } else if (word == "one_way") {
       members += ", \"one_way\": true";
-    } else if ((model::is_among(kMembers, word) || is_own_member(verb, word)) && i + 1 < parts.size()) {
+    } else if ((std::ranges::contains(kMembers, word) || is_own_member(verb, word)) && i + 1 < parts.size()) {
       members += ", " + json_string(word) + ": " + plain_or_quoted(parts[++i]);
     } else if (word.find('=') != std::string_view::npos && alters_settings(verb)) {
       config += (config.empty() ? "" : ", ") + json_of_setting(word);
     } else if (!implied.empty()) {
       members += ", " + json_string(implied) + ": " + json_string(word);
-    } else if (word != "and" && word != "the" && !(is_two_sided && model::is_among(kFillers, word))) {
+    } else if (word != "and" && word != "the" && !(is_two_sided && std::ranges::contains(kFillers, word))) {
       sides.back().push_back(word);
     }
   }

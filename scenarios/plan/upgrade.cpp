@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "scenarios/json/json_edits.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/plan/release.h"
@@ -16,7 +18,7 @@ void read_upgraded_servers(const Value& value, sim::Fault& fault, const FaultCon
   for (const sim::Target& target : fault.who) {
     const bool is_node = target.form == sim::Target::Form::node;
     if (is_node ? config.is_broker(target.node) || config.is_controller(target.node)
-                : !model::is_among(context.plan.external_clients, target.text))
+                : !std::ranges::contains(context.plan.external_clients, target.text))
       continue;
     context.problems.error("bad-target", value,
                            "an upgrade restarts brokers and controllers, and " + target.text + " is neither",

@@ -22,8 +22,8 @@ std::vector<std::string> broker_shapes(const sim::Plan& cluster) {
     const sim::Bandwidth bandwidth = cluster.links.bandwidths.empty() ? sim::Bandwidth{} : cluster.links.bandwidths[id];
     shapes.push_back(fmt::format("{:x} {} {} {} {} {} {} {} {}", model::hash_of(config.broker(node)), bandwidth.network,
                                  bandwidth.disk, deciders.contains(node), near, rack.empty(),
-                                 cluster.links.by_way.empty() ? "" : rack, model::is_among(cluster.down, node),
-                                 model::is_among(cluster.ephemeral, node)));
+                                 cluster.links.by_way.empty() ? "" : rack, std::ranges::contains(cluster.down, node),
+                                 std::ranges::contains(cluster.ephemeral, node)));
   }
   return shapes;
 }
@@ -104,7 +104,7 @@ std::vector<model::NodeId> brokers_around(const sim::Plan& cluster, std::set<mod
     // A latency names its racks, so somebody has to stand in each.
     const bool opens_rack = racks.insert(cluster.place_of(node)).second && !cluster.links.by_way.empty();
     const bool has_room = kept.size() < least;
-    if (opens_rack || config.voters.contains(node) || (has_room && !model::is_among(cluster.down, node)))
+    if (opens_rack || config.voters.contains(node) || (has_room && !std::ranges::contains(cluster.down, node)))
       kept.insert(node);
   }
   return {kept.begin(), kept.end()};

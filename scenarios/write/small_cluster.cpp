@@ -37,7 +37,8 @@ constexpr std::array kProtocolTimes{sim::harm_index("metadata_lost_us"), sim::ha
 bool is_about_protocol(const sim::Expectation& row) {
   if (row.form != sim::Expectation::Form::harm) return false;
   const bool asks_for_any = row.least <= 1 && (row.most == 0 || row.most == INT64_MAX);
-  return model::is_among(kProtocolTimes, row.harm) || (model::is_among(kProtocolCounts, row.harm) && asks_for_any);
+  return std::ranges::contains(kProtocolTimes, row.harm) ||
+         (std::ranges::contains(kProtocolCounts, row.harm) && asks_for_any);
 }
 
 bool is_only_about_writes(const sim::Goal& goal) {
@@ -264,7 +265,8 @@ class PartChooser {
     std::optional<NodeId> producer;
     for (std::size_t i = 0; i < config_.producers.size(); ++i) {
       const NodeId one = config_.producer_id(i);
-      if (config_.producers[i].topic != consumer.topic || !model::is_among(partitions_of(one), use.partition)) continue;
+      if (config_.producers[i].topic != consumer.topic || !std::ranges::contains(partitions_of(one), use.partition))
+        continue;
       if (!producer || kept_.clients.contains(one)) producer = one;
     }
     if (producer) keep_client(*producer);

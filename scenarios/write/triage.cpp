@@ -115,7 +115,7 @@ bool shares_scope(const sim::Plan& plan, const model::GapOpened& gap, const mode
                                 : is_of_client && has_part_in(plan, breach.broker, gap.partition);
   }
   if (model::row_of(gap.gap).scope == model::GapScope::cluster || gap.broker == breach.broker) return true;
-  if (is_of_consumer && model::is_among(config.members_with(breach.broker), gap.broker)) return true;
+  if (is_of_consumer && std::ranges::contains(config.members_with(breach.broker), gap.broker)) return true;
   // Any client may ask any broker for metadata.
   return config.is_broker(gap.broker) &&
          (is_of_client || (breach.has_partition && has_part_in(plan, gap.broker, breach.partition)));

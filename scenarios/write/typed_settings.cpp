@@ -38,7 +38,7 @@ void set_in_copiers(const ScopedKey& scoped, const Value& value, Value& scenario
                           is_unmodelled<model::ConsumerConfig>(scoped.key) ||
                           find_setting<model::ProducerConfig>(scoped.key) != nullptr ||
                           find_setting<model::ConsumerConfig>(scoped.key) != nullptr;
-  if (scenario.find("clients") == nullptr || !is_of_java || model::is_among(kOwnKeys, scoped.key)) return;
+  if (scenario.find("clients") == nullptr || !is_of_java || std::ranges::contains(kOwnKeys, scoped.key)) return;
   if (!has_key(KeyOwner::producer) && !has_key(KeyOwner::consumer)) return;
   for (Value& client : member_in(scenario, "clients").items) {
     if (is_copier(client)) member_in(config_of_client(client), scoped.key) = value;

@@ -182,7 +182,7 @@ void add_unknown_values(const Plan& plan, std::vector<BlindSpot>& spots) {
 
 bool keeps_from_connecting(Impairment::Kind kind) {
   using enum Impairment::Kind;
-  return model::is_among(std::array{down, stopping, paused, no_power, cut, delayed, lossy, recovering}, kind);
+  return std::ranges::contains(std::array{down, stopping, paused, no_power, cut, delayed, lossy, recovering}, kind);
 }
 
 // A play on Kafka's code reports only its faults. A fault without a length counts to the end, or to a "start".
@@ -193,12 +193,12 @@ std::vector<ImpairmentSpan> spans_of_faults(const Plan& plan, const std::vector<
     const AppliedFault& applied = fault.applied;
     const Fault& row = plan.faults[applied.row];
     for (ImpairmentSpan& span : spans) {
-      if (row.kind == start && !span.what.is_of_link() && model::is_among(applied.who, span.what.node))
+      if (row.kind == start && !span.what.is_of_link() && std::ranges::contains(applied.who, span.what.node))
         span.until = std::min(span.until, applied.at);
     }
     if (applied.undo || !is_disturbance(row.kind)) continue;
     const Time until = row.lasts ? applied.at + *row.lasts : kNoEnd;
-    if (model::is_among(std::array{crash, power_loss, stop, wipe, fail_disk, pause}, row.kind)) {
+    if (std::ranges::contains(std::array{crash, power_loss, stop, wipe, fail_disk, pause}, row.kind)) {
       const Impairment::Kind kind = row.kind == pause ? Impairment::Kind::paused : Impairment::Kind::down;
       for (const model::NodeId node : applied.who) spans.push_back({{node, model::kNoNode, kind}, applied.at, until});
     }

@@ -91,7 +91,7 @@ Check check_invariant(const Plan& plan, const Outcome& outcome, std::size_t i) {
     check.is_allowed = !result.promised || is_expected(plan, i);
   } else if (result.exposures > 0) {
     check.state = CheckState::held;
-  } else if (model::is_among(plan.exposes, model::id_of(row))) {
+  } else if (std::ranges::contains(plan.exposes, model::id_of(row))) {
     check.reason = "was never exercised";
     check.cure = "needed: " + need_of(row, plan, outcome);
   } else {

@@ -1,5 +1,7 @@
 #include "sim/run/kept_facts.h"
 
+#include <algorithm>
+
 namespace sim {
 namespace {
 
@@ -22,7 +24,7 @@ class ListedFacts final : public FactKeeper {
   }
 
   void take(const RecordedFact& told, std::vector<RecordedFact>& facts) override {
-    if (!is_record_fact(told.fact) && !model::is_among(omitted_, told.fact.index())) facts.push_back(told);
+    if (!is_record_fact(told.fact) && !std::ranges::contains(omitted_, told.fact.index())) facts.push_back(told);
   }
 
  private:

@@ -44,7 +44,7 @@ bool is_unrelated(const Plan& plan, const Outcome& outcome, const AppliedFault& 
     return config.is_broker(node) &&
            std::ranges::none_of(outcome.impact.application.partitions, [&](model::PartitionId id) {
              const auto number = static_cast<std::size_t>(config.partitions[index(id)].number);
-             return model::is_among(config.topic_of(id).assignment[number], node);
+             return std::ranges::contains(config.topic_of(id).assignment[number], node);
            });
   };
   const auto are_unused = [&](const std::vector<model::NodeId>& nodes) {

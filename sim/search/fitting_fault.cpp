@@ -374,7 +374,7 @@ void favour_a_setting(const model::ClusterConfig& config, Dice& dice, FaultFocus
   const std::uint64_t drawn = dice.below(2 * concerns.size());
   if (drawn >= concerns.size()) return;
   for (std::size_t i = 0; i < kWeightedKinds.size(); ++i) {
-    if (model::is_among(kinds_for(concerns[drawn]), kWeightedKinds[i].draw)) focus.weights[i] += kFavouredWeight;
+    if (std::ranges::contains(kinds_for(concerns[drawn]), kWeightedKinds[i].draw)) focus.weights[i] += kFavouredWeight;
   }
   if (concerns[drawn] == Concern::lost_controllers)
     focus.controller_percent = std::max(focus.controller_percent, kControllerPercent);

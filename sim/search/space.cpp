@@ -44,7 +44,7 @@ Space space_of(const Plan& plan, const Goal& goal, StruckPartitions struck) {
   // The protocol promises nothing without the only copy of the metadata.
   std::erase_if(space.failures, [&](const Failure& failure) {
     return failure.fault.kind == FaultKind::wipe && plan.config.voters.size() == 1 &&
-           model::is_among(failure.hits, plan.config.voters.front());
+           std::ranges::contains(failure.hits, plan.config.voters.front());
   });
   for (Failure& failure : other_failures(plan)) space.failures.push_back(std::move(failure));
   // Raft promises nothing once a voter has forgotten its vote and its log. With KIP-853 it is only a voter less.

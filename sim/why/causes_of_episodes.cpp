@@ -188,7 +188,7 @@ class CauseProver {
     const auto longest =
         std::ranges::max_element(episode.phases, {}, [](const Phase& one) { return one.until - one.from; });
     return longest != episode.phases.end() && model::has_any(outcome_.faults, [&](const RecordedFault& one) {
-             return one.applied.row == row && model::is_among(one.applied.who, longest->node);
+             return one.applied.row == row && std::ranges::contains(one.applied.who, longest->node);
            });
   }
 

@@ -82,7 +82,7 @@ bool is_told_without_effect(Part part, const model::Profile& profile, std::strin
   if (part == Part::cluster || part == Part::quorum) text += ", " + member;
   text += "}";
   if (part == Part::producer) text += R"(, "clients": [{"producer": "p1", )" + member + "}]";
-  if (part == Part::consumer && model::is_among(kMemberKeys, key)) {
+  if (part == Part::consumer && std::ranges::contains(kMemberKeys, key)) {
     text += R"(, "clients": [{"consumer": "c", "subscribe": true, )" + member.substr(0, member.rfind('}')) +
             R"(, "group.id": "g"}}])";
   } else if (part == Part::consumer) {

@@ -33,14 +33,14 @@ std::size_t count_up_to(std::string_view text, std::size_t most) {
 void change_brokers(std::size_t count, const std::vector<DescribedTopic>& topics, ClusterSketch& sketch) {
   const ServerIds old = sketch.brokers;
   const auto is_removed = [&](std::int32_t id) {
-    return count < old.size() && id >= old[count] && model::is_among(old, id);
+    return count < old.size() && id >= old[count] && std::ranges::contains(old, id);
   };
   const auto loses_replica = [&](const DescribedPartition& one) { return model::has_any(one.replicas, is_removed); };
   if (model::has_any(topics, [&](const DescribedTopic& one) { return model::has_any(one.partitions, loses_replica); }))
     return;
   if (model::has_any(sketch.combined, is_removed)) return;
   const bool is_ephemeral =
-      std::ranges::all_of(old, [&](std::int32_t id) { return model::is_among(sketch.ephemeral, id); });
+      std::ranges::all_of(old, [&](std::int32_t id) { return std::ranges::contains(sketch.ephemeral, id); });
   resize_servers(count, sketch.controllers, &Rack::brokers, sketch.brokers, sketch.racks);
   for (ServerIds* list : {&sketch.down, &sketch.ephemeral}) std::erase_if(*list, is_removed);
   std::erase_if(sketch.per_broker, [&](const auto& row) { return is_removed(row.first); });
@@ -58,7 +58,7 @@ void change_replicas(std::size_t count, const ClusterSketch& sketch, std::vector
     for (DescribedPartition& partition : topic.partitions) {
       if (partition.replicas.empty()) continue;
       resizer.resize(topic.name, count, partition.replicas, partition.isr);
-      const auto is_gone = [&](std::int32_t id) { return !model::is_among(partition.replicas, id); };
+      const auto is_gone = [&](std::int32_t id) { return !std::ranges::contains(partition.replicas, id); };
       for (ServerIds* list : {&partition.adding, &partition.removing, &partition.eligible})
         std::erase_if(*list, is_gone);
       if (!partition.leader || !is_gone(*partition.leader)) continue;

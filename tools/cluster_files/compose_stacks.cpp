@@ -1,11 +1,11 @@
 #include "tools/cluster_files/compose_stacks.h"
 
+#include <algorithm>
 #include <array>
 #include <filesystem>
 #include <map>
 #include <set>
 
-#include "model/base/small_vec.h"
 #include "tools/cluster_files/deployments/deployment.h"
 #include "tools/cluster_files/readers/cluster_input.h"
 #include "tools/cluster_files/yaml/yaml_documents.h"
@@ -40,7 +40,7 @@ std::vector<std::string> override_paths(const std::string& path) {
   constexpr auto kDefaults =
       std::to_array<std::string_view>({"compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"});
   std::vector<std::string> paths;
-  if (!model::is_among(kDefaults, file_name_of(path))) return paths;
+  if (!std::ranges::contains(kDefaults, file_name_of(path))) return paths;
   for (const char* name :
        {"compose.override.yml", "compose.override.yaml", "docker-compose.override.yml", "docker-compose.override.yaml"})
     paths.push_back(path_beside(path, name));
@@ -75,7 +75,7 @@ std::vector<std::vector<ClusterFile>> take_compose_stacks(std::vector<ClusterFil
       for (std::size_t i = 0; i < paths.size(); ++i) {
         stack.push_back(by_path.at(paths[i]));
         for (const std::string& other : needs[paths[i]]) {
-          if (!model::is_among(paths, other)) paths.push_back(other);
+          if (!std::ranges::contains(paths, other)) paths.push_back(other);
         }
       }
       if (takes_defaults) taken.insert(paths.begin(), paths.end());

@@ -120,7 +120,7 @@ std::tuple<bool, std::ptrdiff_t, bool> nearness(const ClusterClaim& a, const Clu
   const auto words_of = [](std::string_view path) { return split_at_any(path.substr(0, path.rfind('.')), "/-_. "); };
   return {!a.strimzi_name.empty() && a.strimzi_name == b.strimzi_name,
           std::ranges::count_if(words_of(one),
-                                [words = words_of(other)](auto word) { return model::is_among(words, word); }),
+                                [words = words_of(other)](auto word) { return std::ranges::contains(words, word); }),
           path_beside(one, "") == path_beside(other, "")};
 }
 

@@ -60,7 +60,7 @@ void spread_placed_topics(const std::vector<std::string>& names, const model::Cl
     if (!is_first || topic.assignment.size() >= brokers * rounds) continue;
     std::vector<model::Replicas> assignment = topic.assignment;
     for (const model::Replicas& other : place_replicas({brokers * rounds, replicas, brokers, config.racks})) {
-      if (!model::is_among(assignment, other)) assignment.push_back(other);
+      if (!std::ranges::contains(assignment, other)) assignment.push_back(other);
     }
     Value& written = member_in(member_in(member_in(scenario, "cluster"), "topics"), topic.name);
     (written.is_array() ? written : member_in(written, "partitions")) = partitions_value(assignment, config);

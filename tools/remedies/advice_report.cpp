@@ -184,7 +184,8 @@ void add_offer_rows(const Advice& advice, std::size_t harm, bool lists_all, Offe
       if (trial.harm != harm || !is_offered(trial, as_trade_off) || !(lists_all || trial.is_recommended)) continue;
       const OfferWords words = words_of_offer(advice, trial);
       if (rows.size() == first) {
-        rows.push_back({heading, words.harm + (model::is_among(advice.totals, harm) ? " in total" : ""), "price"});
+        rows.push_back(
+            {heading, words.harm + (std::ranges::contains(advice.totals, harm) ? " in total" : ""), "price"});
         rows.push_back(
             {"  (unchanged, at " + reports::counted(std::ssize(advice.before), "moment") + ")", words.before, ""});
       } else if (rows.size() == section) {

@@ -111,7 +111,7 @@ std::vector<std::string> values_of_setting(const Proposal& proposal, const std::
     std::int64_t ms = 0;
     if (key.ends_with(".ms") && std::from_chars(value.data(), value.data() + value.size(), ms).ec == std::errc())
       value = reports::short_seconds(model::milliseconds(ms));
-    if (!model::is_among(values, value)) values.push_back(value);
+    if (!std::ranges::contains(values, value)) values.push_back(value);
   }
   return values;
 }

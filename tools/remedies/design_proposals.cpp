@@ -224,7 +224,7 @@ class DesignProposer {
     const auto now = static_cast<std::int32_t>(config_.voters.size()), voters = better_quorum_size(now);
     // A fault that hits every voter would hit a new one too.
     const auto hits_all = [&](const sim::RecordedFault& one) {
-      const auto is_hit = [&](model::NodeId voter) { return model::is_among(one.applied.who, voter); };
+      const auto is_hit = [&](model::NodeId voter) { return std::ranges::contains(one.applied.who, voter); };
       return now > 1 && one.applied.at.us >= 0 && is_disturbance(plan_.faults[one.applied.row].kind) &&
              std::ranges::all_of(config_.voters, is_hit);
     };

@@ -49,7 +49,7 @@ Balancer::Balancer(const sim::Plan& plan) : load_(plan.config.brokers.size() + 1
     const std::string_view rack = plan.place_of(model::node_id(id));
     // A broker without a rack is a rack of its own.
     rack_[id] = numbers.try_emplace(rack.empty() ? fmt::format(" {}", id) : std::string(rack), id).first->second;
-    if (!model::is_among(plan.down, model::node_id(id))) running_.push_back(model::node_id(id));
+    if (!std::ranges::contains(plan.down, model::node_id(id))) running_.push_back(model::node_id(id));
   }
   for (const model::TopicConfig& topic : plan.config.topics) {
     for (const model::Replicas& replicas : topic.assignment) {

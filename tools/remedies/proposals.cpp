@@ -63,7 +63,7 @@ std::map<std::size_t, std::size_t> written_places(const Symptom& symptom, const 
   std::vector<std::size_t> rows, places;
   for (std::size_t i = 0; i < symptom.plan.faults.size(); ++i) {
     const sim::Fault& fault = symptom.plan.faults[i];
-    if (model::is_among(kinds, fault.kind) && fault.at >= sim::Time{0}) rows.push_back(i);
+    if (std::ranges::contains(kinds, fault.kind) && fault.at >= sim::Time{0}) rows.push_back(i);
   }
   const std::vector<scenarios::Value>& faults = part_or_null(symptom.scenario, "faults").items;
   for (std::size_t i = 0; i < faults.size(); ++i) {
@@ -90,7 +90,7 @@ bool keeps_moments(const Symptom& symptom, Proposal proposal) {
 Proposal together(Proposal a, const Proposal& b) {
   const auto add_new = [](const auto& more, auto& known) {
     for (const auto& one : more) {
-      if (!model::is_among(known, one)) known.push_back(one);
+      if (!std::ranges::contains(known, one)) known.push_back(one);
     }
   };
   add_new(b.names, a.names);
@@ -118,11 +118,12 @@ Proposal together(Proposal a, const Proposal& b) {
 
 bool is_part_of(const Proposal& part, const Proposal& whole) {
   return part.names.size() < whole.names.size() &&
-         std::ranges::all_of(part.names, [&](const std::string& name) { return model::is_among(whole.names, name); });
+         std::ranges::all_of(
+             part.names, [&](const std::string& name) { return std::ranges::contains(whole.names, name); });
 }
 
 bool share_name(const Proposal& a, const Proposal& b) {
-  return model::has_any(a.names, [&](const std::string& name) { return model::is_among(b.names, name); });
+  return model::has_any(a.names, [&](const std::string& name) { return std::ranges::contains(b.names, name); });
 }
 
 bool needs_brokers(const Proposal& proposal) {

@@ -38,7 +38,7 @@ class RecoveryProposer {
   std::vector<std::string> reassignments_off(const std::vector<model::NodeId>& gone, sim::Time at) const {
     std::map<model::NodeId, std::int64_t> spare;  // with the number of their replicas
     for (std::size_t i = 1; i <= config_.brokers.size(); ++i) {
-      if (running_from(model::node_id(i), at) == at && !model::is_among(gone, model::node_id(i)))
+      if (running_from(model::node_id(i), at) == at && !std::ranges::contains(gone, model::node_id(i)))
         spare[model::node_id(i)] = 0;
     }
     for (std::size_t i = 0; i < config_.partitions.size(); ++i) {
@@ -52,8 +52,9 @@ class RecoveryProposer {
       const model::PartitionId partition = model::partition_id(i);
       model::Replicas replicas = replicas_of(partition);
       const std::size_t wanted = replicas.size();
-      const bool has_source = model::has_any(
-          replicas, [&](model::NodeId one) { return !model::is_among(gone, one) || running_from(one, at) == at; });
+      const bool has_source = model::has_any(replicas, [&](model::NodeId one) {
+        return !std::ranges::contains(gone, one) || running_from(one, at) == at;
+      });
       for (const model::NodeId broker : gone) replicas.remove(broker);
       if (!has_source || replicas.size() == wanted || (is_of_clients && sim::is_unused(config_, partition)) ||
           !fill_up(replicas, wanted, spare))

@@ -49,7 +49,8 @@ void add_faulty_servers(const Symptom& symptom, std::vector<Trouble>& troubles) 
   for (const sim::RecordedFault& recorded : symptom.outcome.faults) {
     const sim::AppliedFault& applied = recorded.applied;
     const sim::Fault& fault = symptom.plan.faults[applied.row];
-    if (applied.undo || !model::is_among(std::array{cut, delay, lose, slow_disk, hang_disk}, fault.kind)) continue;
+    if (applied.undo || !std::ranges::contains(std::array{cut, delay, lose, slow_disk, hang_disk}, fault.kind))
+      continue;
     sim::Time until = applied.at;
     Trouble trouble{fault.kind, servers_hit_by(config, applied), applied.at, applied.at, fault.lasts};
     for (const sim::ImpairmentSpan& span : spans) {
@@ -127,7 +128,7 @@ std::vector<std::string> demotions_of(const model::ClusterConfig& config, const 
         config.topic_of(partition).assignment[static_cast<std::size_t>(config.partitions[i].number)];
     Servers replicas(assigned.begin(), assigned.end());
     std::stable_partition(replicas.begin(), replicas.end(),
-                          [&](model::NodeId one) { return !model::is_among(brokers, one); });
+                          [&](model::NodeId one) { return !std::ranges::contains(brokers, one); });
     if (replicas.front() == assigned.front() || sim::is_unused(config, partition)) continue;
     reassignments.push_back(fmt::format("reassign {} to {} at {}", config.name_of(partition),
                                         sim::joined(names_of(config, replicas), ","), reaction.words));

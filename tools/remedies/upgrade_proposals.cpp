@@ -108,7 +108,7 @@ std::vector<const model::Change*> changes_since(const std::string& earlier, cons
   std::vector<const model::Change*> found;
   for (const model::Change& change : model::changes()) {
     const std::string_view option = change.gate == model::Gate::client ? kClientsOption : kBrokersOption;
-    const bool is_upgraded = model::is_among(upgrade.options, Option{std::string(option), upgrade.new_release});
+    const bool is_upgraded = std::ranges::contains(upgrade.options, Option{std::string(option), upgrade.new_release});
     if (is_upgraded && from && to && !has(*from, change) && has(*to, change) && !change.is_check &&
         model::applies_in(change.modes, is_kraft))
       found.push_back(&change);

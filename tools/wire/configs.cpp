@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "model/base/lower_case.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/plan/late_topics.h"
@@ -47,7 +49,7 @@ DescribeConfigsResponse::Result configs_of(Edge& edge, model::NodeId broker, con
   }
   for (auto& [key, row] : rows) {
     if (!asked.configuration_keys || asked.configuration_keys->empty() ||
-        model::is_among(*asked.configuration_keys, key))
+        std::ranges::contains(*asked.configuration_keys, key))
       result.configs.push_back(std::move(row));
   }
   return result;

@@ -139,7 +139,7 @@ Exchange translate(Edge& edge, const Caller& caller, const ListPartitionReassign
           for (std::int32_t number = 0; number < std::ssize(topic.partitions); ++number) {
             const model::ReplicaAssignment& assignment = topic.partitions[static_cast<std::size_t>(number)].assignment;
             const auto names_it = [&](const ListPartitionReassignmentsRequest::Topic& asked) {
-              return asked.name == moving.name && model::is_among(asked.partition_indexes, number);
+              return asked.name == moving.name && std::ranges::contains(asked.partition_indexes, number);
             };
             if (is_being_reassigned(assignment) && (!request.topics || model::has_any(*request.topics, names_it)))
               moving.partitions.push_back({number, node_ids(edge, assignment.replicas),

@@ -132,7 +132,7 @@ Uuid uuid_of(model::TopicId topic) {
 
 void name_missing_topics(Edge& edge) {
   for (const auto& [name, is_needed] : edge.missing_topics) {
-    if (model::is_among(edge.topic_names, name)) continue;
+    if (std::ranges::contains(edge.topic_names, name)) continue;
     edge.list({scenarios::is_topic_name(name) ? fmt::format(R"(the topic "{0}" does not exist; add --topic {0})", name)
                                               : fmt::format(R"("{}" is not the name of a topic)", name),
                is_needed});

@@ -45,7 +45,7 @@ Exchange add_hints(Edge& edge, const Caller& caller, const Places& moved, FetchR
   model::DescribeRequest describe;
   for (const auto& place : moved) {
     const model::TopicId topic = edge.config.partitions[index(place.first)].topic;
-    if (!model::is_among(describe.topics, topic)) describe.topics.push_back(topic);
+    if (!std::ranges::contains(describe.topics, topic)) describe.topics.push_back(topic);
   }
   return {{describe}, [&edge, caller, moved, response = std::move(response)](const Exchange::Answers& answers) mutable {
             for (const model::DescribedTopic& topic : std::get<model::DescribeResponse>(answers.front()).topics) {

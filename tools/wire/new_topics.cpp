@@ -81,7 +81,7 @@ class TopicPlanner {
     std::vector<model::NodeId> brokers(view_.brokers.begin(), view_.brokers.end());
     for (std::size_t i = 1; edge_.config.is_kraft() && i <= edge_.config.brokers.size(); ++i) {
       const model::NodeId broker = model::node_id(i);
-      if (!view_.brokers.contains(broker) && !model::is_among(edge_.cluster.plan().down, broker))
+      if (!view_.brokers.contains(broker) && !std::ranges::contains(edge_.cluster.plan().down, broker))
         brokers.push_back(broker);
     }
     return brokers;

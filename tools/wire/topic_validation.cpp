@@ -25,7 +25,7 @@ bool has_only_digits(std::string_view text) {
 }
 
 bool is_choice(const Validator& validator, const std::string& word) {
-  return model::is_among(scenarios::comma_separated(validator.choices), word);
+  return std::ranges::contains(scenarios::comma_separated(validator.choices), word);
 }
 
 std::pair<std::int64_t, std::int64_t> bounds_of(const TopicKey& row) {
@@ -45,7 +45,7 @@ std::optional<std::string> parse_integer(const TopicKey& row, std::string_view t
 // Java reads a suffix for the type, and a hexadecimal number only with an exponent. Its NaN passes every range.
 std::optional<std::string> parse_double(const Validator& range, std::string text) {
   if (text == "NaN") return text;
-  if (!text.empty() && model::is_among(std::string_view("dDfF"), text.back())) text.pop_back();
+  if (!text.empty() && std::ranges::contains(std::string_view("dDfF"), text.back())) text.pop_back();
   if (text.find_first_of("xX") != std::string::npos && text.find_first_of("pP") == std::string::npos)
     return std::nullopt;
   char* end = nullptr;

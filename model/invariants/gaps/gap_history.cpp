@@ -24,7 +24,8 @@ bool is_in_scope(const View& view, const GapOpened& gap, const Invariant& invari
   if (scope == GapScope::replica) return gap.broker == breach.lacking;
   if (scope != GapScope::node || gap.broker == breach.broker) return true;
   if (invariant.waits_for_clients && view.config.is_broker(gap.broker)) return true;  // any client may ask it
-  if (view.config.is_consumer(breach.broker) && is_among(view.config.members_with(breach.broker), gap.broker))
+  if (view.config.is_consumer(breach.broker) &&
+      std::ranges::contains(view.config.members_with(breach.broker), gap.broker))
     return true;
   return invariant.kind == InvariantKind::liveness && breach.has_partition &&
          history_of(view, breach.partition).assignment.replicas.contains(gap.broker);

@@ -70,7 +70,7 @@ struct WriteFold {
     if (at == log.batches.size()) return;
     const Batch& batch = log.batches[at];
     const std::vector<NodeId>& failed = history_of(view, told.partition).failed_producers;
-    if (view.config.is_real(batch.producer) || !is_among(failed, batch.producer)) return;
+    if (view.config.is_real(batch.producer) || !std::ranges::contains(failed, batch.producer)) return;
     const Duration limit = view.config.producer(batch.producer).delivery_timeout;
     if (WriteBacklog* backlog = backlog_of(batch.producer, told.partition, batch.first_value, limit))
       backlog->moved_in_vain = now();

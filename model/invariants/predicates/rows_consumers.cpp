@@ -68,7 +68,8 @@ bool nothing_is_left_out(const View& view, const Told& told, Breach& breach) {
 bool reads_into_new_epoch(const View& view, const Told& told) {
   const auto& consumed = std::get<RecordsConsumed>(told.fact);
   const LeaderEpoch last = progress_of(view.history.readers, view.config, told.teller, consumed.partition).last_epoch;
-  return last != kNoEpoch && last < consumed.epoch && is_among(view.history.readers.validating, told.teller);
+  return last != kNoEpoch && last < consumed.epoch &&
+         std::ranges::contains(view.history.readers.validating, told.teller);
 }
 
 // Kafka keeps this promise even after an election that was allowed to lose records.

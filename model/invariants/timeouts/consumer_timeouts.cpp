@@ -82,7 +82,7 @@ void compare_members(const Decider& decider) {
         decider.just_now());
   });
   decider.for_each(TimeoutId::member_session, [&](const WatchKey& key, const TimeoutWatch&) {
-    if (is_among(present, key)) return;
+    if (std::ranges::contains(present, key)) return;
     // The same step may remove a newer process of this consumer for another reason.
     const auto is_removed = [&](bool has_expired) {
       return tells<MemberRemoved>(decider, [&](const MemberRemoved& told) {

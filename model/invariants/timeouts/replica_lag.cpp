@@ -145,7 +145,8 @@ void review_followers(const Decider& decider) {
 void watch_followers(const Decider& decider) {
   const auto* request = decider.received<FetchRequest>();
   // A broker that does not serve yet may close the connection instead.
-  if (request != nullptr && request->replica != kNoNode && !is_among(decider.step.effects->closes, decider.via())) {
+  if (request != nullptr && request->replica != kNoNode &&
+      !std::ranges::contains(decider.step.effects->closes, decider.via())) {
     note_fetch_request(decider, *request);
     decider.own.has_queued_fetch |= is_fetch_queued(decider);
   }

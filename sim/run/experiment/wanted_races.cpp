@@ -12,7 +12,7 @@ namespace {
 bool writes_to(const model::ClusterConfig& config, const model::ProducerConfig& producer, model::PartitionId id) {
   const auto& partition = config.partitions[model::index(id)];
   return partition.topic == producer.topic &&
-         (producer.partitions.empty() || model::is_among(producer.partitions, partition.number));
+         (producer.partitions.empty() || std::ranges::contains(producer.partitions, partition.number));
 }
 
 // A race harms one write, or one poll, so it cannot exceed a limit that allows so many records.

@@ -61,15 +61,17 @@ class WindowWrites {
       const bool moves_leader = fault->kind == FaultKind::elect || fault->kind == FaultKind::reassign;
       if (moves_leader && fault->partition == write.partition) near.push_back(leader);
     }
-    const auto is_hit = [&](model::NodeId node) { return model::is_among(near, node) || model::is_among(far, node); };
+    const auto is_hit = [&](model::NodeId node) {
+      return std::ranges::contains(near, node) || std::ranges::contains(far, node);
+    };
     if (model::has_any(state->isr, is_hit)) write.struck = Struck::follower;
     if (is_hit(write.producer)) write.struck = Struck::producer;
-    if (is_hit(leader)) write.struck = model::is_among(near, leader) ? Struck::leader : Struck::leaders_link;
+    if (is_hit(leader)) write.struck = std::ranges::contains(near, leader) ? Struck::leader : Struck::leaders_link;
     if (write.struck == Struck::nothing) return;
     write.successor = model::kNoNode;
     for (const model::NodeId replica : world.assignment(write.partition)) {
       if (write.successor == model::kNoNode && replica != leader && state->isr.contains(replica) &&
-          !model::is_among(near, replica))
+          !std::ranges::contains(near, replica))
         write.successor = replica;
     }
     std::vector<std::size_t>& lacking = uncopied_[{write.partition, write.successor}];
@@ -138,7 +140,8 @@ class WriteWatcher final : public Observer {
     has_fault_ = true;
     if (fault.undo || traits_of(row.kind).is_act) return;
     const auto is_hit = [&](model::NodeId node) {
-      return model::is_among(fault.who, node) || model::is_among(fault.from, node) || model::is_among(fault.to, node);
+      return std::ranges::contains(fault.who, node) || std::ranges::contains(fault.from, node) ||
+             std::ranges::contains(fault.to, node);
     };
     for (std::size_t i = 0; i < partitions_.size(); ++i) {
       const auto is_writer_hit = [&](const auto& append) { return is_hit(append.first); };

@@ -315,8 +315,8 @@ std::vector<FaultPeriod> fault_periods(const Plan& plan, const Outcome& outcome)
                        kind == FaultKind::add_voter || kind == FaultKind::remove_voter;
     periods.push_back({applied.at, stays ? kNoEnd : std::max(applied.at + kLate, ends[applied.number])});
     const model::NodeId application = plan.config.application;
-    periods.back().cuts_application = kind == FaultKind::cut && (model::is_among(applied.from, application) ||
-                                                                 model::is_among(applied.to, application));
+    periods.back().cuts_application = kind == FaultKind::cut && (std::ranges::contains(applied.from, application) ||
+                                                                 std::ranges::contains(applied.to, application));
   }
   if (!plan.config.has_application()) return periods;
   for (const ApplicationFault& fault : plan.session->application_faults) {

@@ -182,7 +182,7 @@ void Diagnosis::add_oversized_records(const Episode& episode, std::vector<Episod
     if (failures.empty() || failures.back().second.error != model::ErrorCode::message_too_large) continue;
     const model::GaveUp& last = failures.back().second;
     const bool is_concerned =
-        config_.is_consumer(episode.clients.front()) || model::is_among(episode.clients, producer);
+        config_.is_consumer(episode.clients.front()) || std::ranges::contains(episode.clients, producer);
     if (is_concerned && std::ranges::binary_search(episode.partitions, last.partition))
       add_reason(reasons,
                  {ReasonKind::oversized_records, producer, {}, last.limit.setting, last.limit.value, 0, last.error});

@@ -98,7 +98,7 @@ void Ledger::note_harm(EpisodeKind kind, Time at, model::PartitionId partition, 
     for (Entry& entry : entries) {
       if (entry.fate == Fate::waiting || entry.fate == Fate::failed)
         note_imbalance(records.producer, partition, "records count as lost that were not acknowledged");
-      if (entry.answered_by != model::kNoNode && !model::is_among(figures.lost_by, entry.answered_by))
+      if (entry.answered_by != model::kNoNode && !std::ranges::contains(figures.lost_by, entry.answered_by))
         figures.lost_by.push_back(entry.answered_by);
       entry.fate = Fate::lost;
       entry.sealed = at;

@@ -1,6 +1,7 @@
 #include <doctest/doctest.h>
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdlib>
 
 #include "reports/page/page.h"
@@ -264,7 +265,7 @@ TEST_CASE("under drawn faults, the count of lost records equals the client's own
     const auto stored = contents_of(served.read(number(served.cluster.world().partition_state({})->leader), 0).records);
     served.finish();
     const std::int64_t lost =
-        std::ranges::count_if(acknowledged, [&](auto one) { return !model::is_among(stored, one); });
+        std::ranges::count_if(acknowledged, [&](auto one) { return !std::ranges::contains(stored, one); });
     all_lost += lost;
     CHECK(served.outcome.impact.producers.back().lost == lost);
     CHECK(served.outcome.impact.producers.back().acknowledged == std::ssize(acknowledged));

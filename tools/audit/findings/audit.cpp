@@ -86,7 +86,7 @@ void describe_audited(const sim::Plan& cluster, const AuditInput& input, sim::Au
   result.scope = scope_of(input);
   result.not_understood = input.knowledge.not_understood;
   std::erase_if(result.assumptions,
-                [&](const std::string& one) { return model::is_among(result.not_understood, one); });
+                [&](const std::string& one) { return std::ranges::contains(result.not_understood, one); });
   for (const model::NodeId node : cluster.ephemeral) result.ephemeral.push_back(cluster.config.name_of(node));
   result.known_bugs = known_bugs_of(input);
   result.fixed_bugs = fixed_bugs_of(input);

@@ -225,7 +225,7 @@ TriedProbe own_probe(const TriedProbe& tried, model::PartitionId partition, cons
   TriedProbe own{tried.partition, tried.probe, {}};
   const std::string& topic = config_of(input).topic_of(partition).name;
   std::string& name = own.probe.plan.config.topics.front().name;
-  if (model::is_among(finding.topics, name) && role_of(name, input) == role_of(topic, input)) return own;
+  if (std::ranges::contains(finding.topics, name) && role_of(name, input) == role_of(topic, input)) return own;
   // Only the name changes, so that the run stays the same.
   member_in(member_in(own.probe.scenario, "cluster"), "topics").members.front().key = topic;
   for (Value& client : member_in(own.probe.scenario, "clients").items) member_in(client, "topic").text = topic;

@@ -64,7 +64,7 @@ class Operator {
     const sim::Plan& plan = probe_.plan;
     for (const model::NodeId node : plan.down) act("start", plan.config.name_of(node));
     for (const model::NodeId replica : sim::first_replicas(plan.config, {})) {
-      if (model::is_among(plan.down, replica) || !model::starts_behind(plan.config, {}, replica)) continue;
+      if (std::ranges::contains(plan.down, replica) || !model::starts_behind(plan.config, {}, replica)) continue;
       now_ = now_ + kBetweenLooks;
       member_in(act("stop", plan.config.name_of(replica)), "for") = time_value(model::seconds(1));
     }

@@ -57,7 +57,7 @@ class ProcedureWriter {
     for (const model::TopicConfig& topic : plan_.config.topics) {
       for (std::size_t number = 0; number < topic.first_isr.size(); ++number) {
         const model::Replicas& isr = topic.first_isr[number];
-        lacks_leader = lacks_leader || (!isr.empty() && model::is_among(plan_.down, isr.front()));
+        lacks_leader = lacks_leader || (!isr.empty() && std::ranges::contains(plan_.down, isr.front()));
       }
     }
     const sim::Procedure::Basis basis{{NeededInput::release, origin_of_side("2.2.0")}};

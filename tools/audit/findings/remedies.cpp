@@ -108,10 +108,9 @@ void restore_replicas(const std::vector<bool>& partitions, AuditedCluster& clust
   for (const model::TopicConfig& topic : plan.config.topics) {
     for (std::size_t number = 0; number < topic.first_isr.size(); ++number) {
       const std::size_t members = topic.first_isr[number].size();
-      is_needed =
-          is_needed ||
-          (partitions[static_cast<std::size_t>(topic.first_partition) + number] && members > 0 &&
-           (members < topic.assignment[number].size() || model::is_among(plan.down, topic.first_isr[number].front())));
+      is_needed = is_needed || (partitions[static_cast<std::size_t>(topic.first_partition) + number] && members > 0 &&
+                                (members < topic.assignment[number].size() ||
+                                 std::ranges::contains(plan.down, topic.first_isr[number].front())));
     }
   }
   if (!is_needed) return;
@@ -149,7 +148,7 @@ std::int32_t use_dedicated_controllers(std::int32_t count, AuditedCluster& clust
     do {
       ++id;
     } while (plan.config.broker_ids.empty() ? std::cmp_less_equal(id, plan.config.brokers.size())
-                                            : model::is_among(plan.config.broker_ids, id));
+                                            : std::ranges::contains(plan.config.broker_ids, id));
     controllers.items.push_back(integer_value(id));
     if (racks.empty()) continue;
     Value& rack = member_in(member_in(part, "racks"), racks[static_cast<std::size_t>(i) % racks.size()]);

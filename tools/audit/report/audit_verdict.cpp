@@ -128,7 +128,7 @@ std::vector<std::string> assumptions_of(const sim::Audit& audit, bool is_whole) 
 std::vector<std::string> limits_of(const sim::Audit& audit, bool is_whole) {
   std::vector<std::string> harms, lines;
   for (const sim::AuditFinding& finding : audit.findings) {
-    if (finding.is_inherent && !model::is_among(harms, harm_words(finding.risk)))
+    if (finding.is_inherent && !std::ranges::contains(harms, harm_words(finding.risk)))
       harms.push_back(harm_words(finding.risk));
   }
   if (!harms.empty()) lines.push_back("As in any such cluster, two failures can " + joined(harms, ", or ") + ".");

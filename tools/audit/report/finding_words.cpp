@@ -346,7 +346,7 @@ std::string cause_of(const sim::AuditFinding& finding) {
   std::string text = own_cause_of(finding);
   if (finding.risk.cause == RiskCause::lost_metadata) return text + " Topics can vanish with all their records.";
   if (sim::is_of_quorum(finding.risk.cause)) return text + " Without it, no failed leader is replaced.";
-  if (!model::is_among(finding.topics, sim::kConsumerOffsets)) return text;
+  if (!std::ranges::contains(finding.topics, sim::kConsumerOffsets)) return text;
   const std::string groups = finding.risk.effect == Effect::loss
                                  ? "consumer groups lose committed offsets, so they read records again or skip them."
                                  : "consumer groups cannot commit offsets or rebalance, so they stand still.";
@@ -420,7 +420,7 @@ std::string cost_of(const sim::Fix& fix) {
     if (!sim::is_finding(risk) && !has(Remedy::min_insync_replicas) && !has(Remedy::more_replicas)) continue;
     const std::string text =
         sim::is_finding(risk) ? risk_text(risk, more) : remedies::price_of(Remedy::min_insync_replicas);
-    if (!model::is_among(parts, text)) parts.push_back(text);
+    if (!std::ranges::contains(parts, text)) parts.push_back(text);
   }
   return as_sentence(parts.empty() ? "none in the runs" : joined(parts, "; "));
 }

@@ -45,11 +45,11 @@ void add_quorum_checks(const Plan& probe, const Nodes& isr, Time first, std::vec
   Nodes voters = isr;
   std::erase_if(voters, [&](model::NodeId node) { return !all.contains(node); });
   for (const model::NodeId node : all) {
-    if (!model::is_among(voters, node) && !model::is_among(probe.down, node)) voters.push_back(node);
+    if (!std::ranges::contains(voters, node) && !std::ranges::contains(probe.down, node)) voters.push_back(node);
   }
   if (voters.size() >= 2) attempts.emplace_back(two_crashes(probe, voters, first)).is_quorum_check = true;
   // One voter that stays restores the logs of the others, so no pair shows what an ephemeral quorum risks.
-  const auto is_ephemeral = [&](model::NodeId voter) { return model::is_among(probe.ephemeral, voter); };
+  const auto is_ephemeral = [&](model::NodeId voter) { return std::ranges::contains(probe.ephemeral, voter); };
   if (all.size() <= 2 || !std::ranges::all_of(all, is_ephemeral)) return;
   Attempt& attempt = attempts.emplace_back(Attempt{{}, probe.seed, 4 * kRanksOfKind});
   add_failures(probe, FaultKind::crash, {all.begin(), all.size()}, first, attempt);

@@ -10,7 +10,7 @@ namespace {
 
 bool wipes_by_restart(const Plan& probe, const Failure& failure, model::NodeId node) {
   return traits_of(failure.fault.kind).ends_process && failure.fault.kind != FaultKind::wipe && hits(failure, node) &&
-         model::is_among(probe.ephemeral, node);
+         std::ranges::contains(probe.ephemeral, node);
 }
 
 RiskCause cause_of_single_copy(const Plan& probe) {
@@ -75,7 +75,7 @@ model::Replicas in_sync_at_start(const Plan& plan, model::PartitionId partition)
   const model::Replicas* given = model::given_isr(plan.config, partition);
   model::Replicas running;
   for (const model::NodeId replica : given != nullptr ? *given : first_replicas(plan.config, partition)) {
-    if (!model::is_among(plan.down, replica)) running.push_back(replica);
+    if (!std::ranges::contains(plan.down, replica)) running.push_back(replica);
   }
   return running;
 }
@@ -86,7 +86,7 @@ bool destroys_copy(const Plan& probe, const Failure& failure, model::NodeId node
          wipes_by_restart(probe, failure, node);
 }
 
-bool hits(const Failure& failure, model::NodeId node) { return model::is_among(failure.hits, node); }
+bool hits(const Failure& failure, model::NodeId node) { return std::ranges::contains(failure.hits, node); }
 
 std::string_view rack_of(const Failure& failure) {
   const std::vector<Target>& targets = failure.fault.who.empty() ? failure.fault.from : failure.fault.who;

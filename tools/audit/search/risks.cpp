@@ -36,7 +36,7 @@ bool involves_rack(const Attempt& attempt) {
 bool takes_quorum(const Plan& probe, const Attempt& attempt) {
   const model::Replicas& voters = probe.config.voters;
   const auto is_left = [&](model::NodeId voter) {
-    return !is_hit_by(attempt, voter) && !model::is_among(probe.down, voter);
+    return !is_hit_by(attempt, voter) && !std::ranges::contains(probe.down, voter);
   };
   const auto left = static_cast<std::size_t>(std::count_if(voters.begin(), voters.end(), is_left));
   return !voters.empty() && left * 2 <= voters.size() && attempt.without_controller.us > 0;

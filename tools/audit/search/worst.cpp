@@ -183,7 +183,7 @@ std::vector<Failure> possible_failures(const Plan& probe) {
   std::vector<Failure> failures = single_failures(probe);
   std::erase_if(failures, [&](const Failure& failure) {
     return std::all_of(failure.hits.begin(), failure.hits.end(),
-                       [&](model::NodeId node) { return model::is_among(probe.down, node); });
+                       [&](model::NodeId node) { return std::ranges::contains(probe.down, node); });
   });
   return failures;
 }

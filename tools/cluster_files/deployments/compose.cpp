@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "model/base/lower_case.h"
-#include "model/base/small_vec.h"
 #include "model/rules/releases.h"
 #include "scenarios/json/text_parts.h"
 #include "tools/cluster_files/deployments/compose_topics.h"
@@ -247,7 +246,7 @@ class ComposeReader {
     std::set<std::string_view> voters;
     for (const std::string_view voter : split_at_any(service_setting(kafka, "controller.quorum.voters"), ",")) {
       const std::string_view id = voter.substr(0, voter.find('@'));
-      const bool is_own = model::is_among(kafka.service->hosts, host_in_address(voter));
+      const bool is_own = std::ranges::contains(kafka.service->hosts, host_in_address(voter));
       if (is_own && !ids_.contains(std::string(id))) return std::string(id);
       voters.insert(id);
     }

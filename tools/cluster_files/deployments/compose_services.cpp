@@ -358,7 +358,7 @@ bool is_compose(const Value& document) {
   constexpr auto kServiceKeys = std::to_array<std::string_view>(
       {"command", "container_name", "depends_on", "env_file", "environment", "hostname", "links", "ports", "volumes"});
   const auto is_top_key = [&](const Member& member) {
-    return model::is_among(kTopKeys, member.key) || member.key.starts_with("x-");
+    return std::ranges::contains(kTopKeys, member.key) || member.key.starts_with("x-");
   };
   const auto runs_image = [](const Member& member) { return has_own_image(member.value); };
   // Helm values also name images, but they use camel case and have none of these keys.
@@ -369,7 +369,7 @@ bool is_compose(const Value& document) {
     };
     return runs_image(member) && !model::has_any(keys, is_camel_case) &&
            (keys.size() == 1 ||
-            model::has_any(keys, [&](const Member& key) { return model::is_among(kServiceKeys, key.key); }));
+            model::has_any(keys, [&](const Member& key) { return std::ranges::contains(kServiceKeys, key.key); }));
   };
   const std::vector<Member>& members = document.members;
   const bool has_only_top_keys = std::all_of(members.begin(), members.end(), is_top_key);

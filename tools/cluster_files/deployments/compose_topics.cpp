@@ -93,7 +93,7 @@ void read_created_topics(const ComposeService& service, DeploymentDraft& draft) 
     return;
   }
   for (const ShellCommand& command : shell_commands_in(script)) {
-    const auto has = [&](std::string_view word) { return model::is_among(command, word); };
+    const auto has = [&](std::string_view word) { return std::ranges::contains(command, word); };
     const bool alters_topic =
         has("--alter") && (has("--topic") || has("topics") || model::has_any(command, may_decide_replication));
     if ((!has("--create") && !alters_topic) || !draft.count_copy(service.at, command.size())) continue;

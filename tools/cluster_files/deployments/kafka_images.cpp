@@ -265,7 +265,7 @@ class KafkaServiceReader {
         if (name.starts_with("KAFKA_CFG_") != with_cfg) continue;
         const std::string key = key_of_variable(name);
         if (key.empty()) continue;
-        if (has_bitnami_names_ ? with_cfg || model::is_among(kBitnamiAliases, key) : !with_cfg) {
+        if (has_bitnami_names_ ? with_cfg || std::ranges::contains(kBitnamiAliases, key) : !with_cfg) {
           set(key, variable);
         } else if (decides_outcome(key)) {
           kafka_.ignored.push_back(name);
@@ -340,7 +340,7 @@ class KafkaServiceReader {
     const auto holds_settings = [&](const ComposeMount& mount) {
       return mount.supplies_files &&
              (mount.target.ends_with("server.properties") || mount.target.ends_with("/kafka.properties") ||
-              model::is_among(kFolders, mount.target));
+              std::ranges::contains(kFolders, mount.target));
     };
     if (model::has_any(service_.mounts, holds_settings)) {
       kafka_.hidden_settings = "a mounted properties file";

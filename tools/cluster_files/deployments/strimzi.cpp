@@ -24,9 +24,9 @@ bool is_forbidden(std::string_view key, std::string_view version) {
                                        "controller.quorum.election.timeout.ms", "controller.quorum.fetch.timeout.ms"});
   constexpr auto kAllowedLater = std::to_array<std::string_view>(
       {"broker.session.timeout.ms", "broker.heartbeat.interval.ms", "controller.socket.timeout.ms"});
-  if (model::is_among(kAllowedLater, key))
+  if (std::ranges::contains(kAllowedLater, key))
     return whole_number<int>(version.substr(0, version.find('.'))).value_or(4) < 4;
-  return key.starts_with("broker.") || (key.starts_with("controller.") && !model::is_among(kAllowed, key)) ||
+  return key.starts_with("broker.") || (key.starts_with("controller.") && !std::ranges::contains(kAllowed, key)) ||
          key == "node.id" || key == "process.roles" || key == "zookeeper.connect" ||
          key == "zookeeper.metadata.migration.enable";
 }

@@ -127,7 +127,8 @@ bool place_bootstrap_list(const BrokerAddresses& known, const ClusterSketch& ske
   }
   if (addresses.empty()) return false;
   // A running client has connected before these brokers went down, which a scenario cannot show.
-  is_open = is_open || std::ranges::all_of(listed, [&](std::int32_t id) { return model::is_among(sketch.down, id); });
+  is_open =
+      is_open || std::ranges::all_of(listed, [&](std::int32_t id) { return std::ranges::contains(sketch.down, id); });
   if (is_open) {
     const std::size_t count = has_placeholder ? 1 : std::min(addresses.size(), sketch.brokers.size());
     client.unused[std::string(kBootstrapServers)] = sim::joined(std::vector(count, std::string(kUnsavedValue)), ",");

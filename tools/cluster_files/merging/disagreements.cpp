@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "model/base/lower_case.h"
-#include "model/base/small_vec.h"
 #include "model/rules/rules.h"
 #include "scenarios/json/text_parts.h"
 #include "scenarios/plan/key_tables.h"
@@ -43,7 +42,7 @@ bool shows_absence(const ProcessPart& part, std::string_view key, const ClusterI
   const bool is_whole = find_stated(part.settings, "process.roles") != nullptr ||
                         find_stated(part.settings, "zookeeper.connect") != nullptr;
   return is_whole &&
-         (model::is_among(kPatchedKeys, key) || (!part.is_deployed && !is_environment(part.place.file->text)));
+         (std::ranges::contains(kPatchedKeys, key) || (!part.is_deployed && !is_environment(part.place.file->text)));
 }
 
 bool contradicts(const ProcessPart& part, const StatedSetting& reported, bool is_kraft, const ClusterInput& input) {
@@ -54,7 +53,7 @@ bool contradicts(const ProcessPart& part, const StatedSetting& reported, bool is
   if (key == "broker.rack") return differs && has_node_id(part) && !part.has_guessed_rack;
   if (key == "process.roles") return differs && has_node_id(part);
   if (key == kProtocolVersion) return differs && !is_kraft;
-  if (!is_simulated(key, is_kraft) && !model::is_among(kPatchedKeys, key)) return false;
+  if (!is_simulated(key, is_kraft) && !std::ranges::contains(kPatchedKeys, key)) return false;
   if (stated == nullptr) return !may_be_default(reported) && shows_absence(part, key, input);
   return differs && !((reported.is_unset && may_be_default(*stated)) || (stated->is_unset && may_be_default(reported)));
 }

@@ -47,7 +47,7 @@ bool is_harmless_word(std::string_view word) {
       {"cooperative-sticky", "read_committed", "read_uncommitted", "roundrobin",
        "org.apache.kafka.clients.consumer.CooperativeStickyAssignor", "org.apache.kafka.clients.consumer.RangeAssignor",
        "org.apache.kafka.clients.consumer.RoundRobinAssignor", "org.apache.kafka.clients.consumer.StickyAssignor"});
-  return is_number || model::is_among(kWords, word) || model::is_among(kWordsOfConsumers, word);
+  return is_number || std::ranges::contains(kWords, word) || std::ranges::contains(kWordsOfConsumers, word);
 }
 
 bool decides_verdict(std::string_view key) { return key == kTieredBrokers || sim::can_hide_harm(key); }
@@ -153,7 +153,7 @@ std::map<std::string, std::string> unmodelled_values(const std::vector<StatedSet
   std::map<std::string, std::string> values;
   for (const StatedSetting& setting : settings) {
     const std::string& key = setting.property.key;
-    if (setting.is_unset || has_no_value(setting.property.value) || model::is_among(kTranslatedKeys, key) ||
+    if (setting.is_unset || has_no_value(setting.property.value) || std::ranges::contains(kTranslatedKeys, key) ||
         find_setting<model::BrokerSettings>(key) != nullptr || find_quorum_setting(key) != nullptr ||
         !is_worth_noting(setting))
       continue;
@@ -173,7 +173,7 @@ void note_unmodelled_settings(const std::vector<NodeFile>& nodes, const ClusterS
   std::set<std::string> keys;
   for (const NodeFile& node : nodes) {
     for (const auto& [key, value] : node.unmodelled) keys.insert(key);
-    if (node.is_broker && model::is_among(node.without_effect, kSelector))
+    if (node.is_broker && std::ranges::contains(node.without_effect, kSelector))
       note_setting({SettingOwner::servers, {}, std::string(kSelector), std::string(kUnsavedValue)}, input);
   }
   for (const std::string& key : keys) note_key_of_servers(key, nodes, sketch, input);

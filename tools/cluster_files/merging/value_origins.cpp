@@ -83,7 +83,7 @@ void note_moves(const DescribedTopic& topic, ClusterKnowledge& knowledge) {
   for (const DescribedPartition& partition : topic.partitions) {
     if (partition.adding.empty() && partition.removing.empty()) continue;
     std::vector<std::int32_t> target = partition.replicas;
-    std::erase_if(target, [&](std::int32_t id) { return model::is_among(partition.removing, id); });
+    std::erase_if(target, [&](std::int32_t id) { return std::ranges::contains(partition.removing, id); });
     if (!target.empty()) knowledge.moving.push_back({topic.name, partition.number, target});
   }
 }
@@ -111,7 +111,7 @@ void note_keys(const NodeFile& node, const ClusterSketch& sketch, ClusterKnowled
   for (const std::string& key : node.without_effect) {
     const StatedSetting* setting = node.find(key);
     const bool is_usual = setting == nullptr || setting->property.value == "-1" || setting->property.value == "false";
-    if (!is_usual && (model::is_among(kDecisive, key) || key.ends_with("placement.constraints"))) note(key);
+    if (!is_usual && (std::ranges::contains(kDecisive, key) || key.ends_with("placement.constraints"))) note(key);
     if (!is_usual) note_old_format(key, setting->property.value, sketch, knowledge);
   }
 }
@@ -122,7 +122,7 @@ void note_fragment(ClusterInput& input) {
   constexpr auto kWholeFileKeys = std::to_array<std::string_view>(
       {"broker.id", "node.id", "process.roles", "zookeeper.connect", "listeners", "log.dirs", "log.dir"});
   const auto settles = [&](const StatedSetting& setting) {
-    return model::is_among(kWholeFileKeys, setting.property.key) ||
+    return std::ranges::contains(kWholeFileKeys, setting.property.key) ||
            setting.property.key == "unclean.leader.election.enable";
   };
   const auto is_whole = [&](const ProcessPart& part) {
@@ -180,7 +180,7 @@ void note_warnings(const std::vector<Problem>& warnings, ClusterKnowledge& knowl
     const bool is_about_key = warning.code == "not-modelled" && warning.message.starts_with('"');
     // Kafka ignores a key of the other mode too.
     const bool is_of_other_mode = warning.code == "no-effect" && warning.message.ends_with(" mode");
-    return is_about_key || is_of_other_mode || model::is_among(kHarmless, warning.code);
+    return is_about_key || is_of_other_mode || std::ranges::contains(kHarmless, warning.code);
   });
   for (const Problem& warning : few_of(std::move(decisive)))
     knowledge.not_understood.push_back(file_name_of(warning.file) + ": " + warning.message + ".");

@@ -206,7 +206,8 @@ RecognisedFile recognise_settings(std::string_view text) {
   const bool connects = (is_client && !is_environment(text)) ||
                         (count(is_used_client_key) > 0 && (is_client || has({"security.protocol"})));
   const std::size_t of_client = count(is_consumer_key) + (connects ? 1 : 0);
-  const bool sets_replication = count([](const std::string& key) { return model::is_among(kPatchedKeys, key); }) > 0;
+  const bool sets_replication =
+      count([](const std::string& key) { return std::ranges::contains(kPatchedKeys, key); }) > 0;
   if (of_client > 0 && of_client >= own && is_mostly_keys && !sets_replication) return {{InputKind::client}};
   if ((is_mostly_broker || (is_broker && telling > 1)) && !is_client) return {{InputKind::process}};
   if (is_client || has({"security.protocol"})) return unusable_file("a client's connection settings");

@@ -18,7 +18,7 @@ namespace scenarios {
 namespace {
 
 bool is_word_of(std::string_view words, std::string_view word) {
-  return model::is_among(split_at_any(words, " "), word);
+  return std::ranges::contains(split_at_any(words, " "), word);
 }
 
 enum class FileType : std::uint8_t { document, program, shell, any };
@@ -191,7 +191,7 @@ bool configures_other_program(std::string_view text) {
   if (!has_only_settings(text)) return false;
   const RecognisedFile recognised = recognise_file(text);
   const auto is_of_spring = [](const Property& entry) { return entry.key.starts_with("spring."); };
-  const auto is_of_broker = [](const Property& entry) { return model::is_among(kPatchedKeys, entry.key); };
+  const auto is_of_broker = [](const Property& entry) { return std::ranges::contains(kPatchedKeys, entry.key); };
   const std::vector<Property> entries = split_properties(text).entries;
   if (!recognised.kinds.empty() || model::has_any(entries, is_of_broker)) return false;
   if (!recognised.is_unknown) return suspicion_of(text, Suspected::acks).empty();
@@ -209,7 +209,7 @@ std::vector<UnreadPart> unread_parts(std::string_view text, const std::vector<In
       if (kinds.front() == InputKind::client && !is_used_client_key(entry.key))
         add_unread(suspicion_of(entry.key + "=" + entry.value, Suspected::acks), "", unread);
     }
-  } else if (!model::is_among(kinds, InputKind::server_log) &&
+  } else if (!std::ranges::contains(kinds, InputKind::server_log) &&
              contains_any(text, {"Error while executing", "] ERROR "})) {
     unread.push_back({"holds an error message, so it may be incomplete"});
   }

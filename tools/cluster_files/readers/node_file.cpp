@@ -143,7 +143,7 @@ class NodeReader {
     node.says_kraft = true;
     node.is_broker = false;
     for (const std::string_view role : list_entries(roles->value)) {
-      if (!model::is_among(kRoles, role)) {
+      if (!std::ranges::contains(kRoles, role)) {
         error("bad-value", *roles, "a role is broker or controller", did_you_mean(role, kRoles));
       }
       node.is_broker = node.is_broker || role == kRoles[0];
@@ -161,7 +161,7 @@ class NodeReader {
         error("bad-value", *voters, "a voter is written id@host:port", "write 1@host1:9093,2@host2:9093");
         return;
       }
-      if (model::is_among(node.voters, *id)) {
+      if (std::ranges::contains(node.voters, *id)) {
         error("bad-value", *voters, "voter " + std::to_string(*id) + " appears twice in the list");
         return;
       }
@@ -195,7 +195,7 @@ Member member_of(const Property& property, const Source& source) {
 bool is_own_class(const Property& property) {
   const auto* row = find_setting<model::BrokerSettings>(property.key);
   return row != nullptr && row->kind == SettingKind::word &&
-         !model::is_among(row->words, trimmed_as_kafka(property.value));
+         !std::ranges::contains(row->words, trimmed_as_kafka(property.value));
 }
 
 bool has_effect(std::string_view key, bool is_kraft, const NodeFile& node) {
@@ -257,11 +257,11 @@ void read_setting(const StatedSetting& setting, std::string_view version, bool i
   } else if (setting.is_default) {
     return;
   } else if (is_left_out || asks_for_nothing || is_without_effect(property.key)) {
-    if (!model::is_among(kPlaceKeys, property.key)) node.without_effect.push_back(property.key);
+    if (!std::ranges::contains(kPlaceKeys, property.key)) node.without_effect.push_back(property.key);
     if (!is_left_out) return;
     setting.key_place().warning("not-modelled",
                                 "\"" + property.key + "\" is a real key of Kafka, but has no effect in the model");
-  } else if (!model::is_among(kPlaceKeys, property.key)) {
+  } else if (!std::ranges::contains(kPlaceKeys, property.key)) {
     note_unknown(property, node, problems);
   }
 }
@@ -291,7 +291,7 @@ bool is_of_controller(std::string_view key) {
          key == "unclean.leader.election.enable";
 }
 
-bool is_about_replication(std::string_view key) { return model::is_among(kReplicationKeys, key); }
+bool is_about_replication(std::string_view key) { return std::ranges::contains(kReplicationKeys, key); }
 
 bool may_decide_replication(std::string_view text) {
   constexpr auto kWords = std::to_array<std::string_view>(
@@ -302,7 +302,7 @@ bool may_decide_replication(std::string_view text) {
   return model::has_any(kWords, [&](std::string_view word) { return letters.find(word) != std::string::npos; });
 }
 
-bool shows_value(std::string_view key) { return is_modelled(key) || model::is_among(kPlaceKeys, key); }
+bool shows_value(std::string_view key) { return is_modelled(key) || std::ranges::contains(kPlaceKeys, key); }
 
 NodeFile read_node(const InputPlace& place, std::vector<StatedSetting> settings) {
   NodeFile node;

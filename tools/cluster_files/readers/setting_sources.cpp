@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "model/base/small_vec.h"
 #include "scenarios/json/lookalikes.h"
 #include "tools/cluster_files/readers/client_keys.h"
 #include "tools/cluster_files/readers/node_file.h"
@@ -66,7 +65,7 @@ void note_listed_topic(const DescribedTopic& topic, std::vector<SettingSource>& 
 }  // namespace
 
 bool is_source_key(std::string_view key) {
-  return model::is_among(kPatchedKeys, key) || key == "broker.rack" || key == "acks" || is_timeout(key) ||
+  return std::ranges::contains(kPatchedKeys, key) || key == "broker.rack" || key == "acks" || is_timeout(key) ||
          key == "controller.quorum.voters" || key == "controller.quorum.bootstrap.servers";
 }
 

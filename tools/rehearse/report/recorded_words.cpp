@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstdint>
 #include <utility>
 
@@ -31,7 +32,7 @@ std::string reads_line(sim::ClientOutcome consumer, const sim::ObservedOutcome& 
                        const model::ClusterConfig& config) {
   const std::vector<model::NodeId> members = config.members_with(consumer.client);
   for (const sim::ClientOutcome& other : outcome.clients) {
-    if (other.client != consumer.client && model::is_among(members, other.client)) consumer.read += other.read;
+    if (other.client != consumer.client && std::ranges::contains(members, other.client)) consumer.read += other.read;
   }
   const std::string reader =
       members.size() > 1 ? "group " + config.consumer(consumer.client).group_id : config.name_of(consumer.client);
