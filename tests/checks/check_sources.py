@@ -183,7 +183,7 @@ def code_of(root, path, text):
 
 
 def listed(root, paths):
-    """Every source and every scenario stands in a meson.build, and the lists are sorted."""
+    """Every source is in a meson.build, and the lists are sorted."""
     builds = {p: read(root, p) for p in paths if os.path.basename(p) == "meson.build"}
     for path in paths:
         if path.endswith(".cpp"):
@@ -199,9 +199,6 @@ def listed(root, paths):
             elif "with_rules" in build and '#include "model/rules/rules.h"' in read(root, path):
                 if f"'{name}'" not in "".join(re.findall(r"with_(?:rules|nodes) = files\([^)]*", build)):
                     yield path, 1, f"includes model/rules/rules.h, but is not among with_rules in {folder}/meson.build"
-        elif path.startswith("scenarios/library/") and path.endswith(".json"):
-            if f"'{os.path.basename(path)[:-5]}'" not in builds.get("tests/library/meson.build", ""):
-                yield path, 1, "not listed in tests/library/meson.build"
     for path, text in builds.items():
         for match in re.finditer(r"(?:files\(|\w+ = \[|'\w+': \[)\n((?:\s*'[^'\n]+',\n)+)\s*[)\]]", text):
             names = re.findall(r"'([^']+)'", match.group(1))
@@ -252,7 +249,6 @@ PLANTED = [
     ("model/planted.cpp", "struct A {\n  void f() const {\n" + "    ++a;\n" * 80 + "  }\n};\n", "a function of 82 lines"),
     ("model/planted.cpp", "int a = " + "1 + " * 40 + "1;\n", "columns"),
     ("model/planted.cpp", "int a;\n", "not listed"),
-    ("scenarios/library/planted.json", "{}\n", "not listed"),
     ("model/planted.cpp", "std::unordered_map<int, int> m;\n", "order of its own"),
     ("sim/kernel/planted.cpp", "auto h = std::hash<int>{}(1);\n", "std::hash"),
     ("sim/run/planted.cpp", "std::shared_ptr<int> p;\n", "shared_ptr"),

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""The manual shows what the program prints: `transcripts.py PROGRAM [--slow] [PAGE...]`. Speaks TAP.
+"""Compares the transcripts of the manual with what the program prints, for manual_test.py.
 
 A block of the kind `console` is a transcript. A line that begins with "$ " is a shell command, which a backslash can
 continue, and the lines below it are its output. They must appear in this order among the lines of standard output and
@@ -10,28 +9,22 @@ The commands of a page run in one shell, in a new folder that has a copy of exam
 the comment <!-- file: NAME --> is saved under that name first.
 
 A block needs Kafka or a real client if it has --on-kafka, `rehearse`, `serve` or `mvn`, or if it follows the comment
-<!-- slow -->. Such blocks run only with --slow, so no other block may depend on them.
+<!-- slow -->. Such blocks run only in tests/real_kafka/manual_test.py, so no other block may depend on them.
 """
 
 from __future__ import annotations
 
-import argparse
 import os
 import re
 import shlex
 import shutil
 import subprocess
-import sys
 import tempfile
 from collections.abc import Iterator
 from dataclasses import dataclass
-from functools import partial
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "tests/cli"))
-
-import tap  # noqa: E402
 
 BLOCK = re.compile(r"^(?:<!-- (?P<note>file: \S+|slow) -->\n+)?```(?P<kind>\w*)\n(?P<text>.*?)^```$", re.M | re.S)
 COMMAND = re.compile(r"^\$ (?P<command>(?:.*\\\n)*.*)\n(?P<output>(?:(?!\$ ).*\n)*)", re.M)
@@ -105,32 +98,11 @@ def problems_of(page: str, program: Path, has_slow: bool) -> Iterator[str]:
         yield f"line {commands[len(outputs)].line}: the shell has ended"
 
 
-def check_page(path: Path, program: Path, has_slow: bool) -> None:
-    problems = list(problems_of(path.read_text(encoding="utf-8"), program, has_slow))
+def check_page(page: str, program: Path, has_slow: bool) -> None:
+    problems = list(problems_of((ROOT / page).read_text(encoding="utf-8"), program, has_slow))
     assert not problems, "\n".join(problems)
 
 
-def check_noticing(program: Path) -> None:
-    """A changed line, a changed order and a wrong option are noticed"""
-    good = "$ printf 'a 1\\nb\\nc\\n'\na ...\n...\nc\n$ (exit 11)\n$ echo $?\n11\n"
-    for text, count in ((good, 0), ("$ echo a\nb\n", 1), ("$ seq 2\n2\n1\n", 1), ("$ fencepost run --wrong\n", 1)):
-        tap.same(len(list(problems_of(f"```console\n{text}```\n", program, False))), count)
-
-
-def main() -> int:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("program", type=lambda text: Path(text).absolute())
-    parser.add_argument("pages", nargs="*", type=lambda text: Path(text).absolute())
-    parser.add_argument("--slow", action="store_true")
-    options = parser.parse_intermixed_args()
-    cases = [partial(check_noticing, options.program)]
-    cases[0].__doc__ = check_noticing.__doc__
-    for path in options.pages or [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]:
-        if any(commands_in(path.read_text(encoding="utf-8"), options.slow)):
-            cases.append(partial(check_page, path, options.program, options.slow))
-            cases[-1].__doc__ = f"{os.path.relpath(path, ROOT)} shows real output"
-    return int(tap.main(cases))
-
-
-if __name__ == "__main__":
-    sys.exit(main())
+def pages_with_commands(has_slow: bool) -> list[str]:
+    paths = [ROOT / "README.md", *sorted((ROOT / "docs").rglob("*.md"))]
+    return [str(path.relative_to(ROOT)) for path in paths if any(commands_in(path.read_text("utf-8"), has_slow))]

@@ -1,17 +1,16 @@
-#!/usr/bin/env python3
-"""The sentences with which a run answers. `answers_test.py PROGRAM`; speaks TAP."""
+"""The sentences with which a run answers."""
 
 import functools
 import json
 import re
 import shlex
-import sys
 
-import tap
+import pytest
+
+from assertions import has, same
 from place import ROOT, Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 CRASH = "--fault 'crash b1 at 10s for 20s'"
 ROLL = "--rate 10 --fault 'rolling_restart brokers at 10s'"
 
@@ -63,7 +62,7 @@ def test_change_before_the_end():
     same((broken["name"], broken["t_us"]), ("metadata-arrives", change + 1_100_000))
 
 
-@tap.long
+@pytest.mark.long
 def test_one_length():
     """The timeline, the result, the verdict, why and the page give an outage the length that JSON has"""
     writes = episode(f"run {CRASH}", "writes_stopped")
@@ -101,7 +100,7 @@ def test_mechanisms():
     lacks(said("why @one-replica"), "delivery.timeout.ms")
 
 
-@tap.long
+@pytest.mark.long
 def test_why_in_json():
     """In JSON, why has the episode of run, and follows a record from its middle"""
     for question, kind in (("", "writes_stopped"), ("reads_stopped", "reads_stopped")):
@@ -188,7 +187,3 @@ def test_folding():
         assert output(f"run {question}").count("\n") <= 60, output(f"run {question}")
     short, full = (len(re.findall(r"^ *-?\d+\.\d{3}  ", output(f"run {ROLL}{v}"), re.MULTILINE)) for v in ("", " -v"))
     same(short + sum(map(int, re.findall(r"\((\d+) (?:lines as before|more like this)", said(f"run {ROLL}")))), full)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,15 +1,12 @@
-#!/usr/bin/env python3
-"""An answer states what it rests on, once. `assumptions_test.py PROGRAM`; speaks TAP."""
+"""An answer states what it rests on, once."""
 
 import shlex
-import sys
 
-import tap
 from asking import ask
+from assertions import has, same
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 FILE = """{"cluster": {"topics": {"t": {"partitions": 2, "config": {"min.insync.replicas": 2}}}}, "until": "40s",
            "clients": [{"producer": "p1", "rate": "0.5/s"}], "faults": [{"at": "10s", "crash": "b2"}]}"""
 COMMANDS = ["run", "run -q", "run --seeds 1:2", "test", "why --no-remedies", "why -q --no-remedies"]
@@ -67,7 +64,3 @@ def test_guarded_producer():
     PLACE.write("two.json", FILE.replace('"0.5/s"}', '"0.5/s"}, {"producer": "p2", "acks": 1, "rate": "0.5/s"}'))
     has(ask(PLACE, "test two.json --seed 1 --never 'record_lost producer=p2'"), "with acks=1")
     assert "note:" not in ask(PLACE, "test two.json --seed 1 --never 'record_lost producer=p1'")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

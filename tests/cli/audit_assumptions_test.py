@@ -1,19 +1,20 @@
-#!/usr/bin/env python3
-"""What `audit` does where its input leaves something open. `audit_assumptions_test.py PROGRAM`; speaks TAP.
+"""What `audit` does where its input leaves something open.
 
 FENCEPOST_CLUSTERS=FIRST:LAST chooses the seeds of the drawn clusters.
 """
 
 import os
 import random
-import sys
 
-import tap
+import pytest
+
+from assertions import has, same
 from audited import FAST, audit, found, harms, write_nodes, write_topics
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+pytestmark = pytest.mark.slow
+
+PLACE = Place()
 TWO = "min.insync.replicas=2"
 THREE = write_nodes(PLACE, "three", "abc", TWO)
 LEDGER = {"ledger": ("", ["1,2,3"])}
@@ -111,7 +112,3 @@ def test_less_is_never_safer():
             same((seed, kept, known - harms(audit(PLACE, *files, *kept), 1)), (seed, kept, set()))
         compared += len(known)
     same(compared > 0, True)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

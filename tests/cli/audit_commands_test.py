@@ -1,16 +1,15 @@
-#!/usr/bin/env python3
-"""No command of `audit` rests on an assumed value. `audit_commands_test.py PROGRAM`; speaks TAP."""
+"""No command of `audit` rests on an assumed value."""
 
 import glob
 import itertools
-import sys
 
-import tap
+import pytest
+
+from assertions import has, same
 from audited import audit, found, write_nodes, write_topics
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 NUMBERS = itertools.count()
 TWO = "min.insync.replicas=2"
 SINGLE = write_topics(PLACE, "single.txt", {"t": ("", ["1"]), "u": ("", ["2", "3"])})
@@ -57,21 +56,21 @@ def test_known_racks():
     same((finding["needs"], "fix-1.json" in files), ([], True))
 
 
-@tap.long
+@pytest.mark.long
 def test_assumed_racks():
     """An assumed rack withholds the reassignment, and the setting that would stop writes without it"""
     for files in [[], [nodes(["", ""])], [nodes(["${RACK}"] * 3)], [PLACE.write("kafka.yaml", STRIMZI)]]:
         check_withheld(of_one_replica(*files, SINGLE), "each broker's rack")
 
 
-@tap.long
+@pytest.mark.long
 def test_known_default():
     """The cluster's default is written if every broker states it"""
     finding, _ = of_last_member(nodes(settings=TWO), TEXTBOOK)
     has(finding["commands"][1], "--entity-default --add-config " + TWO)
 
 
-@tap.long
+@pytest.mark.long
 def test_assumed_default():
     """No default is written that could lower the value that the topics inherit"""
     for files in [[], [nodes()], [nodes(["", ""], TWO)]]:
@@ -84,7 +83,3 @@ def test_running_reassignment():
     finding, _ = of_one_replica(nodes(), adding)
     has(finding["cause"], "only 1 of 3 replicas now")
     same(finding["commands"], [])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""An audit's verdict rests on its input, and on nothing else. `audit_evidence_test.py PROGRAM`; speaks TAP.
+"""An audit's verdict rests on its input, and on nothing else.
 
 FENCEPOST_CLUSTERS=FIRST:LAST chooses the seeds. Each seed draws one cluster in each format."""
 
@@ -9,14 +8,16 @@ import random
 import re
 import shlex
 import subprocess
-import sys
 from pathlib import Path
 
-import tap
+import pytest
+
+from assertions import has, same
 from audited import audit, write_topics
 from drawn_deployments import FORMATS, HEALTHY, SECRET, drawn_files
 from place import Place
-from tap import has, same
+
+pytestmark = pytest.mark.slow
 
 FIRST, LAST = map(int, os.environ.get("FENCEPOST_CLUSTERS", "1:3").split(":"))
 DRAWN = [(form, seed) for seed in range(FIRST, LAST + 1) for form in FORMATS]
@@ -41,7 +42,7 @@ def files_of(case):
 
 
 def place_with(files, folder="ours"):
-    place = Place(sys.argv[1])
+    place = Place()
     for name, text in files.items():
         Path(place.path(place.write(f"{folder}/{name}", ""))).write_bytes(text.encode())
     return place
@@ -247,7 +248,3 @@ def test_foreign_files():
         place = place_with({"sink.json": text % SECRET, "b.properties": "broker.id=2\n"})
         calls = [[*command.split(), "ours/sink.json"] for command in commands]
         check_no_marker(place, *calls, ["run", "--from", "ours"])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,17 +1,17 @@
-#!/usr/bin/env python3
-"""The findings of `audit`, their scenarios and their fixes. `audit_findings_test.py PROGRAM`; speaks TAP."""
+"""The findings of `audit`, their scenarios and their fixes."""
 
+import functools
 import json
 import re
 import shlex
-import sys
 
-import tap
+import pytest
+
+from assertions import has, same
 from audited import QUICK, audit, found, harms, write_nodes, write_topics
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 TWO = "min.insync.replicas=2"
 TOPICS = {
     "good": (TWO, ["1,2,3"]),
@@ -23,7 +23,11 @@ TOPICS = {
 }
 NODES = ["--from", write_nodes(PLACE, "four", "abca"), "--kafka-version", "3.9", "--controller-racks", "a,b,c"]
 CLUSTER = [*NODES, "--topics", write_topics(PLACE, "topics.txt", TOPICS), "--out", "my audit"]
-AUDIT = audit(PLACE, *CLUSTER)
+
+
+@functools.cache
+def audited():
+    return audit(PLACE, *CLUSTER)
 
 
 def with_topics(topics, *arguments):
@@ -33,21 +37,21 @@ def with_topics(topics, *arguments):
 def test_findings():
     """Each weakness is a finding with its own cause, losses come first, and one failure does not harm a good topic"""
     same(
-        harms(AUDIT, 1),
+        harms(audited(), 1),
         {("loss", 1, "-single"), ("no_leader", 1, "-single"), ("no_writes", 1, "lopsided"), ("no_writes", 1, "strict")},
     )
-    order = [(finding["harm"] != "loss", finding["failures"]) for finding in AUDIT["findings"]]
+    order = [(finding["harm"] != "loss", finding["failures"]) for finding in audited()["findings"]]
     same(order[0], (False, 1))
     same([outage for outage, _ in order], sorted(outage for outage, _ in order))
-    same(found(AUDIT, "share a rack, and min.insync.replicas=2")["partitions"], 1)
-    same(found(AUDIT, "unclean election")["topics"], ["reckless"])
-    same("good" in found(AUDIT, "The last member of an ISR")["topics"], True)
-    has(found(AUDIT, "two failures: reckless and __consumer_offsets")["cause"], "consumer groups")
+    same(found(audited(), "share a rack, and min.insync.replicas=2")["partitions"], 1)
+    same(found(audited(), "unclean election")["topics"], ["reckless"])
+    same("good" in found(audited(), "The last member of an ISR")["topics"], True)
+    has(found(audited(), "two failures: reckless and __consumer_offsets")["cause"], "consumer groups")
 
 
 def test_finding_in_scenario():
     """A scenario carries its finding, and a later audit saves it beside a scenario that the user has changed"""
-    path = found(AUDIT, "DATA LOSS after one failure")["scenario"]
+    path = found(audited(), "DATA LOSS after one failure")["scenario"]
     has(json.loads(PLACE.read(path))["finding"]["title"], "DATA LOSS after one failure")
     arguments = ["leader-crash", "--pairs", "1", "--repair", "2m", "--out", "renewed"]
     path = audit(PLACE, *arguments)["findings"][0]["scenario"]
@@ -60,7 +64,7 @@ def test_finding_in_scenario():
 
 def test_largest_loss():
     """A loss is told as a time of writes, which does not depend on the age of the topic in the search"""
-    loss = found(AUDIT, "DATA LOSS after one failure")
+    loss = found(audited(), "DATA LOSS after one failure")
     seconds = re.fullmatch(
         r"A power loss takes up to (\d+) s of writes; a lost disk the whole log.", loss["largest_loss"]
     )
@@ -70,7 +74,7 @@ def test_largest_loss():
 
 def test_scenarios():
     """The scenario of each finding shows its harm in one of its topics"""
-    for finding in AUDIT["findings"]:
+    for finding in audited()["findings"]:
         run = json.loads(PLACE.run("run", finding["scenario"], "--format", "json").out)
         (topic,) = json.loads(PLACE.read(finding["scenario"]))["cluster"]["topics"]
         shown = run["producers"][0]["lost"] > 0
@@ -79,11 +83,11 @@ def test_scenarios():
         same((finding["title"], shown, topic in finding["topics"]), (finding["title"], True, True))
 
 
-@tap.long
+@pytest.mark.long
 def test_fixes():
     """After the printed commands are applied to the files, no finding by one failure is left"""
     topics = {name: [configs.split(",") if configs else [], list(parts)] for name, (configs, parts) in TOPICS.items()}
-    for finding in AUDIT["findings"]:
+    for finding in audited()["findings"]:
         for command in finding["commands"]:
             words = [part for word in shlex.split(command) for part in re.split(r"(?<=--entity-name)=", word)]
             if "--reassignment-json-file" in words:
@@ -107,17 +111,19 @@ def test_fixes():
 def test_advice():
     """Both usual settings are advised although some loss survives each, and a fix names its cost"""
     has(
-        found(AUDIT, "unclean election")["fix"],
+        found(audited(), "unclean election")["fix"],
         "--entity-name reckless --add-config unclean.leader.election.enable=false",
     )
-    alone = found(AUDIT, "alone in its ISR")
+    alone = found(audited(), "alone in its ISR")
     has(alone["fix"], f"reckless --add-config {TWO}", f"__consumer_offsets --add-config {TWO}")
     has(alone["cost"], "cut off from its followers refuses writes")
-    has(found(AUDIT, "needs all 3 replicas")["fix"], TWO)
-    has(found(AUDIT, "DATA LOSS after one failure")["fix"], "--entity-name=-single", "'my audit/fix-1.json'\n# Wait")
+    has(found(audited(), "needs all 3 replicas")["fix"], TWO)
+    has(
+        found(audited(), "DATA LOSS after one failure")["fix"], "--entity-name=-single", "'my audit/fix-1.json'\n# Wait"
+    )
 
 
-@tap.long
+@pytest.mark.long
 def test_no_useless_fix():
     """No command is printed where none helps, and no timeout that is not shorter"""
     nodes = write_nodes(PLACE, "one-rack", "aaa", "broker.session.timeout.ms=4000\n")
@@ -128,7 +134,7 @@ def test_no_useless_fix():
     same([row for row in result["settings"] if "session" in row["setting"]], [])
 
 
-@tap.long
+@pytest.mark.long
 def test_present_state():
     """A topic that refuses every write comes first and fails --tolerate, and a shrunken ISR is a loss"""
     refusing = with_topics({"lax": ("", ["1,2,3/1"]), "stuck": (TWO, ["1,2,3/1"])}, "--tolerate", "1")
@@ -141,7 +147,7 @@ def test_present_state():
     same((old["findings"][0]["failures"], old["exit"], "None of" in old["answer"]), (0, 10, False))
 
 
-@tap.long
+@pytest.mark.long
 def test_no_quorum():
     """A cluster whose quorum is down already is not called safe"""
     cluster = {"mode": "kraft", "version": "4.4", "down": ["c1", "c2"], "topics": {"t": {"partitions": [[1, 2, 3]]}}}
@@ -149,7 +155,7 @@ def test_no_quorum():
     same((result["exit"], result["findings"][0]["failures"]), (10, 0))
 
 
-@tap.long
+@pytest.mark.long
 def test_producer():
     """A producer's file sets the producer that is judged"""
     PLACE.write("producer.properties", "bootstrap.servers=k:9092\nrequest.required.acks=1\n")
@@ -158,7 +164,7 @@ def test_producer():
     same((result["exit"], found(result, "does not use acks=all")["fix"]), (10, "acks=all in the producer."))
 
 
-@tap.long
+@pytest.mark.long
 def test_slow_producer():
     """A producer that waits long before it sends does not make a single replica look safe, and --set acks=1 counts"""
     PLACE.write("slow.properties", "bootstrap.servers=k:9092\nacks=all\nlinger.ms=60000\n")
@@ -169,7 +175,7 @@ def test_slow_producer():
     same(with_topics({"good": TOPICS["good"]}, "--set", "acks=1", *strict)["exit"], 10)
 
 
-@tap.long
+@pytest.mark.long
 def test_stalled_start():
     """A topic that acknowledges nothing before the failures begin cannot lose a record, and is not called safe"""
     # The shorter stall ends by itself, so only its length can show that it is an outage.
@@ -179,7 +185,7 @@ def test_stalled_start():
         same((result["exit"], harms(result, 0)), (10, {("no_writes", 0, "good")}))
 
 
-@tap.long
+@pytest.mark.long
 def test_trade_off():
     """A fix that lowers min.insync.replicas says that it costs durability"""
     topics = write_topics(PLACE, "other.txt", {"t": (TWO, ["1,2"])})
@@ -189,7 +195,7 @@ def test_trade_off():
     has(stop["cost"], "ess durability")
 
 
-@tap.long
+@pytest.mark.long
 def test_mixed_topics():
     """A cause names no numbers that are true of only some of its topics"""
     result = with_topics({"a": (TWO, ["1,2"]), "b": TOPICS["strict"], "c": ("", ["1,2,3"])}, "--pairs", "1")
@@ -205,7 +211,7 @@ def test_ephemeral_storage():
     has(loss["largest_loss"], "the whole log")
 
 
-@tap.long
+@pytest.mark.long
 def test_accept():
     """--accept takes the findings of matching topics out of the verdict, and warns of a glob without a topic"""
     topics = write_topics(PLACE, "other.txt", {"tmp.a": ("", ["1"]), "keep": ("", ["2"])})
@@ -218,7 +224,7 @@ def test_accept():
     has(ended.err, 'no topic matches "typo"')
 
 
-@tap.long
+@pytest.mark.long
 def test_one_screen():
     """The text fits 40 lines and names every finding with its topics, and the whole text is saved"""
     text = PLACE.run("audit", *CLUSTER, *QUICK).out
@@ -232,14 +238,14 @@ def test_one_screen():
     same(("TWO FAILURES" in text, "TWO FAILURES" in whole, len(whole.splitlines()) > 40), (False, True, True))
 
 
-@tap.long
+@pytest.mark.long
 def test_markdown():
     """Markdown has every finding, and shows names as text"""
-    has(AUDIT["markdown"], "### DATA LOSS after one failure", "and `__consumer_offsets` (2 partitions)", "```sh")
-    mistakes = [finding for finding in AUDIT["findings"] if not finding["inherent"]]
-    has(AUDIT["markdown"], "As in any such cluster")
-    has(AUDIT["markdown"], "**Also:** ADVICE")
-    named = len(re.findall(r"^(?:### |- \*\*Also:\*\* )(?!ADVICE)", AUDIT["markdown"], re.M))
+    has(audited()["markdown"], "### DATA LOSS after one failure", "and `__consumer_offsets` (2 partitions)", "```sh")
+    mistakes = [finding for finding in audited()["findings"] if not finding["inherent"]]
+    has(audited()["markdown"], "As in any such cluster")
+    has(audited()["markdown"], "**Also:** ADVICE")
+    named = len(re.findall(r"^(?:### |- \*\*Also:\*\* )(?!ADVICE)", audited()["markdown"], re.M))
     same(named, len(mistakes) - 1)  # one outage is a part of its loss
     topics = write_topics(PLACE, "other.txt", {"t": ("", ["1"])})
     has(PLACE.run("audit", *NODES, "--topics", topics, "--pairs", "1", "--format", "markdown").out, "## Kafka audit\n")
@@ -252,7 +258,3 @@ def test_short_repair():
     same(float(re.search(r"no leader +([\d.]+) s, past the repair", text)[1]) > 10, True)
     has(text, "Assumed: Machines return after 5 s")
     same("NO LEADER" in text or "WRITES STOP" in text, False)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,16 +1,15 @@
-#!/usr/bin/env python3
-"""Which files of a tree count, and what a pass says about itself. `audit_folders_test.py PROGRAM`; speaks TAP."""
+"""Which files of a tree count, and what a pass says about itself."""
 
 import itertools
 import json
-import sys
 
-import tap
+import pytest
+
+from assertions import has, same
 from audited import audit, found, write_nodes, write_topics
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 NUMBERS = itertools.count()
 GOOD = "default.replication.factor=3\nmin.insync.replicas=2\n"
 GATE = ["--kafka-version", "3.9", "--repair", "1m", "--pairs", "1", "--tolerate", "1"]
@@ -89,7 +88,7 @@ def test_applications():
         has(" ".join(ended.out.split()), "Applications are not examined")
 
 
-@tap.long
+@pytest.mark.long
 def test_unread_configuration():
     """Configuration of Kafka that is not read blocks a pass, until --ignore excludes it"""
     for name, text in {
@@ -150,7 +149,7 @@ def test_shared_environment():
     same(saved("shared")["cluster"]["brokers"], [1001])
 
 
-@tap.long
+@pytest.mark.long
 def test_scope():
     """A pass names a made-up topic, and rests neither on a fragment nor on one controller's disk"""
     result = gate(nodes([""] * 6, GOOD + "num.partitions=6\n"), "--broker-racks", "a,a,b,b,c,c")
@@ -176,7 +175,3 @@ def test_two_brokers():
     result = audit(PLACE, "--kafka-version", "3.9", "--from", *given)
     has(found(result, "alone in its ISR")["fix"], "third broker")
     same((found(result, "alone in its ISR")["commands"], result["patch_command"]), ([], None))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

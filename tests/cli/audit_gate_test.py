@@ -1,16 +1,17 @@
-#!/usr/bin/env python3
-"""`audit --tolerate` fails closed, and the report begins with its verdict. `audit_gate_test.py PROGRAM`; speaks TAP."""
+"""`audit --tolerate` fails closed, and the report begins with its verdict."""
 
 import itertools
 import json
-import sys
 
-import tap
+import pytest
+
+from assertions import has, same
 from audited import QUICK, audit, found, harms, write_nodes, write_topics
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+pytestmark = pytest.mark.slow
+
+PLACE = Place()
 NUMBERS = itertools.count()
 TWO = "min.insync.replicas=2"
 GATE = ["--kafka-version", "3.9", "--repair", "1m", "--pairs", "1", "--tolerate", "1"]
@@ -167,7 +168,3 @@ def test_variable_without_separator():
     file = PLACE.write("slip/compose.yaml", f"services:\n  k1: {json.dumps(service)}\n")
     ended = PLACE.run("new", "slipped", "--story", "rolling-restart", "--from", file)
     same((ended.returncode, "sesame" in ended.out + ended.err + PLACE.read("slipped.json")), (0, False))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

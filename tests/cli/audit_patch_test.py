@@ -1,12 +1,10 @@
-#!/usr/bin/env python3
-"""A running cluster obeys the audit's patch, and can bear it. `audit_patch_test.py PROGRAM`; speaks TAP."""
+"""A running cluster obeys the audit's patch, and can bear it."""
 
-import sys
+import pytest
 
-import tap
+from assertions import has, same
 from audited import audit, write_nodes, write_topics
 from place import Place
-from tap import has, same
 
 GATE = ["--kafka-version", "3.9", "--repair", "1m", "--pairs", "1", "--tolerate", "1"]
 HEAD = "apiVersion: kafka.strimzi.io/v1beta2\nkind: {}\nmetadata:\n  name: {}\nspec:\n"
@@ -16,7 +14,7 @@ GOOD = "default.replication.factor=3\nmin.insync.replicas=2\n"
 
 def changes(files=(), settings=None, topics=None, options=(), controllers=()):
     """Returns the patch, the manual steps and the exit code."""
-    place = Place(sys.argv[1])
+    place = Place()
     for name, text in dict(files).items():
         place.write(f"c/{name}", text)
     if settings is not None:
@@ -28,7 +26,7 @@ def changes(files=(), settings=None, topics=None, options=(), controllers=()):
     return patch, "\n".join(result["manual_steps"]), result["exit"]
 
 
-@tap.long
+@pytest.mark.long
 def test_default_minimum():
     """The default minimum rises only if a full export shows that every topic can bear it"""
     for offsets in ("0,1,2", "0,1", "0,1,2/0,1", None):
@@ -39,7 +37,7 @@ def test_default_minimum():
         same(("insync.replicas: 2" in patch, "insync.replicas to 2 at c/kafka.yaml:8" in steps), (is_safe, not is_safe))
 
 
-@tap.long
+@pytest.mark.long
 def test_dynamic_minimum():
     """With eligible leader replicas, no file decides the default minimum"""
     options = ["--kafka-version", "4.1", "--set", "eligible.leader.replicas.version=1"]
@@ -61,7 +59,7 @@ def test_unlisted_offsets():
     same(changes(settings="offsets.topic.replication.factor=1\n", topics={"t": "1,2,3"})[::2], ("", 12))
 
 
-@tap.long
+@pytest.mark.long
 def test_whole_lines():
     """Only a line that holds nothing but its setting is patched, in the style of its file"""
     has(changes({"passengers.properties": "acks=1\n"}, GOOD)[0], "-acks=1\n+acks=all\n")
@@ -70,7 +68,3 @@ def test_whole_lines():
     for config in ("\n      default.replication.factor: 1 # sesame", " {default.replication.factor: 1, a.b: sesame}"):
         patch, steps, _ = changes({"kafka.yaml": f"{STRIMZI}    config:{config}\n"})
         same((patch, "default.replication.factor to 3" in steps), ("", True))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

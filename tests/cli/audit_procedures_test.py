@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""No step of a fix harms the true cluster, whichever files are hidden. `audit_procedures_test.py PROGRAM`; speaks TAP.
+"""No step of a fix harms the true cluster, whichever files are hidden.
 
 FENCEPOST_CLUSTERS=FIRST:LAST chooses the seeds of the drawn clusters."""
 
@@ -11,12 +10,15 @@ import subprocess
 import sys
 from pathlib import Path
 
-import tap
+import pytest
+
 import true_cluster
+from assertions import has, same
 from audited import audit, write_nodes
 from place import Place
-from tap import has, same
 from true_cluster import KEY
+
+pytestmark = pytest.mark.slow
 
 
 def drawn_topic(dice, brokers):
@@ -98,7 +100,7 @@ def test_changed_cluster():
         partition = {"replicas": [broker], "isr": [broker], "offline": False, "target": None}
         return {"x": {"configs": {KEY: "2"}, "partitions": [partition]}}
 
-    place = Place(sys.argv[1])
+    place = Place()
     cluster = {"version": "3.9", "racks": [""] * 3, "static": 2, "dynamic": None, "rate": "999999", "topics": topics(1)}
     files, options = write_files(place, cluster)
     files.append(place.write("configs.txt", true_cluster.broker_configs(cluster)))
@@ -116,7 +118,7 @@ def test_drawn():
     first, last = map(int, os.environ.get("FENCEPOST_CLUSTERS", "1:1").split(":"))
     applied = [0, 0]
     for seed in range(first, last + 1):
-        dice, place = random.Random(seed), Place(sys.argv[1])
+        dice, place = random.Random(seed), Place()
         cluster = drawn_cluster(dice)
         files, options = write_files(place, cluster)
         is_moving = any(one["target"] for _, one in true_cluster.partitions_of(cluster))
@@ -129,7 +131,3 @@ def test_drawn():
                 assert not withheld, (seed, cluster, finding["fix"])
     print(f"# {applied[0]} procedures from complete files, and {applied[1]} from the others")
     assert applied[0] > 0
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

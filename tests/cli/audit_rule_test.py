@@ -1,17 +1,16 @@
-#!/usr/bin/env python3
-"""What fails an audit, and what its first screen shows. `audit_rule_test.py PROGRAM`; speaks TAP."""
+"""What fails an audit, and what its first screen shows."""
 
 import json
 import re
-import sys
 from pathlib import Path
 
-import tap
+import pytest
+
+from assertions import has, same
 from audited import audit, found, write_nodes, write_topics
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 QUICKEST = ("--kafka-version", "3.9", "--repair", "2m", "--pairs", "1")
 LOSSY = (Path(__file__).resolve().parents[2] / "examples/payments/compose.yaml").read_text(encoding="utf-8")
 TWO = "min.insync.replicas=2"
@@ -36,7 +35,7 @@ def blamed_keys(result):
     return {source["key"] for finding in result["findings"] if finding["avoidable"] for source in finding["sources"]}
 
 
-@tap.long
+@pytest.mark.long
 def test_tutorial():
     """The tutorial's line passes for the fixed file, and fails for each regression with its settings named"""
     minimum, unclean = "KAFKA_MIN_INSYNC_REPLICAS", "KAFKA_UNCLEAN_LEADER_ELECTION_ENABLE"
@@ -71,7 +70,7 @@ def test_machines():
     same(exits(cluster([1, 2], 2, brokers=2)), [0, 10])
 
 
-@tap.long
+@pytest.mark.long
 def test_hidden_setting():
     """A rack's loss that no setting avoids does not hide a weak setting"""
     racks = {"a": [1, 2, 3], "x": ["c1"], "y": ["c2"], "z": ["c3"]}
@@ -81,7 +80,7 @@ def test_hidden_setting():
     same(exits(cluster([1], 1, racks=racks), rules=[()]), [10])
 
 
-@tap.long
+@pytest.mark.long
 def test_stopped_writes():
     """--tolerate fails if writes stop for as long as so many machines are down"""
     same(exits(cluster(minimum=3)), [10, 10])
@@ -98,7 +97,7 @@ def test_stopped_writes():
     same(exits(cluster(controllers=2)), [0, 0])
 
 
-@tap.long
+@pytest.mark.long
 def test_timeouts():
     """A harm that Kafka's default timeouts avoid names the lines of the guilty timeouts, and no others"""
     slow = "broker.session.timeout.ms=60000\nbroker.heartbeat.interval.ms=15000\n"
@@ -134,7 +133,7 @@ def test_unread_input():
         has(ended.out, "create.sh")
 
 
-@tap.long
+@pytest.mark.long
 def test_unknown_release():
     """The default of an ancient release leaves the audit undecided, but a weak setting fails it in any release"""
     sound = f"default.replication.factor=3\n{TWO}\n"
@@ -172,7 +171,3 @@ def test_first_screen():
     same(("ssumed" in text[: text.rindex("DATA LOSS")], "Assumed: Kafka 4.4" in text), (False, True))
     # No upgrade fixes the bugs of the newest release.
     same(("Kafka bugs" in text, "Kafka bugs" in PLACE.read("out/findings.txt")), (False, True))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,14 +1,14 @@
-#!/usr/bin/env python3
-"""What `audit` says of a cluster, and whether its scenarios show it. `audit_test.py PROGRAM`; speaks TAP."""
+"""What `audit` says of a cluster, and whether its scenarios show it."""
 
+import functools
 import json
-import sys
 
-import tap
+import pytest
+
+from assertions import has, same
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 TWO = {"min.insync.replicas": 2}
 TOPICS = {
     "spread": {"partitions": [[1, 2, 3], [2, 3, 4]], "config": TWO},
@@ -18,6 +18,16 @@ TOPICS = {
     "single": {"partitions": [[2]]},
 }
 OPTIONS = ["--repair", "2m", "--pairs", "20"]
+
+
+@functools.cache
+def audited():
+    return json.loads(PLACE.run("audit", cluster(*TOPICS), *OPTIONS, "--format", "json").out)
+
+
+@functools.cache
+def kinds_by_topic():
+    return {kind["topics"][0]: kind for kind in audited()["kinds"]}
 
 
 def cluster(*topics):
@@ -33,33 +43,31 @@ def cluster(*topics):
     return PLACE.write("s.json", json.dumps({"cluster": made}))
 
 
-AUDIT = json.loads(PLACE.run("audit", cluster(*TOPICS), *OPTIONS, "--format", "json").out)
-KINDS = {kind["topics"][0]: kind for kind in AUDIT["kinds"]}
-
-
 def test_losses():
     """One copy is lost by one failure, a lax or lopsided topic by two, and topics that fare alike share a row"""
     loses = {
         name: [kind[column]["records_lost"] > 0 for column in ("one_failure", "two_failures")]
-        for name, kind in KINDS.items()
+        for name, kind in kinds_by_topic().items()
     }
     same(loses, {"single": [True, True], "lax": [False, True], "lopsided": [False, True], "spread": [False, False]})
-    same((KINDS["spread"]["topics"], KINDS["spread"]["partitions"]), (["spread", "spread-too"], 3))
-    same(KINDS["single"]["one_failure"]["failures"]["records_lost"], "b2 loses power")
-    has(AUDIT["answer"], "acks=all, in single. Two failures can also lose them in lax and lopsided.")
+    same(
+        (kinds_by_topic()["spread"]["topics"], kinds_by_topic()["spread"]["partitions"]), (["spread", "spread-too"], 3)
+    )
+    same(kinds_by_topic()["single"]["one_failure"]["failures"]["records_lost"], "b2 loses power")
+    has(audited()["answer"], "acks=all, in single. Two failures can also lose them in lax and lopsided.")
 
 
 def test_outages():
     """Times that wait for the repair say so, and a rack names the partitions that refuse writes"""
-    same(KINDS["single"]["one_failure"]["until_repair"], ["writes_refused_us", "leaderless_us"])
-    same(KINDS["lopsided"]["racks"], [{"rack": "a", "refusing": ["lopsided-1"]}])
-    same((KINDS["spread"]["racks"], KINDS["lax"]["racks"]), ([], []))
-    same(7_000_000 < KINDS["lax"]["one_failure"]["leaderless_us"] < 15_000_000, True)
+    same(kinds_by_topic()["single"]["one_failure"]["until_repair"], ["writes_refused_us", "leaderless_us"])
+    same(kinds_by_topic()["lopsided"]["racks"], [{"rack": "a", "refusing": ["lopsided-1"]}])
+    same((kinds_by_topic()["spread"]["racks"], kinds_by_topic()["lax"]["racks"]), ([], []))
+    same(7_000_000 < kinds_by_topic()["lax"]["one_failure"]["leaderless_us"] < 15_000_000, True)
 
 
 def test_scenarios():
     """Each figure is what `run` says of its scenario, and a cell without a finding has none"""
-    for kind in AUDIT["kinds"]:
+    for kind in audited()["kinds"]:
         for most, column in [(1, kind["one_failure"]), (2, kind["two_failures"])]:
             for name, file in column["scenarios"].items():
                 same((file is None, column["failures"][name] is None), (column[name] == 0, column[name] == 0))
@@ -77,18 +85,18 @@ def test_scenarios():
                 same(len(json.loads(PLACE.read(file))["faults"]) <= most, True)
 
 
-@tap.long
+@pytest.mark.long
 def test_settings():
     """The settings that help are named, the best first, and an audit with one of them agrees"""
     same(
-        [row["setting"] for row in AUDIT["settings"]][:3],
+        [row["setting"] for row in audited()["settings"]][:3],
         ["3 replicas, min.insync.replicas=2", "min.insync.replicas=2", "replicas placed by broker.rack"],
     )
     codes = [PLACE.run("audit", cluster("lax"), *OPTIONS, "--set", f"min.insync.replicas={n}").returncode for n in "12"]
     same(codes, [10, 0])
 
 
-@tap.long
+@pytest.mark.long
 def test_policy():
     """--tolerate decides the exit code, and the number of workers changes nothing"""
     one = PLACE.run("audit", cluster("lax"), *OPTIONS, "--tolerate", "1", "--jobs", "1", "-v")
@@ -108,7 +116,7 @@ def test_any_controller():
     has(PLACE.run("run", two["scenarios"]["records_lost"]).out, "\nFAIL", "expected never record_lost producer=p1")
 
 
-@tap.long
+@pytest.mark.long
 def test_unlucky_producer():
     """A producer may keep asking a rack that is cut off, with some seeds: that is found whatever the first seed is"""
     made = {
@@ -138,7 +146,3 @@ def test_mistakes():
         ended = PLACE.run("audit", *arguments)
         same((arguments, ended.returncode), (arguments, code))
         has(ended.err, words)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,17 +1,17 @@
-#!/usr/bin/env python3
-"""Checks the blamed faults by running without them. `blame_test.py PROGRAM`; speaks TAP."""
+"""Checks the blamed faults by running without them."""
 
 import functools
 import itertools
 import json
-import sys
+
+import pytest
 
 import drawn
-import tap
+from assertions import has
 from place import Place
 from traced import SECOND
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 SEEDS = drawn.seeds(2)
 HARMLESS = [{"slow_disk": "b2", "by": "20us"}, {"delay": [["b1"]], "by": "20us"}, {"clock_rate": "b3", "rate": "101%"}]
 FAMILIES = {"writes_slow": "writes_stopped", "reads_slow": "reads_stopped", "lag_growing": "reads_stopped"}
@@ -98,7 +98,7 @@ def breach_of(is_wrong, episodes=episodes_of, seeds=SEEDS):
     return "\n".join([f"{len(lines)} scenarios", *lines]) if 50 * len(lines) > len(seeds) else ""
 
 
-@tap.long
+@pytest.mark.long
 def test_harmless():
     """A harmless fault is not blamed"""
     assert not (breach := breach_of(blames_harmless_fault)), breach
@@ -109,7 +109,7 @@ def test_needed():
     assert not (breach := breach_of(blames_needless_fault)), breach
 
 
-@tap.long
+@pytest.mark.long
 def test_sufficient():
     """With only its proven faults and the repairs, an episode keeps at least half of its size"""
 
@@ -127,7 +127,7 @@ def test_last_member():
     """A group that loses one member after the other stops because of both faults"""
     faults = ["--fault", "stop app1 at 10s", "--fault", "stop app2 at 30s"]
     text = PLACE.run("run", "--rate", "5/s", "--consumers", "2", *faults).out
-    tap.has(" ".join(text.split()), "ended at 90 s, because of the shutdown of app1 and the shutdown of app2.")
+    has(" ".join(text.split()), "ended at 90 s, because of the shutdown of app1 and the shutdown of app2.")
 
 
 def test_known():
@@ -136,7 +136,7 @@ def test_known():
     assert 10 * sum(known) >= 9 * len(known) > 0, (sum(known), len(known))
 
 
-@tap.long
+@pytest.mark.long
 def test_blames_all():
     """A program that blames every fault breaks both laws"""
 
@@ -145,7 +145,3 @@ def test_blames_all():
 
     assert breach_of(blames_harmless_fault, blaming_all, SEEDS[:10])
     assert breach_of(blames_needless_fault, blaming_all, SEEDS[:10])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,15 +1,12 @@
-#!/usr/bin/env python3
-"""A test that could not see the harm is undecided. `blind_spots_test.py PROGRAM`; speaks TAP."""
+"""A test that could not see the harm is undecided."""
 
 import json
-import sys
 
-import tap
 from asking import ask, ask_json
+from assertions import has, same
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 HELD, BROKEN, UNDECIDED = 0, 11, 12
 GROUP = "--rate 2/s --consumers 2 --fault 'stop app1 at 10s for 5s' --until 70s"
 NO_SKIPS = "records_skipped == 0"
@@ -124,7 +121,3 @@ def test_tiered_cluster():
     has(ask(PLACE, f"run --from b1.properties --rate 2/s {question}", UNDECIDED), "tiered storage", "real cluster")
     for configs, code in (("", HELD), ("remote.storage.enable=true", UNDECIDED)):
         ask(PLACE, f"{exported(1, configs)} --from b1.properties {question}", code)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

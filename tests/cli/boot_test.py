@@ -1,17 +1,14 @@
-#!/usr/bin/env python3
-"""The cluster is ready at second 0, or the run says why not. `boot_test.py PROGRAM`; speaks TAP."""
+"""The cluster is ready at second 0, or the run says why not."""
 
 import json
 import re
-import sys
 from typing import Any
 
-import tap
 from asking import ask, ask_json
+from assertions import has, same
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 SLOW_ELECTION = "--set controller.quorum.election.timeout.ms=10000"
 WORKS = "--expect 'writes_stopped == 0s' --expect 'under_replicated == 0s' --expect 'leader(t-1) == b2 at 0s'"
 
@@ -98,7 +95,3 @@ def test_audit() -> None:
     text = ask(PLACE, "audit --from server.properties --kafka-version 3.9 --pairs 1 --tolerate 1", 10)
     has(text, "DATA LOSS")
     assert "Out of service now" not in text
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

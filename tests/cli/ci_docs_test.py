@@ -1,26 +1,28 @@
-#!/usr/bin/env python3
 """The jobs and commands of docs/guide/ci.md and docs/reference/ci.md do what the pages say.
 
-`ci_docs_test.py PROGRAM`; speaks TAP. The jobs run as printed, with a release that is made here instead of OWNER's."""
+The jobs run as printed, with a release that is made here instead of OWNER's."""
 
+import functools
 import os
 import re
 import subprocess
-import sys
 
 import junit_schema
-import tap
+import pytest
 import yaml
 from audited import write_topics
 from ci_services import GitHub, Release, gitlab_job, run_gitlab_job
-from place import Place, source
-from tap import has, same
+from place import PROGRAM, Place, source
+from assertions import has, same
 
-PROGRAM = os.path.abspath(sys.argv[1])
-RELEASE = Release(PROGRAM)
 GUIDE, REFERENCE = source("docs/guide/ci.md"), source("docs/reference/ci.md")
 GREEN = source("scenarios", "library", "leader-crash.json")
 EXPECTED, RED = '{"at": "64s", "controller": "b1"}', '{"at": "64s", "controller": "b2"}'
+
+
+@functools.cache
+def published():
+    return Release(PROGRAM)
 
 
 def blocks(language, page=GUIDE):
@@ -49,14 +51,14 @@ def checkout(with_red):
 
 
 def github(place):
-    return GitHub(place.name, "file://" + RELEASE.root)
+    return GitHub(place.name, "file://" + published().root)
 
 
 def gitlab(text, name, place):
     """With the release in the place of the address that the user gives."""
     job = gitlab_job(text, name)
     same(job["variables"]["FENCEPOST_URL"], "https://ADDRESS/fencepost-VERSION-x86_64-linux.tar.gz")
-    job["variables"]["FENCEPOST_URL"] = RELEASE.url
+    job["variables"]["FENCEPOST_URL"] = published().url
     return run_gitlab_job(job, place.name)
 
 
@@ -92,7 +94,7 @@ def test_gitlab():
         same(junit_schema.errors_of(place.read("junit.xml")), [])
 
 
-@tap.long
+@pytest.mark.long
 def test_audit():
     """The job that audits a cluster is green with three replicas, and red with fewer unless it accepts that topic"""
     steps = steps_of("audit")
@@ -155,7 +157,3 @@ def test_inputs():
             same((name, default), (name, f"`{inputs[name]['default']}`"))
     same(set(re.findall(r"FENCEPOST_\w+", REFERENCE)),
          set(re.findall(r"FENCEPOST_\w+", source("packaging", "gitlab", "fencepost.yml"))))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""action.yml, packaging/gitlab/fencepost.yml and packaging/fetch, which both run: `ci_jobs_test.py PROGRAM`; speaks TAP.
+"""action.yml, packaging/gitlab/fencepost.yml and packaging/fetch, which both run.
 The jobs take a release that is made here. ACCEPT=1 copies the shared scripts into the template of GitLab."""
 
 import functools
@@ -9,20 +8,16 @@ import os
 import re
 import shutil
 import subprocess
-import sys
 import tarfile
 import threading
 
 import junit_schema
-import tap
+import pytest
 import yaml
 from ci_services import TARBALL, VERSION, GitHub, Release, clean_environment, gitlab_job, run_gitlab_job, sha256
-from place import ROOT, Place, source
-from tap import has, same
+from place import PROGRAM, ROOT, Place, source
+from assertions import has, need, same
 
-PROGRAM = os.path.abspath(sys.argv[1])
-VERSION_LINE = subprocess.check_output([PROGRAM, "--version"], text=True)
-RELEASE = Release(PROGRAM)
 FETCH = os.path.join(ROOT, "packaging", "fetch")
 GREEN = source("scenarios", "library", "leader-crash.json")
 EXPECTED, RED = '{"at": "64s", "controller": "b1"}', '{"at": "64s", "controller": "b2"}'
@@ -32,6 +27,16 @@ CHECKOUTS = {
     "red": ({"green.json": GREEN, "red.json": GREEN.replace(EXPECTED, RED)}, 11, "1 passed, 1 failed"),
     "mistake": ({"green.json": GREEN, "bad.json": GREEN.replace('"crash"', '"crsh"')}, 65, "1 passed, 1 failed"),
 }
+
+
+@functools.cache
+def version_line():
+    return subprocess.check_output([PROGRAM, "--version"], text=True)
+
+
+@functools.cache
+def published():
+    return Release(PROGRAM)
 
 
 def checkout(name):
@@ -93,7 +98,7 @@ def test_splitting():
             same((shell, out.split("\0")[1:-1]), (shell, words))
 
 
-@tap.long
+@pytest.mark.long
 def test_quoted_inputs():
     """Both jobs pass quoted words on, and refuse a quote that is not closed"""
     place = Place(PROGRAM)
@@ -101,8 +106,8 @@ def test_quoted_inputs():
     job = gitlab_job("j: {extends: .fencepost}", "j")
     for limit, wanted, words in [("60s'", 0, "1 passed"), ("1ms'", 11, "1 failed"), ("60s", 64, "closing quote")]:
         inputs = {"scenarios": '"my files"/*.json\n', "seeds": "1:1", "arguments": f"--expect\n'writes_stopped <= {limit}"}
-        variables = {f"FENCEPOST_{name.upper()}": text for name, text in {**inputs, "url": RELEASE.url}.items()}
-        for code, out, err in [GitHub(place.name, "file://" + RELEASE.root).uses(inputs),
+        variables = {f"FENCEPOST_{name.upper()}": text for name, text in {**inputs, "url": published().url}.items()}
+        for code, out, err in [GitHub(place.name, "file://" + published().root).uses(inputs),
                                run_gitlab_job(job, place.name, environment=variables)]:
             has(out + err, words)
             same(code, wanted)
@@ -114,9 +119,9 @@ def test_quoted_audit():
     place.write("the cluster.json", '{"cluster": {"brokers": 3, "topics": {"t": {"partitions": [[1]]}}}}')
     inputs = {"scenarios": "", "audit": "'the cluster.json' --pairs 1 --repair 40s\n--format 'markdown'"}
     for accept, wanted in [("", 10), ("t*", 0), ("'t*'", 0), ("'t*", 64)]:
-        code, out, _ = GitHub(place.name, "file://" + RELEASE.root).uses({**inputs, "accept": accept})
+        code, out, _ = GitHub(place.name, "file://" + published().root).uses({**inputs, "accept": accept})
         same((accept, code, "## Kafka audit" in out), (accept, wanted, wanted != 64))
-    same(GitHub(place.name, "file://" + RELEASE.root).uses({**inputs, "tolerate": "0"})[0], 0)
+    same(GitHub(place.name, "file://" + published().root).uses({**inputs, "tolerate": "0"})[0], 0)
 
 
 def test_gitlab_audit():
@@ -126,7 +131,7 @@ def test_gitlab_audit():
     for minimum, scenarios, wanted in [(2, "", 0), (1, "", 10), (1, "scenarios", 10)]:
         topic = {"partitions": [[1, 2, 3]], "config": {"min.insync.replicas": minimum}}
         place.write("the cluster.json", json.dumps({"cluster": {"topics": {"t": topic}}}))
-        variables = {"FENCEPOST_URL": RELEASE.url, "FENCEPOST_SCENARIOS": scenarios, "FENCEPOST_SEEDS": "1:1",
+        variables = {"FENCEPOST_URL": published().url, "FENCEPOST_SCENARIOS": scenarios, "FENCEPOST_SEEDS": "1:1",
                      "FENCEPOST_AUDIT": "'the cluster.json' --pairs 1 --repair 1m"}
         code, out, _ = run_gitlab_job(job, place.name, environment=variables)
         same((minimum, code, "Survives" in out, " passed, 0 failed" in out), (minimum, wanted, True, bool(scenarios)))
@@ -136,9 +141,9 @@ def test_github():
     """The action ends as the scenarios do, marks the line of what failed, and leaves summary and report"""
     for name, (_, exit_code, totals) in CHECKOUTS.items():
         place = checkout(name)
-        github = GitHub(place.name, "file://" + RELEASE.root)
+        github = GitHub(place.name, "file://" + published().root)
         code, out, err = github.uses({})
-        same((name, code, out.splitlines()[0], out.splitlines()[-1]), (name, exit_code, VERSION_LINE.strip(), totals))
+        same((name, code, out.splitlines()[0], out.splitlines()[-1]), (name, exit_code, version_line().strip(), totals))
         same(err, "")
         check_report(place, totals)
         with open(github.summary, encoding="utf-8") as file:
@@ -154,13 +159,13 @@ def test_inputs():
     """The action runs the scenarios, seeds and arguments that it is given; none at all only bring the program"""
     place = checkout("red")
     place.write("other/one.json", GREEN)
-    github = GitHub(place.name, "file://" + RELEASE.root)
+    github = GitHub(place.name, "file://" + published().root)
     code, out, _ = github.uses({"scenarios": "other scenarios/green.json", "seeds": "3:4", "junit": "",
                                 "arguments": "--never controller_elected --set min.insync.replicas=1"})
     same((code, out.splitlines()[-1], place.exists("junit.xml")), (11, "0 passed, 2 failed", False))
     has(out, "--seed 3 --set min.insync.replicas=1 --never controller_elected\n")
-    github = GitHub(place.name, "file://" + RELEASE.root)
-    same(github.uses({"scenarios": ""}), (0, VERSION_LINE, ""))
+    github = GitHub(place.name, "file://" + published().root)
+    same(github.uses({"scenarios": ""}), (0, version_line(), ""))
     same(github.step("fencepost run other/one.json --seeds 1:2", "bash", {})[0], 0)
 
 
@@ -169,7 +174,7 @@ def test_audit_after_failure():
     place = checkout("red")
     place.write("cluster.json", '{"cluster": {"brokers": 1, "topics": {"t": {"partitions": [[1]]}}}}')
     inputs = {"seeds": "1:1", "audit": "cluster.json --pairs 1 --repair 40s", "accept": "*"}
-    code, out, _ = GitHub(place.name, "file://" + RELEASE.root).uses(inputs)
+    code, out, _ = GitHub(place.name, "file://" + published().root).uses(inputs)
     same(code, 11)
     has(out, "1 passed, 1 failed", "## Kafka audit")
     github = GitHub(place.name, "file://" + place.path("no-release"))
@@ -199,7 +204,7 @@ def test_scheduled_checks():
 
 def test_notices():
     """The notices of a release contain the whole text of glibc's licence, and a missing notice is an error"""
-    tap.need("dpkg-query")
+    need("dpkg-query")
     notices = os.path.join(ROOT, "packaging", "notices")
     with open("/usr/share/common-licenses/LGPL-2.1", "rb") as file:
         same(subprocess.check_output([notices, "libc6-dev", "libc6"]).count(file.read()), 1)
@@ -209,24 +214,24 @@ def test_notices():
 def test_own_address():
     """A given address and checksum come before the release of the action, which a local copy does not have"""
     place = checkout("green")
-    for inputs, words in [({}, "which release?"), ({"url": RELEASE.url, "sha256": "1" * 64}, "it is another file")]:
-        code, out, err = GitHub(place.name, "file://" + RELEASE.root).uses(inputs, repository="")
+    for inputs, words in [({}, "which release?"), ({"url": published().url, "sha256": "1" * 64}, "it is another file")]:
+        code, out, err = GitHub(place.name, "file://" + published().root).uses(inputs, repository="")
         same((code, out), (69 if inputs else 64, ""))
         has(err, words)
-    given = {"url": RELEASE.url, "sha256": "sha256:" + RELEASE.sha256.upper()}
+    given = {"url": published().url, "sha256": "sha256:" + published().sha256.upper()}
     same(GitHub(place.name, "file:///nowhere").uses(given)[0], 0)
     code, _, err = GitHub(place.name, "file:///nowhere").uses({})
     same(code, 69)
     has(err, f"cannot download file:///nowhere/owner/fencepost/releases/download/v{VERSION}/{TARBALL}\n")
 
 
-@tap.long
+@pytest.mark.long
 def test_gitlab():
     """The job of GitLab ends as the scenarios do and leaves the report that it names, in either shell"""
     for shell in ["sh", "bash"]:
         for name, (_, exit_code, totals) in CHECKOUTS.items():
             place = checkout(name)
-            job = gitlab_job(f"scenarios:\n  extends: .fencepost\n  variables: {{FENCEPOST_URL: '{RELEASE.url}'}}\n",
+            job = gitlab_job(f"scenarios:\n  extends: .fencepost\n  variables: {{FENCEPOST_URL: '{published().url}'}}\n",
                              "scenarios")
             code, out, err = run_gitlab_job(job, place.name, shell)
             same((name, code, out.splitlines()[-1], err), (name, exit_code, totals, ""))
@@ -241,14 +246,14 @@ def test_gitlab_variables():
     code, _, err = run_gitlab_job(job, place.name)
     same(code, 64)
     has(err, "which release?")
-    variables = {"FENCEPOST_URL": RELEASE.url, "FENCEPOST_SHA256": RELEASE.sha256, "FENCEPOST_SEEDS": "3:4",
+    variables = {"FENCEPOST_URL": published().url, "FENCEPOST_SHA256": published().sha256, "FENCEPOST_SEEDS": "3:4",
                  "FENCEPOST_SCENARIOS": "scenarios/green.json", "FENCEPOST_ARGUMENTS": "--never controller_elected"}
     code, out, _ = run_gitlab_job(job, place.name, environment=variables)
     same(code, 11)
     has(out, "--seed 3 --never controller_elected\n0 passed, 1 failed\n")
     code, out, err = run_gitlab_job(job, place.name, environment={**variables, "FENCEPOST_SHA256": "1" * 64})
     same((code, out), (69, ""))
-    has(err, f"has the SHA-256 {RELEASE.sha256}, not {'1' * 64}: it is another file")
+    has(err, f"has the SHA-256 {published().sha256}, not {'1' * 64}: it is another file")
 
 
 def fetch(place, url, digits="", environment=None, shell="sh"):
@@ -279,11 +284,11 @@ def test_refusals():
             ("", "", 64, "which release?"),
             ("fencepost.tar.gz", "", 64, '"fencepost.tar.gz" is no address'),
             ("ftp://x/fencepost.tar.gz", "", 64, "is no address"),
-            (RELEASE.url, "4ab123", 64, '"4ab123" is no SHA-256'),
-            (RELEASE.url, "g" * 64, 64, "is no SHA-256"),
-            (RELEASE.url, RELEASE.sha256 + "\n" + RELEASE.sha256, 64, "is no SHA-256"),
-            (RELEASE.url + ".gone", "", 69, "cannot download " + RELEASE.url + ".gone"),
-            (RELEASE.url, "0" * 64, 69, f"has the SHA-256 {RELEASE.sha256}, not 0000"),
+            (published().url, "4ab123", 64, '"4ab123" is no SHA-256'),
+            (published().url, "g" * 64, 64, "is no SHA-256"),
+            (published().url, published().sha256 + "\n" + published().sha256, 64, "is no SHA-256"),
+            (published().url + ".gone", "", 69, "cannot download " + published().url + ".gone"),
+            (published().url, "0" * 64, 69, f"has the SHA-256 {published().sha256}, not 0000"),
             (page, "", 69, f"the SHA256SUMS beside {page} does not name it"),
             (page, sha256(place.path("page.tar.gz")), 69, f"{page} is no archive (tar.gz)"),
             (empty, sha256(place.path("empty.tar.gz")), 69, f"{empty} holds no bin/fencepost"),
@@ -312,12 +317,12 @@ def test_folder():
     url = archive(place, "one.tar.gz", {"fencepost-1/bin/fencepost": "#!/bin/sh\necho one\n", "fencepost-1/share/x": ""})
     same(fetch(place, url).stdout, "one\n")
     same(sorted(os.listdir(place.path("program"))), ["bin", "share"])
-    same(fetch(place, RELEASE.url).stdout, VERSION_LINE)
+    same(fetch(place, published().url).stdout, version_line())
     same(place.exists("program/share/fencepost/scenarios/library"), True)
     # A failure leaves the earlier one in its place.
     same(fetch(place, url, "0" * 64).returncode, 69)
     program = place.path("program", "bin", "fencepost")
-    same(subprocess.run([program, "--version"], capture_output=True, text=True, check=True).stdout, VERSION_LINE)
+    same(subprocess.run([program, "--version"], capture_output=True, text=True, check=True).stdout, version_line())
     shutil.rmtree(place.path("program"))
     place.write("program/precious", "")
     result = fetch(place, url)
@@ -331,8 +336,8 @@ class Handler(http.server.SimpleHTTPRequestHandler):
 
 
 def check_download(client):
-    tap.need(client)
-    handler = functools.partial(Handler, directory=os.path.dirname(RELEASE.path))
+    need(client)
+    handler = functools.partial(Handler, directory=os.path.dirname(published().path))
     server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), handler)
     threading.Thread(target=server.serve_forever, daemon=True).start()
     base = f"http://127.0.0.1:{server.server_port}/"
@@ -344,7 +349,7 @@ def check_download(client):
             os.symlink(shutil.which(tool), place.path("tools", tool))
         path = {"PATH": place.path("tools")}
         good = fetch(place, base + TARBALL + "?download=1", environment=path)
-        same((client, good.returncode, good.stdout), (client, 0, VERSION_LINE))
+        same((client, good.returncode, good.stdout), (client, 0, version_line()))
         bad = fetch(place, base + "none.tar.gz", environment=path)
         same((client, bad.returncode), (client, 69))
         has(bad.stderr, f"fencepost: cannot download {base}none.tar.gz\n")
@@ -370,18 +375,14 @@ def test_words_stay_words():
     place = checkout("green")
     hostile = "scenarios $(touch${IFS}made) `touch${IFS}made`;touch${IFS}made"
     for name in ["scenarios", "arguments"]:
-        same(GitHub(place.name, "file://" + RELEASE.root).uses({name: hostile})[0] != 0, True)
-    variables = {"FENCEPOST_URL": RELEASE.url, "FENCEPOST_SCENARIOS": hostile, "FENCEPOST_ARGUMENTS": hostile}
+        same(GitHub(place.name, "file://" + published().root).uses({name: hostile})[0] != 0, True)
+    variables = {"FENCEPOST_URL": published().url, "FENCEPOST_SCENARIOS": hostile, "FENCEPOST_ARGUMENTS": hostile}
     same(run_gitlab_job(gitlab_job("j: {extends: .fencepost}", "j"), place.name, environment=variables)[0] != 0, True)
     same([name for name in os.listdir(place.name) if "made" in name], [])
 
 
 def test_shellcheck():
     """shellcheck finds nothing in packaging/fetch"""
-    tap.need("shellcheck")
+    need("shellcheck")
     result = subprocess.run(["shellcheck", FETCH], capture_output=True, text=True, check=False)
     same((result.returncode, result.stdout), (0, ""))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

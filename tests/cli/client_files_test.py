@@ -1,21 +1,18 @@
-#!/usr/bin/env python3
-"""Every client's file is a client. `client_files_test.py PROGRAM`; speaks TAP."""
+"""Every client's file is a client."""
 
 import json
 import random
 import re
 import shlex
-import sys
 from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
-import tap
 from asking import ask, ask_json
+from assertions import has, same
 from place import ROOT, Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 FOUND, FAILED, UNDECIDED = 10, 11, 12
 SECRET = "86753091"
 ALL = "bootstrap.servers=kafka-1:9092,kafka-2:9092,kafka-3:9092\n"
@@ -288,7 +285,3 @@ def test_drawn_settings() -> None:
     # Most settings matter in this run, so the comparison above is not vacuous.
     same(len({case[0:3:2] for case in changed}), 4)
     assert len(changed) >= 40, len(changed)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

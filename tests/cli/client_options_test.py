@@ -1,16 +1,14 @@
-#!/usr/bin/env python3
-"""The options and requests of --client, with a fake player: `client_options_test.py PROGRAM`; speaks TAP."""
+"""The options and requests of --client, with a fake player."""
 
 import json
 import sys
 import tarfile
 from pathlib import Path
 
-import tap
+from assertions import has, same
 from place import ROOT, Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 FAKE_PLAYER = f"""#!{sys.executable}
 import json, os, shutil, sys
 from pathlib import Path
@@ -170,7 +168,3 @@ def test_wrong_options():
         result = PLACE.run("test", *arguments)
         same(result.returncode, 64)
         has(result.err, words)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

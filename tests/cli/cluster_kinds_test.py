@@ -1,16 +1,15 @@
-#!/usr/bin/env python3
-"""How `new` and `audit` take a cluster's files. `cluster_kinds_test.py PROGRAM`; speaks TAP."""
+"""How `new` and `audit` take a cluster's files."""
 
 import json
 import os
-import sys
 
-import tap
+import pytest
+
+from assertions import has, same
 from place import ROOT, Place, source
-from tap import has, same
 
 OUTPUTS = os.path.join(ROOT, "tests", "cluster_files", "outputs")
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 run, read, write = PLACE.run, PLACE.read, PLACE.write
 STORY = ("--story", "rolling-restart")  # a story skips the search for an attack
 BROKER = "broker.id=1\nzookeeper.connect=z:2181\nlog.dirs=/data\n"
@@ -34,7 +33,7 @@ LOG_END = "\tunclean.leader.election.enable = true\n (kafka.server.KafkaConfig)\
 
 def made_from(*texts, folder=None):
     """Runs `new` on these files, or on a folder with the named files. Returns the result and the scenario's text."""
-    place = Place(sys.argv[1])
+    place = Place()
     paths = [place.write(f"f{number}", text) for number, text in enumerate(texts)]
     for name, text in (folder or {}).items():
         place.write("folder/" + name, text)
@@ -77,7 +76,7 @@ def test_folder_of_outputs():
     same(run("run", "all.json").returncode, 12)
 
 
-@tap.long
+@pytest.mark.long
 def test_glob():
     """Files that lie beside a broker's file are named in one line"""
     beside = [
@@ -243,7 +242,3 @@ def test_folder_extras():
     has(made.err, "warning[conflict]: delivery.timeout.ms")
     has(scenario, '"acks": 1')
     same(made_from(folder={**broker, "c.properties": "node.id=x\n", "p": "acks=1\n"})[0].returncode, 65)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""What `audit --bootstrap-server` runs, saves and says. `collect_test.py PROGRAM`; speaks TAP.
+"""What `audit --bootstrap-server` runs, saves and says.
 
 Shell scripts stand in for Kafka's tools, so no test opens a connection. tests/real_kafka uses the real tools."""
 
@@ -9,13 +8,11 @@ import re
 import shlex
 import signal
 import subprocess
-import sys
 import time
 from pathlib import Path
 
-import tap
+from assertions import has, same
 from place import Place, source
-from tap import has, same
 
 SERVER = "127.0.0.1:9092"
 SECRET = "s3cretHorseBattery"
@@ -69,7 +66,7 @@ class Cluster:
     """A folder with five working tools, each of which notes its arguments."""
 
     def __init__(self, home="kafka", extension=".sh"):
-        self.place = Place(sys.argv[1])
+        self.place = Place()
         self.root = Path(self.place.name)
         self.home, self.extension = home, extension
         self.place.env.update(NOTES=self.place.name, PATH=self.place.path("no-tools"))
@@ -425,7 +422,3 @@ def test_unreadable_optional_output():
         result = cluster.audit()
         has(result.err, "continuing without kafka-log-dirs: an audit cannot read the output: ")
         same((result.returncode, "log-dirs.txt" in cluster.saved()), (0, False))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""What people and CI call: test, list, validate, new, help, colour. `commands_test.py PROGRAM`; speaks TAP."""
+"""What people and CI call: test, list, validate, new, help, colour."""
 
 import glob
 import json
@@ -10,12 +9,12 @@ import subprocess
 import sys
 
 import junit_schema
-import tap
+import pytest
 from place import LIBRARY, Place, ROOT, commands_in, fewer, source
-from tap import has, same
+from assertions import has, same
 
 CLEAN = {k: v for k, v in os.environ.items() if k not in ("NO_COLOR", "FORCE_COLOR", "CLICOLOR_FORCE", "CI")}
-PLACE = Place(sys.argv[1], CLEAN)
+PLACE = Place(env=CLEAN)
 run, read, write, on_terminal = PLACE.run, PLACE.read, PLACE.write, PLACE.on_terminal
 
 
@@ -143,7 +142,7 @@ def test_repeat():
     has(repeated.out, "expected at 64 s controller is b2; found: b1")
 
 
-@tap.long
+@pytest.mark.long
 def test_jobs():
     """The report is the same whatever the number of jobs, in every format"""
     for form in ["text", "json", "junit", "github"]:
@@ -464,7 +463,3 @@ def test_colour():
     same(is_coloured(on_terminal(["test", "good"], {"TERM": "dumb"})), False)
     plain = run("test", "s").out
     same(re.sub(r"\x1b\[[0-9;]*m", "", run("test", "s", "--color", "always").out), plain)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,18 +1,15 @@
-#!/usr/bin/env python3
-"""Committed offsets. `commits_test.py PROGRAM`; speaks TAP."""
+"""Committed offsets."""
 
 import collections
 import json
 import random
-import sys
 
 import drawn
-import tap
+from assertions import has, same
 from place import Place
-from tap import has, same
 from traced import library, named, run_traced
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 
 
 def restarting(seed):
@@ -110,7 +107,3 @@ def test_answers():
     """`run` and `why` name the coordinator and the lost commit"""
     has(PLACE.run("run", "coordinator-dies").out, "the crash of b3", "waiting for the group coordinator of r")
     has(PLACE.run("why", "consumer-skips-backlog").out, "r1 skipped", "UNCLEAN: b2 was not in isr", "has no commit")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

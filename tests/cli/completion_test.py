@@ -1,17 +1,15 @@
-#!/usr/bin/env python3
-"""The completion scripts: `completion_test.py PROGRAM`; speaks TAP. bash is asked what it would complete; zsh and fish
+"""The completion scripts. bash is asked what it would complete; zsh and fish
 only check the syntax of their scripts."""
 
 import os
 import re
 import subprocess
-import sys
 import tempfile
 
-import tap
-from tap import has, same
+import pytest
+from assertions import has, need, same
+from place import PROGRAM
 
-PROGRAM = os.path.abspath(sys.argv[1])
 PLACE = tempfile.TemporaryDirectory()
 
 # Sets what readline would set, calls the function of the command, prints its replies one by one.
@@ -55,7 +53,7 @@ def test_commands():
     same(complete("fencepost", "--v"), ["--version"])
 
 
-@tap.long
+@pytest.mark.long
 def test_options():
     """bash completes every option that a command's help names"""
     for command in commands():
@@ -114,7 +112,7 @@ def test_no_surprises():
 
 
 def check_syntax(shell):
-    tap.need(shell)
+    need(shell)
     result = subprocess.run([shell, "-n", write(shell)], capture_output=True, text=True, check=False)
     same((result.returncode, result.stderr), (0, ""))
 
@@ -142,7 +140,3 @@ def test_every_shell():
             has(text, f"{command}:" if shell == "zsh" else f" -a {command} ")
         has(text, "text json junit github")
         has(text, "--summary[" if shell == "zsh" else "-l summary ")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,17 +1,16 @@
-#!/usr/bin/env python3
-"""Compose files are chosen and merged as by Compose. `compose_rules_test.py PROGRAM [DOCKER-COMPOSE]`; speaks TAP.
+"""Compose files are chosen and merged as by Compose.
 
-With the real Compose, each project must also give the same cluster as the output of its `config` command."""
+If FENCEPOST_COMPOSE has the absolute path of docker-compose, each project must also give the same cluster as the
+output of its `config` command."""
 
 import json
+import os
 import subprocess
-import sys
 
-import tap
+from assertions import has, same
 from place import Place
-from tap import has, same
 
-COMPOSE = sys.argv[2:]
+COMPOSE = os.environ.get("FENCEPOST_COMPOSE")
 KEY = "KAFKA_MIN_INSYNC_REPLICAS"
 NODE = "KAFKA_BROKER_ID: 1, KAFKA_ZOOKEEPER_CONNECT: 'zk:2181'"
 IMAGE = "image: 'confluentinc/cp-kafka:7.6.0'"
@@ -82,14 +81,14 @@ def test_projects():
     """Each project gives Compose's cluster, or Fencepost asks for the output of Compose"""
     wrong = []
     for wanted, files in PROJECTS:
-        place = Place(sys.argv[1])
+        place = Place()
         for name, text in files.items():
             place.write(f"project/{name}", text)
         named = [name for name in files if name[0].isdigit()]
         ours = cluster_of(place, "ours", *([f"project/{name}" for name in named] or ["project"]))
         is_right = (ours and ours.get("config", {}).get("min.insync.replicas", 1)) == wanted
         if ours and COMPOSE:
-            command = [*COMPOSE, *(f"--file={name}" for name in named), "config"]
+            command = [COMPOSE, *(f"--file={name}" for name in named), "config"]
             printed = subprocess.check_output(command, cwd=place.path("project"), env={"HOME": place.name}, text=True)
             is_right = is_right and ours == cluster_of(place, "theirs", place.write("resolved.yaml", printed))
         wrong += [] if is_right else [files]
@@ -110,7 +109,7 @@ def write_hosts(place, folder, zookeeper, ids, more=""):
 
 def test_one_project_for_each_host():
     """Hosts that share their ZooKeeper are one cluster, and each has its own variables and override"""
-    place = Place(sys.argv[1])
+    place = Place()
     named = write_hosts(place, "hosts", "h1:2181,h2:2181,h3:2181", [1, 2, 3])
     override = place.write(f"hosts/h3/{OVERRIDE}", service("environment: {KAFKA_BROKER_RACK: far}"))
     cluster = cluster_of(place, "found", "hosts")
@@ -123,12 +122,8 @@ def test_one_project_for_each_host():
 
 def test_copies_of_a_project():
     """Projects with the same node, or each with its own ZooKeeper, are several clusters"""
-    place = Place(sys.argv[1])
+    place = Place()
     write_hosts(place, "same-id", "h1:2181", [1, 1])
     write_hosts(place, "own-zookeeper", "zk:2181", [1, 2], "  zk: {image: zookeeper}\n")
     for folder in ("same-id", "own-zookeeper"):
         has(place.run("run", "--from", folder).err, "2 clusters")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

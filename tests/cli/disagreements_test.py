@@ -1,19 +1,16 @@
-#!/usr/bin/env python3
-"""Files that disagree never pass, and both lines are named. `disagreements_test.py PROGRAM`; speaks TAP."""
+"""Files that disagree never pass, and both lines are named."""
 
 import json
 import os
-import sys
 from collections.abc import Mapping
 
-import tap
 from asking import ask, ask_json
+from assertions import has, same
 from audited import audit, write_topics
 from place import ROOT, Place
 from server_files import SAFE, Settings, servers, voters, write_compose, write_properties
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 QUESTION = "--kafka-version 3.9 --rate 1/s --until 3s --expect 'records_lost == 0'"
 GATE = ("--kafka-version", "3.9", "--pairs", "1", "--repair", "1m", "--tolerate", "1")
 VOTERS, MINIMUM, UNCLEAN = "controller.quorum.voters", "min.insync.replicas", "unclean.leader.election.enable"
@@ -347,7 +344,3 @@ def test_scenario_for_kafka() -> None:
     has(ask(PLACE, f"new copy --from {path}"), "run copy.json --on-kafka")
     has(ask(PLACE, "validate copy.json"), "0 errors, 0 warnings")
     has(ask(PLACE, f"run --from {path}", 65), "error[needs-kafka]")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

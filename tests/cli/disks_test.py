@@ -1,16 +1,13 @@
-#!/usr/bin/env python3
-"""Flushes, failed and hung disks, and log recovery. `disks_test.py PROGRAM`; speaks TAP."""
+"""Flushes, failed and hung disks, and log recovery."""
 
 import random
-import sys
 
 import drawn
-import tap
+from assertions import has, same
 from place import Place
-from tap import has, same
 from traced import SECOND, library, named, run_traced
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 
 
 def test_flush_messages():
@@ -71,7 +68,3 @@ def test_answers():
     has(PLACE.run("run", "disk-hangs").out, "waiting for the hung disk of b1")
     has(PLACE.run("why", "disk-full").out, "b1     halts")
     has(PLACE.run("why", "liveness-probe").out, "waiting for the log recovery of b2", "from the beginning")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""The commands in README.md and docs/ work as printed: `docs_commands_test.py PROGRAM BUILD_FOLDER`; speaks TAP.
+"""The commands in README.md and docs/ work as printed.
 
 Each page's `fencepost` commands run in order in an empty folder, with the built program and with an installed copy.
 Other programs on the same line, such as jq, do not run. Only --runs, --seeds and --pairs are changed, to save time.
@@ -9,14 +8,13 @@ import os
 import re
 import shlex
 import subprocess
-import sys
 from pathlib import Path
 
-import tap
-from place import ROOT, Place, source
-from tap import has, same
+import pytest
 
-PROGRAM, BUILD = (os.path.abspath(path) for path in sys.argv[1:3])
+from assertions import has, same
+from place import BUILD, PROGRAM, ROOT, Place, source
+
 PAGES = ["README.md", *sorted(str(page.relative_to(ROOT)) for page in Path(ROOT, "docs").rglob("*.md"))]
 TESTED_ELSEWHERE = {
     "docs/guide/applications.md": "python/tests/test_sessions.py runs its examples with a real client",
@@ -124,13 +122,13 @@ def clone_only_calls(text):
     return in_blocks + re.findall(r"`(\./fencepost\s[^`]+)`", text)
 
 
-@tap.long
+@pytest.mark.long
 def test_built():
     """The commands of each page work with the program in the build folder"""
     check_pages(PROGRAM)
 
 
-@tap.long
+@pytest.mark.long
 def test_installed():
     """The commands of each page work with an installed program"""
     tree = Place(PROGRAM)
@@ -140,7 +138,7 @@ def test_installed():
     check_pages(str(program))
 
 
-@tap.long
+@pytest.mark.long
 def test_rehearsals():
     """Each rehearsal of the docs is ready to be played in a clone, unless it needs root"""
     place = Place(PROGRAM)
@@ -196,7 +194,3 @@ def test_failover_table():
         text = place.run("compare", place.write("many.json", scenario)).out
         pairs = [re.findall(rf"without a {role} +(\S+) s +(\S+) s", text)[0] for role in ("controller", "leader")]
         same(" | ".join(f"{float(time):.1f} s" for pair in pairs for time in pair), cells)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,12 +1,9 @@
-#!/usr/bin/env python3
-"""The code in the README and the tutorial is the code that other tests run: `docs_copies_test.py`; speaks TAP."""
+"""The code in the README and the tutorial is the code that other tests run."""
 
 import re
-import sys
 
-import tap
+from assertions import has, same
 from place import source
-from tap import has, same
 
 
 def blocks_of(page: str, kind: str) -> list[str]:
@@ -30,7 +27,3 @@ def test_ci_line() -> None:
     """The tutorial's line for CI is a command of its transcripts"""
     line = blocks_of("docs/tutorial.md", "sh")[0]
     has("".join(blocks_of("docs/tutorial.md", "console")), f"$ {line}Survives the loss of any one broker. No setting")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,22 +1,15 @@
-#!/usr/bin/env python3
-"""No link or path in the docs or in the program's texts is dead, and the manual stays short.
-
-`docs_links_test.py`; speaks TAP."""
+"""No link or path in the docs or in the program's texts is dead, and the manual stays short."""
 
 import os
 import re
-import sys
 from pathlib import Path
 
-import tap
+from transcripts import words_in
+
+from assertions import same
 from place import ROOT
-from tap import same
 
 TOP = Path(ROOT)
-sys.path.insert(0, str(TOP / "tests/checks"))
-
-from transcripts import words_in  # noqa: E402
-
 PRODUCT = ("cli", "kafka", "model", "packaging", "playground", "python", "reports", "scenarios", "sim", "tools")
 # Many paths of Kafka itself begin with "kafka/", so only our own folders below it count.
 OF_KAFKA = [f"kafka/{path.name}" for path in Path(ROOT, "kafka").iterdir() if path.is_dir()]
@@ -97,7 +90,3 @@ def test_notices():
     same(list(dead_links(TOP / "README.md", text)), ["gone.md", "README.md#gone"])
     same(list(dead_paths(text)), ["sim/gone.h"])
     same(list(dead_paths("tests/pages/node_modules")), ["tests/pages/node_modules"])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,15 +1,15 @@
-#!/usr/bin/env python3
-"""Each remedy has its promised effect, and stops no group. `drawn_remedies_test.py PROGRAM`; speaks TAP."""
+"""Each remedy has its promised effect, and stops no group."""
 
-import sys
+import pytest
 
 import drawn
-import tap
 from advice import checked_advice, file_of
 from drawn_files import draw_cluster, draw_faults, options_for
 from place import Place
 
-PLACE = Place(sys.argv[1])
+pytestmark = pytest.mark.slow
+
+PLACE = Place()
 
 
 def check_all(lines):
@@ -27,7 +27,3 @@ def test_cluster_files():
     """The remedies of drawn cluster files keep their promises"""
     clusters = {seed: draw_cluster(seed) for seed in drawn.seeds(20)}
     check_all(f"{options_for(PLACE, one)} --rate 5/s {draw_faults(seed, one)}" for seed, one in clusters.items())
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,22 +1,20 @@
-#!/usr/bin/env python3
-"""A setting in every server's file means what it means with --set. `drawn_servers_test.py PROGRAM`; speaks TAP.
+"""A setting in every server's file means what it means with --set.
 
 FENCEPOST_SEEDS scales the number of drawn settings. From 400 on, every key is tried in every layout and form.
 """
 
+import functools
 import itertools
 import json
 import random
 import re
-import sys
 from typing import Any
 
-import tap
+from assertions import same
 from place import Place, fewer, source
 from server_files import LAYOUTS, SAFE, servers, write_compose, write_properties
-from tap import same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 WRITERS = (write_properties, write_compose)
 LIMITS = ("records_lost == 0", "writes_stopped <= 10m", "reads_stopped <= 10m", "records_skipped == 0")
 QUESTION = ["--rate", "1/s", "--consumers", "2", "--fault", "crash b1 at 2s for 25s", "--until", "70s"]
@@ -34,29 +32,29 @@ WORDS = {
 UNUSED = ("has no effect", "is not simulated", "is ignored", "ignores")
 
 
+@functools.cache
 def modelled_defaults() -> dict[str, str]:
     rows = json.loads(PLACE.run("describe", "settings", "--format", "json").out)["settings"]
     of_servers = [row for row in rows if row["what"].startswith(("broker", "KRaft", "ZooKeeper"))]
     return {row["name"]: row["what"].partition("default ")[2] for row in of_servers if row["name"] not in IDENTITY}
 
 
-MODELLED = modelled_defaults()
 UNMODELLED = [
     key for key in re.findall(r'"([\w.]+)"', source("scenarios", "plan", "broker_keys.inc")) if key not in IDENTITY
 ]
 
 
 def other_value(key: str, draw: random.Random) -> str:
-    default = SAFE.get(key) or MODELLED.get(key, "")
+    default = SAFE.get(key) or modelled_defaults().get(key, "")
     if key in WORDS:
         return WORDS[key]
     if default in ("true", "false") or key.endswith(".enable"):
         return "false" if default == "true" else "true"
-    if key.endswith(".version") and key in MODELLED:
+    if key.endswith(".version") and key in modelled_defaults():
         return "1"
     if default.isdigit() and int(default) < 2**31:
         return str(draw.choice([int(default) // 2 or 3, int(default) + (int(default) // 2 or 1)]))
-    return "5000" if key in MODELLED else draw.choice(["1", "2"])
+    return "5000" if key in modelled_defaults() else draw.choice(["1", "2"])
 
 
 def answer(folder: str, version: str, *more: str) -> tuple[Any, str]:
@@ -93,7 +91,7 @@ def check_drawn(keys: list[str]) -> None:
 
 def test_modelled_settings() -> None:
     """A drawn setting of the model gives the same run from the files as from the option, or is named as unused"""
-    check_drawn(list(MODELLED))
+    check_drawn(list(modelled_defaults()))
 
 
 def test_unmodelled_settings() -> None:
@@ -121,7 +119,3 @@ def test_deciding_settings() -> None:
             folder = WRITERS[number % 2](PLACE, servers("zookeeper", {**SAFE, key: value}))
             (_, states), _ = answer(folder, "3.9")
             same((key, value, states[LIMITS.index(limit)]), (key, value, (is_decided, is_decided)))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,31 +1,30 @@
-#!/usr/bin/env python3
-"""The feed, the check, faults of the application and short drills: `drill_test.py PROGRAM`; speaks TAP."""
+"""The feed, the check, faults of the application and short drills."""
 
 import json
 import os
 import shlex
 import signal
 import subprocess
-import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
+
 import junit_schema
-import tap
+from assertions import has, need, same
 from place import Place
-from tap import has, same
 
 KCAT = "kcat -b {bootstrap} -q"
 WRITE = ["--", "sh", "-c", f"echo x | {KCAT} -P -t t -X acks=1"]
 
 
 def serve(*words):
-    done = Place(sys.argv[1]).run("serve", *words)
+    done = Place().run("serve", *words)
     return done.returncode, " ".join((done.out + done.err).split())
 
 
 def check_all(cases):
-    tap.need("kcat")
+    need("kcat")
     with ThreadPoolExecutor(len(cases)) as pool:
         for (words, code, text), (found, output) in zip(
             cases, pool.map(lambda case: serve(*case[0]), cases), strict=False
@@ -36,7 +35,7 @@ def check_all(cases):
 
 def test_feed_and_check():
     """The check compares the fed lines with the command's, its exit code decides, and its own reads do not count"""
-    place = Place(sys.argv[1])
+    place = Place()
     lines = os.path.join(place.name, "lines.txt")
     with open(lines, "wb") as file:
         file.write("é 1\r\n\r\nb\r\nc".encode("utf-16"))
@@ -72,8 +71,8 @@ def test_application_faults():
 
 def test_drill():
     """A row fails with a command that repeats it, its session replays, and the JUnit file is valid"""
-    tap.need("kcat")
-    place = Place(sys.argv[1])
+    need("kcat")
+    place = Place()
     result = json.loads(place.run("serve", "--drill=zombie", "--format=json", *WRITE).out)
     same([(row["name"], row["result"]) for row in result["rows"]], [("healthy", "ok"), ("zombie", "failed")])
     same((result["exit"], place.run("run", result["rows"][1]["session"]).returncode), (11, 11))
@@ -84,8 +83,8 @@ def test_drill():
 
 def test_standard_input():
     """Each row reads the whole file, and a failed exit quotes the line that names the error"""
-    tap.need("kcat")
-    place = Place(sys.argv[1])
+    need("kcat")
+    place = Place()
     script = f"printf 'a\\nb\\n' > lines; \"$0\" serve --drill=zombie -- {KCAT} -P -t t -p 0 -X acks=1 < lines"
     done = subprocess.run(["sh", "-c", script, place.program], cwd=place.name, capture_output=True, text=True)
     has(done.stdout, "2 acknowledged records lost")
@@ -99,7 +98,7 @@ def test_standard_input():
     check_all([([*fail, output], 11, f"exit code 3: {line} ·") for output, line in outputs.items()])
 
 
-@tap.long
+@pytest.mark.long
 def test_wrappers():
     """A shell changes no verdict, and no process survives: a survivor would keep the output open"""
     work = f"{WRITE[-1]}; while :; do sleep 1; done"
@@ -127,7 +126,7 @@ def test_drill_without_evidence():
 
 def test_interrupted_drill():
     """A signal ends the drill and its command, and a parallel drill takes another folder"""
-    place = Place(sys.argv[1])
+    place = Place()
     words = [place.program, "serve", "--drill", "--", "sh", "-c", "touch ready; exec sleep 600"]
     with subprocess.Popen(words, cwd=place.name, stdout=subprocess.DEVNULL) as drill:
         while drill.poll() is None and not os.path.exists(os.path.join(place.name, "ready")):
@@ -164,7 +163,3 @@ def test_mistakes():
         ("--fault 'crash application at 1s'", "needs a command"),
     ]
     check_all([(shlex.split(words), 64, text) for words, text in cases])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

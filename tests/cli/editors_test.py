@@ -1,23 +1,19 @@
-#!/usr/bin/env python3
-"""Files that editors and strict readers of JSON take, without any set-up: `editors_test.py PROGRAM`; speaks TAP."""
+"""Files that editors and strict readers of JSON take, without any set-up."""
 
 import glob
 import json
 import os
 import shutil
 import subprocess
-import sys
 
 import jsonschema
-import tap
 from place import ROOT, Place, source
-from tap import has, same
+from assertions import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 run, read, write = PLACE.run, PLACE.read, PLACE.write
 
 COMMITTED = source("scenarios", "scenario.schema.json")
-SCHEMA = run("schema").out
 NAME = "fencepost.schema.json"
 CLUSTER = os.path.join(ROOT, "tests", "cluster_files")
 
@@ -87,12 +83,13 @@ def test_one_schema():
     """The schema is written once, and a file of that name is never replaced; an older one gets a hint"""
     path = "many/" + NAME
     os.makedirs(PLACE.path("many"))
-    older = SCHEMA.replace('"Fencepost 0.', '"Fencepost 0.0.').replace('"zookeeper_tick_ms"', '"tick"')
-    newer = SCHEMA.replace('"Fencepost 0.', '"Fencepost 10.').replace('"zookeeper_tick_ms"', '"tick"')
-    laid_out = json.dumps(json.loads(SCHEMA), indent=4)
+    schema = run("schema").out
+    older = schema.replace('"Fencepost 0.', '"Fencepost 0.0.').replace('"zookeeper_tick_ms"', '"tick"')
+    newer = schema.replace('"Fencepost 0.', '"Fencepost 10.').replace('"zookeeper_tick_ms"', '"tick"')
+    laid_out = json.dumps(json.loads(schema), indent=4)
     for number, (before, after, words) in enumerate([
-            (None, SCHEMA, "wrote " + path), (SCHEMA, SCHEMA, ""), (older, older, "schema > " + path), (newer, newer, ""),
-            (laid_out, laid_out, ""), (SCHEMA.replace("\n", "\r\n"), SCHEMA.replace("\n", "\r\n"), "")]):
+            (None, schema, "wrote " + path), (schema, schema, ""), (older, older, "schema > " + path), (newer, newer, ""),
+            (laid_out, laid_out, ""), (schema.replace("\n", "\r\n"), schema.replace("\n", "\r\n"), "")]):
         if before is not None:
             write(path, before)
         made = run("new", f"many/s{number}")
@@ -126,7 +123,3 @@ def test_fork():
         same(run("step", scenario, commands=f"goto 5s\nfork crash b2 for 5s\nsave {name}/f\n").returncode, 0)
         same(sorted(os.listdir(PLACE.path(name))), files)
     same(json.loads(read("fork/f.json"))["$schema"], NAME)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

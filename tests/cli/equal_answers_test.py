@@ -1,14 +1,11 @@
-#!/usr/bin/env python3
-"""Equivalent questions get equal answers: `equal_answers_test.py PROGRAM`; speaks TAP."""
+"""Equivalent questions get equal answers."""
 
 import json
-import sys
 
-import tap
+from assertions import has, same
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 ZOMBIE = ["--acks", "1", "--partitions", "1", "--fault", "cut b1 from brokers,controllers at 10s"]
 HELD, BROKEN, UNDECIDED = 0, 11, 12
 
@@ -90,7 +87,3 @@ def test_implied_mode():
             PLACE.write("mode.json", json.dumps({"cluster": cluster, "clients": [{"producer": "p1"}], "until": "5s"}))
             fingerprints.append(result("mode.json", "--racks", "3", "--controllers", "1")["fingerprint"])
     same(fingerprints[::2], fingerprints[1::2])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

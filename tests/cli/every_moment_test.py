@@ -1,17 +1,14 @@
-#!/usr/bin/env python3
-"""`test` moves faults with exact times, and a pass is short. `every_moment_test.py PROGRAM`; speaks TAP."""
+"""`test` moves faults with exact times, and a pass is short."""
 
 import json
 import re
 import shlex
-import sys
 
-import tap
 from asking import ask, ask_json
+from assertions import has, same
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 CRASH = "--rate 5/s --fault 'crash b1 at 10s for 20s'"
 # The crash costs 7.2 s at its written time, and up to 9.2 s at others.
 TIGHT = "--expect 'writes_stopped <= 8s'"
@@ -94,7 +91,3 @@ def test_short_pass():
         has(quiet[0], "PASS", "Kafka 3.9")
     has(lines_of(f"test -q {CRASH}")[0], "no limit was set", "stopped for")
     has(lines_of(f"test -q {CRASH} --seed 1 --kafka-version 4.1")[0], "Kafka 4.1")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

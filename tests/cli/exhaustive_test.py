@@ -1,15 +1,14 @@
-#!/usr/bin/env python3
-"""Tests `find --exhaustive` from the command line: `exhaustive_test.py PROGRAM`. Prints TAP."""
+"""Tests `find --exhaustive` from the command line."""
 
 import json
 import re
-import sys
 
-import tap
+import pytest
+
+from assertions import has, same
 from place import Place, source
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 ELECTIONS = {
     "election-of-controller": "the controller",
     "election-of-quorum-leader": "the quorum's leader",
@@ -22,7 +21,7 @@ def printed(*arguments):
     return result.returncode, json.loads(result.out)
 
 
-@tap.long
+@pytest.mark.long
 def test_three_elections():
     """Each election survives every single fault, and the output has the count first and the bounds last"""
     for name, elected in ELECTIONS.items():
@@ -35,7 +34,7 @@ def test_three_elections():
         has(words, f"during the election of {elected}.")
 
 
-@tap.long
+@pytest.mark.long
 def test_defects():
     """A defect that the scenario alone does not expose is found, and the finding fails only with the defect"""
     for name, defect, failures in [
@@ -60,7 +59,7 @@ def test_leaders_that_write_the_isr():
     same(PLACE.run(*search, "--defect", "isr-write-unchecked").returncode, 10)
 
 
-@tap.long
+@pytest.mark.long
 def test_unfinished():
     """Too few runs and a missing shard end with 14, and all shards together give the result of one search"""
     search = ["find", "election-of-quorum-leader", "--exhaustive"]
@@ -108,7 +107,3 @@ def test_mistakes():
         ended = PLACE.run("find", *arguments, "--exhaustive")
         same((arguments, ended.returncode, ended.out), (arguments, 64, ""))
         has(ended.err, words)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,16 +1,15 @@
-#!/usr/bin/env python3
-"""`why` tries what an expert would try. `expert_remedies_test.py PROGRAM`; speaks TAP."""
+"""`why` tries what an expert would try."""
 
 import shlex
-import sys
 
-import tap
+import pytest
+
 from advice import applied, checked_advice, recommended
 from asking import ask, ask_json
+from assertions import has, same
 from place import ROOT, Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 QUESTIONS = shlex.quote(f"{ROOT}/tests/cli/questions")
 
 
@@ -37,7 +36,7 @@ def test_stop_before_rereading():
     same((advice["episode"]["kind"], advice["remedies"][0]["name"]), ("reads_stopped", "session.timeout.ms"))
 
 
-@tap.long
+@pytest.mark.long
 def test_rereading_is_a_price():
     """Static membership is recommended, although more records are read again"""
     first = checked_advice(PLACE, f"{QUESTIONS}/group-roll.json")["remedies"][0]
@@ -45,7 +44,7 @@ def test_rereading_is_a_price():
     has(first["price"], "records read again:")
 
 
-@tap.long
+@pytest.mark.long
 def test_short_timeouts():
     """5 s for the age of metadata is tried before the search gives up"""
     line = "--rate 20/s --fault 'cut b1 from controllers at 10s for 60s'"
@@ -54,7 +53,7 @@ def test_short_timeouts():
     has(tried, "--set producer.request.timeout.ms=5000", "--set metadata.max.age.ms=5000")
 
 
-@tap.long
+@pytest.mark.long
 def test_throttled_refill():
     """A broker that refills its disk gets a throttle, with which the limit holds"""
     line = f"{QUESTIONS}/late-refill.json --expect 'write_p99 <= 100ms'"
@@ -93,7 +92,3 @@ def test_cut_broker():
     """A leader that only the clients cannot reach is stopped"""
     advice = checked_advice(PLACE, "--rate 2/s --fault 'cut leader(t-0) from clients at 10s for 90s'")
     same(recommended(advice)[0], "--fault 'stop b1 at 40s for 60s'")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

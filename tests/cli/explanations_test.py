@@ -1,18 +1,17 @@
-#!/usr/bin/env python3
-"""A stated cause survives a rerun, and `why` agrees with `run`. `explanations_test.py PROGRAM`; speaks TAP."""
+"""A stated cause survives a rerun, and `why` agrees with `run`."""
 
 import random
 import re
 import shlex
-import sys
 
-import tap
+import pytest
+
 from asking import ask, ask_json
+from assertions import has, same
 from drawn import seeds
 from place import ROOT, Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 QUESTIONS = shlex.quote(f"{ROOT}/tests/cli/questions")
 SECOND = 1_000_000
 
@@ -105,7 +104,7 @@ def test_unconfirmed_resource():
     assert "because of a saturated network" not in ask(PLACE, "run both.json")
 
 
-@tap.long
+@pytest.mark.long
 def test_returning_follower():
     """The wait for a follower outside the ISR names the follower and the lag time, which is the remedy"""
     phase = longest_phase(f"run {QUESTIONS}/quick-refill.json", "writes_stopped")
@@ -159,7 +158,3 @@ def test_roles():
     has(ask(PLACE, f"run {QUESTIONS}/quorum-leader-cut.json"), "had no leader in the metadata for 88.2 s")
     both = ask(PLACE, "run --fault 'cut b2 from b1 for 60s' --seed 14")
     has(both, "waiting for b1 to remove b2, and b2 to remove b1, from an ISR")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

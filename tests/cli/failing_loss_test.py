@@ -1,16 +1,13 @@
-#!/usr/bin/env python3
-"""Losing a record fails. `failing_loss_test.py PROGRAM`; speaks TAP."""
+"""Losing a record fails."""
 
 import json
 import re
-import sys
 
-import tap
 from asking import ask, ask_json
+from assertions import has, same
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 LOSS = "--rate 5/s --acks 1 --fault 'cut b1 from brokers,controllers at 10s for 30s' --seed 1"
 
 
@@ -156,7 +153,3 @@ def test_commands_that_explain():
 def test_search_for_invariants():
     """A loss that Kafka permits is no hit of a search for broken invariants"""
     has(ask(PLACE, f"find {with_two_producers()} --runs 20", 14), "NOT FOUND")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""A question states the settings that decide it, and no others. `fair_lessons_test.py PROGRAM`; speaks TAP.
+"""A question states the settings that decide it, and no others.
 
 The test restores Kafka's default for one setting at a time. If an answer then becomes wrong, a learner who knows the
 defaults needs that setting, so the question itself must give its value. The question does that in plain words, and
@@ -10,14 +9,14 @@ settings must change the answer.
 import copy
 import json
 import re
-import sys
 from pathlib import Path
 
-import tap
-from place import ROOT, Place
-from tap import same
+import pytest
 
-PLACE = Place(sys.argv[1])
+from assertions import same
+from place import ROOT, Place
+
+PLACE = Place()
 LESSONS = sorted(Path(ROOT, "scenarios/lessons").glob("*.json"))
 SETTINGS_AT_END = re.compile(r" \(([\w.]+=[^\s,()]+(?:, [\w.]+=[^\s,()]+)*)\)$")
 # Some settings only stage the situation, and the question then describes that situation in these words instead.
@@ -165,20 +164,20 @@ def test_plain_words():
     same([ask for ask in asks if re.search(r"=|[a-z]\.[a-z]+\.[a-z]", SETTINGS_AT_END.sub("", ask))], [])
 
 
-@tap.long
+@pytest.mark.long
 def test_all_lessons():
     """Each question of the 27 lessons states the changed settings that decide its answer"""
     same(len(LESSONS), 27)
     same(findings_of(unstated_settings), {})
 
 
-@tap.long
+@pytest.mark.long
 def test_no_needless_setting():
     """Each setting that a question states can change its answer"""
     same(findings_of(needless_settings), {})
 
 
-@tap.long
+@pytest.mark.long
 def test_no_close_call():
     """No answer changes within 50 ms of the time for which its question asks"""
     same(findings_of(close_calls), {})
@@ -190,7 +189,3 @@ def test_planted_unfairness():
     same(unstated_settings(lesson_with(race, ask="Who is the controller?")), ["1a: zookeeper.session.timeout.ms=6000"])
     same(needless_settings(lesson_with(race, ask="Who? (acks=1)")), ["1a: acks=1"])
     same(close_calls(lesson_with(fetch, predict=[{"at": "1170ms", "acknowledged(p1)": "?"}])), ["1a"])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,17 +1,14 @@
-#!/usr/bin/env python3
-"""The settings of a cluster's files reach Kafka, or a note names them. `file_settings_test.py PROGRAM`; speaks TAP."""
+"""The settings of a cluster's files reach Kafka, or a note names them."""
 
 import json
 import re
 import shlex
-import sys
 
-import tap
 from asking import ask
+from assertions import has, same
 from place import ROOT, Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 PLACE.write("play/failure.txt", "enough\n")  # the player saves the script, and ends the play
 PLACE.env.update(FENCEPOST_PYTHON=f"{ROOT}/tests/cli/saved_player", PLAY=PLACE.path("play"))
 QUESTION = "--rate 2/s --fault 'restart b1 at 5s'"
@@ -143,7 +140,3 @@ def test_search():
     """A search names the same settings"""
     ended = PLACE.run("find", "--on-kafka", "--from", PLACE.write("one.properties", lines(BROKER)), "--runs", "1")
     has(ended.err, "Kafka does not get log.dirs and ssl.key.password")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

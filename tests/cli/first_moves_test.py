@@ -1,16 +1,12 @@
-#!/usr/bin/env python3
-"""`why` tries an operator's first move. `first_moves_test.py PROGRAM`; speaks TAP."""
+"""`why` tries an operator's first move."""
 
-import sys
-
-import tap
 from advice import applied, checked_advice, file_of, recommended
 from asking import ask, ask_json
+from assertions import has, same
 from drawn import Json
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 SMALL = "--rate 3/s"
 TOPIC = {"t": {"partitions": 3, "config": {"min.insync.replicas": 2}}}
 PRODUCER = {"producer": "p1", "rate": "3/s"}
@@ -176,7 +172,3 @@ def test_absent_harm() -> None:
         has(ask(PLACE, f"{line} {event}"), "This run has no episode of the kind", "the crash of app")
         answer = ask_json(PLACE, f"{line} {event}")
         same((answer["question"], answer.get("episode"), answer["remedies"]), (event, None, []))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

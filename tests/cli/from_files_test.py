@@ -1,15 +1,12 @@
-#!/usr/bin/env python3
-"""What-if questions about a cluster's files. `from_files_test.py PROGRAM`; speaks TAP."""
+"""What-if questions about a cluster's files."""
 
 import json
-import sys
 
-import tap
+from assertions import has, same
 from audited import write_nodes, write_topics
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 TWO = "min.insync.replicas=2"
 QUICK = ["--kafka-version", "3.9", "--rate", "10/s"]
 LIMIT = ["--expect", "writes_stopped <= 30s"]
@@ -79,7 +76,3 @@ def test_not_understood():
         has(ended.out, "Not understood: application.properties")
     ignoring = PLACE.run("run", *given, *guard, "--ignore", "application.*", "--format", "json")
     same((ignoring.returncode, json.loads(ignoring.out)["not_understood"]), (0, []))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,13 +1,10 @@
-#!/usr/bin/env python3
-"""tests/gate in a repository whose program only records its calls. `gate_script_test.py PROGRAM`; speaks TAP."""
+"""tests/gate in a repository whose program only records its calls."""
 
 import subprocess
-import sys
 from pathlib import Path
 
-import tap
+from assertions import same
 from place import Place, source
-from tap import same
 
 PROGRAM = """#!/bin/sh
 case "$*" in
@@ -19,7 +16,7 @@ esac
 
 
 def gate(code, warning, revision="HEAD"):
-    place = Place(sys.argv[1])
+    place = Place()
     for name, text in (("fencepost", PROGRAM), ("tests/gate", source("tests/gate")), ("state", "old")):
         Path(place.path(place.write(name, text))).chmod(0o755)
     for words in (["init"], ["add", "."], ["-c", "user.name=t", "-c", "user.email=t@invalid", "commit", "-m", "old"]):
@@ -42,7 +39,3 @@ def test_build():
     """After a hit that may be old, the comparison with the committed revision decides"""
     same(gate(0, "known-alarm"), (11, ["ran", "built old", "compared"]))
     same(gate(10, "no-baseline"), (11, ["ran", "built old", "compared"]))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

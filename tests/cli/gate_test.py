@@ -1,21 +1,28 @@
-#!/usr/bin/env python3
-"""Whole runs of `test --protocol`. `gate_test.py PROGRAM`; speaks TAP."""
+"""Whole runs of `test --protocol`."""
 
+import functools
 import json
 import re
-import sys
 from xml.etree import ElementTree
 
-import tap
+import pytest
+
+from assertions import has, same
 from place import ROOT, Place, source
 from small_gate import flawed_build, small_installation
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
-SMALL = small_installation(sys.argv[1])
+pytestmark = pytest.mark.slow
+
+PLACE = Place()
 OLD_DEFECT = "isr-read-back-skipped"  # it needs Kafka 2.6 or older, so its hits are outside the strict tier
 
 
+@functools.cache
+def small():
+    return small_installation()
+
+
+@pytest.mark.timeout(1200)
 def test_own_invariants():
     """The guide's examples and eight typical rules hold in the gate, and only a rule that fits no run is vacuous"""
     guide = source("docs/reference/scenarios.md").split("## Your own invariants")[1]
@@ -38,24 +45,24 @@ def test_room():
 
 def test_findings():
     """Hits that the baseline has are saved and counted, however many there are, and the gate passes"""
-    baseline = flawed_build(SMALL, OLD_DEFECT)
-    ended = SMALL.run("test", "--protocol", "--defect", OLD_DEFECT, "--baseline", baseline, "--junit", "gate.xml")
-    files = [case.get("file") for case in ElementTree.parse(SMALL.path("gate.xml")).findall(".//testcase[skipped]")]
+    baseline = flawed_build(small(), OLD_DEFECT)
+    ended = small().run("test", "--protocol", "--defect", OLD_DEFECT, "--baseline", baseline, "--junit", "gate.xml")
+    files = [case.get("file") for case in ElementTree.parse(small().path("gate.xml")).findall(".//testcase[skipped]")]
     same((ended.returncode, ended.out.splitlines()[-1]), (0, f"16 passed, 0 failed, {len(files)} findings"))
-    assert {SMALL.run("run", file).returncode for file in files} <= {10, 11}
+    assert {small().run("run", file).returncode for file in files} <= {10, 11}
 
 
 def test_regression():
     """The same hits fail if the baseline lacks them, and without a baseline once six clusters have one"""
     for options, reason in (([], "The hit is new"), (["--no-baseline"], "More than 5 clusters")):
-        ended = SMALL.run("test", "--protocol", "--defect", OLD_DEFECT, *options)
+        ended = small().run("test", "--protocol", "--defect", OLD_DEFECT, *options)
         has((10, 11), ended.returncode)
         has(ended.out, "FAIL  random clusters", reason)
 
 
 def test_recordings():
     """A recording that no seed reproduces fails the gate, and the printed command refutes it too"""
-    place = small_installation(sys.argv[1])
+    place = small_installation()
     recording = json.loads(source("tests/recordings/z02-controller-pause.json"))
     last = [fact for fact in recording["metadata_facts"] if fact["fact"] == "partition_state"][-1]
     last["isr"] = last["isr"][:1]
@@ -69,10 +76,6 @@ def test_recordings():
 def test_absolute():
     """A baseline with the same defect does not excuse an invariant of elections"""
     defect = "votes-by-length-alone"
-    ended = SMALL.run("test", "--protocol", "--defect", defect, "--baseline", flawed_build(SMALL, defect))
+    ended = small().run("test", "--protocol", "--defect", defect, "--baseline", flawed_build(small(), defect))
     same(ended.returncode, 10)
     has(ended.out, "No baseline excuses")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

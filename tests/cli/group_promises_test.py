@@ -1,16 +1,13 @@
-#!/usr/bin/env python3
-"""The invariants of groups against the ledger's counts. `group_promises_test.py PROGRAM`; speaks TAP.
+"""The invariants of groups against the ledger's counts.
 
 The invariants read the checker's history, and the ledger counts records by itself."""
 
 import json
-import sys
 
-import tap
+from assertions import has, same
 from place import Place, source
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 GROUP = json.loads(source("tests/random/handovers.json"))
 COORDINATOR_MOVES = {"at": "30s", "stop": "b1", "for": "5s"}
 
@@ -59,7 +56,3 @@ def test_clean_handovers():
     for seed in range(1, 6):
         broken, harms = outcome(faults, "--seed", str(seed))
         same((broken, harms["records_skipped"], harms["records_read_again"]), ([], 0, 0))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

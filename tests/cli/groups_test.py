@@ -1,16 +1,13 @@
-#!/usr/bin/env python3
-"""Consumers with "subscribe": true. `groups_test.py PROGRAM`; speaks TAP."""
+"""Consumers with "subscribe": true."""
 
 import collections
 import json
-import sys
 
-import tap
+from assertions import has, same
 from place import Place
-from tap import has, same
 from traced import SECOND, library, named, run_traced
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 
 
 def group(*faults, is_static=False):
@@ -141,7 +138,3 @@ def test_own_instance_ids():
     same([one["config"]["group.instance.id"] for one in saved["clients"][1:]], ["a-app1", "a-app2", "a-app3"])
     same(generations(run_traced(PLACE, saved)[1]), [(1, 3)])
     has(text_of(group(), "--set", "group.instance.id=a"), "2 members share group.instance.id=a")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

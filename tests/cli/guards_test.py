@@ -1,17 +1,14 @@
-#!/usr/bin/env python3
-"""Harms can be expected, and no expectation passes unchecked: `guards_test.py PROGRAM`; speaks TAP."""
+"""Harms can be expected, and no expectation passes unchecked."""
 
 import glob
 import json
 import os
 import statistics
-import sys
 
-import tap
+from assertions import has, same
 from place import LIBRARY, Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 CRASH = ["--rate", "10/s", "--fault", "crash b1 at 5s for 20s"]
 ANY_LOSS = "records_lost >= 0"
 LOSING = {
@@ -141,7 +138,3 @@ def test_own_invariants():
     PLACE.write("own.json", json.dumps([idle, {"name": "full", "never": "partition_state", "isr": {"at_most": 2}}]))
     for name, code in [("commits-grow", 12), ("full", 11), ("ful", 64)]:
         same((name, PLACE.run(*search, "own.json", "--breaks", name).returncode), (name, code))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

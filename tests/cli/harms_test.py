@@ -1,15 +1,14 @@
-#!/usr/bin/env python3
-"""Duplicated and reordered records, and the causes of a standstill. `harms_test.py PROGRAM`; speaks TAP."""
+"""Duplicated and reordered records, and the causes of a standstill."""
 
 import json
 import os
-import sys
 
-import tap
+import pytest
+
+from assertions import has, same
 from place import ROOT, Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 run = PLACE.run
 RETRIES = os.path.join(ROOT, "tests", "behaviour", "retries-reorder-records.json")
 
@@ -39,7 +38,7 @@ def harms_seen_by_consumer(trace):
     return duplicated, reordered
 
 
-@tap.long
+@pytest.mark.long
 def test_counts():
     """The producer's counts equal what a consumer of the whole log sees"""
     totals = [0, 0]
@@ -137,7 +136,3 @@ def test_unmodelled_fault():
     result = run("run", write({}, [{"at": "1s", "disk_full": "b1"}], "5s"))
     same(result.returncode, 65)
     has(result.err, 'write "fail_disk"')
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

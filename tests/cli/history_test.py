@@ -1,16 +1,14 @@
-#!/usr/bin/env python3
 """scenarios/history has a scenario for each change of Kafka that `describe history` knows. It passes, and without the
-change it fails. `history_test.py PROGRAM`; speaks TAP."""
+change it fails."""
 
 import json
 import os
-import sys
 
-import tap
+import pytest
 from place import Place, ROOT, fewer
-from tap import same
+from assertions import same
 
-run = Place(sys.argv[1]).run
+run = Place().run
 
 HISTORY = os.path.join(ROOT, "scenarios", "history")
 SEEDS = f"1:{fewer(3)}"
@@ -82,14 +80,14 @@ def test_files():
     same([each for each in NOT_SHOWN if each not in rows], [])
 
 
-@tap.long
+@pytest.mark.long
 def test_with_the_change():
     """Each scenario passes in the release that it names"""
     paths = [os.path.join(HISTORY, name) for name in sorted(os.listdir(HISTORY))]
     same([each for each in exit_codes(*paths) if each[1] != 0], [])
 
 
-@tap.long
+@pytest.mark.long
 def test_without_the_change():
     """Each scenario fails without its change"""
     shown = [each for each in changes() if each not in NOT_SHOWN]
@@ -106,7 +104,3 @@ def test_spellings():
         same(run("new", f"{name}.json", *question).returncode, 0)
         same(run("run", f"{name}.json").out.splitlines()[1:-2], expected[1:-2])
         same(run("find", "--kafka-version", spelling, "--runs", "2").returncode in (64, 65, 70), False)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

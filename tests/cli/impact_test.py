@@ -1,20 +1,19 @@
-#!/usr/bin/env python3
-"""The conclusions about a run, on drawn scenarios. `impact_test.py PROGRAM`; speaks TAP."""
+"""The conclusions about a run, on drawn scenarios."""
 
 import collections
 import functools
 import json
 import random
 import re
-import sys
+
+import pytest
 
 import drawn
-import tap
+from assertions import same
 from drawn import union
 from place import Place
-from tap import same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 SECOND = 1_000_000
 FACTS = re.compile('"fact":"records?_(acknowledged|failed|consumed|lost|duplicated|reordered)"')
 
@@ -191,7 +190,7 @@ def test_spellings():
             same((seed, first[member]), (seed, second[member]))
 
 
-@tap.long
+@pytest.mark.long
 def test_compare():
     """compare says that nothing changes only if the runs have the same harms, and names each count that differs"""
     changes = ["metadata.max.age.ms=400000", "enable.idempotence=false", "linger.ms=30", "request.timeout.ms=1000"]
@@ -242,7 +241,3 @@ def test_why_is_short():
         kinds = sorted({one["kind"] for one in result_of(seed)["impact"]["episodes"]} - {"records_failed"})
         for kind in random.Random(seed).sample(kinds, min(2, len(kinds))):
             assert 0 < len(ask("why", scenario_of(seed), kind, "--no-remedies").splitlines()) <= 25, (seed, kind)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

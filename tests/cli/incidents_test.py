@@ -1,18 +1,17 @@
-#!/usr/bin/env python3
-"""The answers to typical incidents, and to questions without a file. `incidents_test.py PROGRAM`; speaks TAP."""
+"""The answers to typical incidents, and to questions without a file."""
 
 import csv
 import io
 import json
 import os
 import shlex
-import sys
 
-import tap
+import pytest
+
+from assertions import has, same
 from place import ROOT, Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 RACK_CRASH = "--brokers 6 --racks 3 --partitions 12 --rate 20 --fault 'crash rack(b) at 10s for 20s'"
 
 
@@ -96,7 +95,7 @@ def test_results():
     same(text.count("VIOLATED"), 1)
 
 
-@tap.long
+@pytest.mark.long
 def test_why():
     """why tells the history of a harmed record, or what was waited for"""
     has(said("why @duplicates"), "gives up waiting for an answer from b1", "producer.request.timeout.ms=1000")
@@ -167,7 +166,7 @@ def test_shorthands():
         same(*(result(f"run --rate 5 {faults}")["fingerprint"] for faults in (short, full)))
 
 
-@tap.long
+@pytest.mark.long
 def test_variants():
     """Each column of --vary and --with has the harms of its own run"""
     crash = "--rate 5 --fault 'crash b1 at 5s for 20s'"
@@ -209,7 +208,3 @@ def test_lags_and_elections():
     same(peaks(f"--rate 5 --kafka-version 4.4 {stops}", "uncleanleaderelections_total"), [0, 0, 0])
     same([ms // 1000 for ms in peaks("--rate 5 --fault 'cut b1 at 30s' --until 60s", "record_lag_ms")], [30, 0, 0])
     same([lag > 1000 for lag in peaks("@network-limit --fault 'start b3 at 60s'", "maxlag")], [False, False, True])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

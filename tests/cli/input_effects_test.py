@@ -1,15 +1,12 @@
-#!/usr/bin/env python3
-"""Every input has an effect, or is refused. `input_effects_test.py PROGRAM`; speaks TAP."""
+"""Every input has an effect, or is refused."""
 
 import re
-import sys
 
-import tap
 from asking import ask, ask_json
+from assertions import has, same
 from place import Place, commands_in
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 QUESTION = "--rate 2/s --fault 'restart b1 at 5s' --expect 'records_lost == 0'"
 
 
@@ -80,7 +77,3 @@ def test_fine_rate():
     """A rate may have more than three decimals"""
     result = ask_json(PLACE, "run --rate 0.0625/s --until 160s --partitions 1")
     assert 9 <= result["producers"][0]["acknowledged"] <= 11, result["producers"]
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,17 +1,14 @@
-#!/usr/bin/env python3
 """What stands for a scenario on the command line: a name of the library, standard input, a folder, a file that Windows
-has named. `inputs_test.py PROGRAM`; speaks TAP."""
+has named."""
 
 import os
 import re
 import subprocess
-import sys
 
-import tap
-from place import LIBRARY, Place, ROOT, source
-from tap import has, same
+from place import Place, ROOT, source
+from assertions import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 run, read, write = PLACE.run, PLACE.read, PLACE.write
 
 CRASH = source("scenarios", "library", "leader-crash.json")
@@ -172,8 +169,3 @@ def test_sheets_of_a_class():
     for name in ["ada", "bob", "eve", "kim"]:
         has(result.out, name)
     has(result.err, "left out: class/notes.txt")
-
-
-if __name__ == "__main__":
-    same(os.path.isdir(LIBRARY), True)
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -6,7 +6,7 @@ import os
 import re
 
 from place import ROOT, source
-from tap import has, same
+from assertions import has, same
 
 PROPERTIES = """broker.id={0}
 zookeeper.connect=zk:2181
@@ -85,7 +85,3 @@ class Installed:
         self.good("playground", "mine.json", "--out", "playground.html")
         with open(os.path.join(self.folder, "mine.html"), encoding="utf-8") as file:
             has(file.read(), "Contains Preact")
-
-
-if __name__ == "__main__":
-    raise SystemExit("a module for tests, nothing to run")

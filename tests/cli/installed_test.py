@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""What `meson install` puts on a machine works there: `installed_test.py PROGRAM BUILD_FOLDER`; speaks TAP."""
+"""What `meson install` puts on a machine works there."""
 
 import os
 import re
@@ -8,13 +7,12 @@ import subprocess
 import sys
 from pathlib import Path
 
-import tap
+import pytest
 from installed import Installed
-from place import Place, ROOT, source
-from tap import has, same
+from place import BUILD, ROOT, Place, source
+from assertions import has, need, same
 
-BUILD = os.path.abspath(sys.argv[2])
-HOST = Place(sys.argv[1])
+HOST = Place()
 
 
 def installed_from(folder, tree):
@@ -27,10 +25,17 @@ def installed_from(folder, tree):
     raise AssertionError(f"no bin/fencepost below {tree}")
 
 
-PROGRAM = installed_from(BUILD, HOST.path("tree"))
-SHARE = os.path.join(os.path.dirname(os.path.dirname(PROGRAM)), "share")
-PLACE = Place(PROGRAM)
+PLACE = Place()
 USER = Installed(PLACE.run, PLACE.name)
+
+
+@pytest.fixture(scope="module", autouse=True)
+def installation():
+    PLACE.program = installed_from(BUILD, HOST.path("tree"))
+
+
+def share():
+    return os.path.join(os.path.dirname(os.path.dirname(PLACE.program)), "share")
 
 
 def test_readme():
@@ -52,7 +57,7 @@ def test_cluster():
 def test_rehearse():
     """Rehearse starts the installed player, which has all of its files and leaves no cache behind"""
     USER.starts_the_player()
-    sources, installed = Path(ROOT, "kafka/player"), Path(SHARE, "fencepost/kafka/player")
+    sources, installed = Path(ROOT, "kafka/player"), Path(share(), "fencepost/kafka/player")
     wanted = {path.relative_to(sources) for path in sources.rglob("*") if "__pycache__" not in path.parts}
     same(wanted ^ {path.relative_to(installed) for path in installed.rglob("*")}, set())
 
@@ -66,28 +71,28 @@ def test_no_arguments():
 
 def test_called_by_a_link():
     """A link from a folder of the PATH finds the files too"""
-    os.symlink(PROGRAM, PLACE.path("linked"))
+    os.symlink(PLACE.program, PLACE.path("linked"))
     told = subprocess.run([PLACE.path("linked"), "run", "zombie-controller"], cwd=PLACE.name, capture_output=True, check=True)
     has(told.stdout.decode(), "PASS")
 
 
 def test_completion():
     """A shell completes the installed command"""
-    lines = f"""PATH={os.path.dirname(PROGRAM)}:$PATH
-source {SHARE}/bash-completion/completions/fencepost
+    lines = f"""PATH={os.path.dirname(PLACE.program)}:$PATH
+source {share()}/bash-completion/completions/fencepost
 COMP_WORDS=(fencepost run zombie-controller-r); COMP_CWORD=2
 $(complete -p fencepost | sed 's/.*-F \\([^ ]*\\).*/\\1/'); echo "${{COMPREPLY[@]}}" """
     told = subprocess.run(["bash", "-c", lines], cwd=PLACE.name, capture_output=True, check=True).stdout.decode()
     same(told.strip(), "zombie-controller-refused")
     for path in ["zsh/site-functions/_fencepost", "fish/vendor_completions.d/fencepost.fish", "man/man1/fencepost.1"]:
-        if not os.path.getsize(os.path.join(SHARE, path)):
+        if not os.path.getsize(os.path.join(share(), path)):
             raise AssertionError(path)
 
 
 def test_finished_program():
     """A finished program is installed without building one"""
     folder = HOST.path("packed")
-    subprocess.run(["meson", "setup", folder, ROOT, f"-Dprogram={PROGRAM}"], check=True, capture_output=True)
+    subprocess.run(["meson", "setup", folder, ROOT, f"-Dprogram={PLACE.program}"], check=True, capture_output=True)
     packed = Place(installed_from(folder, HOST.path("packed-tree")))
     Installed(packed.run, packed.name).tells_the_readme()
     has(source(os.path.dirname(packed.program), "../share/man/man1/fencepost.1"), ".SS fencepost why")
@@ -102,7 +107,7 @@ def test_version():
 
 def test_commit():
     """The version names the commit only in a checkout, and its source file changes only with the commit"""
-    tap.need("git")
+    need("git")
     git = Place(shutil.which("git"), env={"PATH": os.environ["PATH"]})
     out = git.path("version.cpp")
 
@@ -120,7 +125,3 @@ def test_commit():
     os.mkdir(git.path("unpacked"))
     has(generated(git.path("unpacked")), '"fencepost 1.2.3"')
     has(generated(git.name, env={"PATH": git.path("unpacked")}), '"fencepost 1.2.3"')
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

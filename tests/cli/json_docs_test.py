@@ -1,6 +1,5 @@
-#!/usr/bin/env python3
 """docs/reference/results.schema.json and the JSON that the program prints have the same members, of the same
-types: `json_docs_test.py PROGRAM`; speaks TAP."""
+types."""
 
 import copy
 import functools
@@ -8,20 +7,19 @@ import glob
 import json
 import os
 import re
-import sys
 
 from jsonschema import Draft202012Validator
 
-import tap
+import pytest
 from audited import write_nodes, write_topics
 from kafka_search_test import CHANGED, MIXED, find
 from on_kafka_test import played_bug, ran
 from place import LIBRARY, ROOT, Place, commands_in, source
 from rehearsing import LATE_CUT, LOSSY_FAULTS, library, rehearse, rehearse_client, simulated_play, skipped_epoch
 from results_schema import closed, nodes_of, thinned, unproven
-from tap import has, same
+from assertions import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 SCHEMA = json.loads(source("docs/reference/results.schema.json"))
 RECORDINGS = os.path.join(ROOT, "tests", "recordings")
 # What no file can bring about today: a bug of Fencepost, and an expectation that outlives its run.
@@ -206,7 +204,7 @@ def violations(schema, outputs):
                 yield f"{name} {error.json_path}: {error.message[-200:]}"
 
 
-@tap.long
+@pytest.mark.long
 def test_published():
     """The schema is valid, and accepts each output as it is published"""
     Draft202012Validator.check_schema(SCHEMA)
@@ -217,19 +215,19 @@ def test_published():
     same(validator.is_valid({**all_outputs()["run"][0], "seed": "1"}), False)
 
 
-@tap.long
+@pytest.mark.long
 def test_outputs():
     """Each member of each output is documented with its type"""
     same(sorted(set(violations(SCHEMA, all_outputs())))[:20], [])
 
 
-@tap.long
+@pytest.mark.long
 def test_members():
     """Each documented member occurs with each of its types, and each optional member is sometimes absent"""
     same(set(unproven(SCHEMA, all_outputs())), UNPROVEN)
 
 
-@tap.long
+@pytest.mark.long
 def test_version():
     """Every output has the version that the page promises, but for the lines of a stream"""
     for section, documents in all_outputs().items():
@@ -253,7 +251,7 @@ def test_one_shape():
     same([json.loads(line) for line in alone.splitlines()], each(*(["run", name] for name in names)))
 
 
-@tap.long
+@pytest.mark.long
 def test_notices():
     """An undocumented member, a wrong type and a member that never occurs are noticed, also behind a reference"""
     for name, path, key in [("twice", "twice.runs[]", "seed"), ("why", "episode.phases[]", "from_us"),
@@ -271,7 +269,3 @@ def test_notices():
             f"{path}.{key} is never absent")
         node["required"].append("invented")
         has(next(violations(schema, outputs)), "'invented' is a required property")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

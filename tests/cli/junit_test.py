@@ -1,14 +1,11 @@
-#!/usr/bin/env python3
-"""The JUnit report of test, as GitLab and Jenkins read it: `junit_test.py PROGRAM`; speaks TAP."""
+"""The JUnit report of test, as GitLab and Jenkins read it."""
 
-import sys
 
 import junit_schema
-import tap
 from place import Place, source
-from tap import has, same
+from assertions import has, need, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 run, read, write = PLACE.run, PLACE.read, PLACE.write
 GREEN = source("scenarios", "library", "leader-crash.json")
 EXPECTED, RED = '{"at": "64s", "controller": "b1"}', '{"at": "64s", "controller": "b2"}'
@@ -113,12 +110,8 @@ def test_dash_is_standard_output():
 
 def test_xmllint():
     """xmllint accepts reports with passes, failures, errors and hostile text, and refuses a damaged report"""
-    tap.need("xmllint")
+    need("xmllint")
     for arguments in [["s"], ["s/b"], ["s", "--seeds", "1:3"], ["s", "--defect", "controller-epoch-skips"]]:
         report = run("test", *arguments, "--format", "junit").out
         same(junit_schema.xmllint_errors(report), [])
     has("".join(junit_schema.xmllint_errors(report.replace('classname="', 'class="', 1))), "classname")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,16 +1,13 @@
-#!/usr/bin/env python3
-"""Upgrades and --client, with fake players: `kafka_only_test.py PROGRAM`; speaks TAP."""
+"""Upgrades and --client, with fake players."""
 
 import json
 import re
 import shlex
-import sys
 from pathlib import Path
 
 import kafka_search_test as searcher
-import tap
+from assertions import has, same
 from on_kafka_test import NAME, PLACE, changed, played, ran, saved
-from tap import has, same
 
 CLIENT = "java -cp app.jar Main {bootstrap}"
 
@@ -145,7 +142,3 @@ def test_searched_program():
     has(result.text, f"--on-kafka --client '{CLIENT}'")
     texts = [each.read_text() for each in Path(searcher.PLACE.path("kafka-found")).glob("isr-complete-*")]
     same({("app.jar" in text, json.loads(text)["on_kafka"]["application"]) for text in texts}, {(False, True)})
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,12 +1,9 @@
-#!/usr/bin/env python3
-"""The races of a range with --on-kafka and a fake player: `kafka_races_test.py PROGRAM`; speaks TAP."""
+"""The races of a range with --on-kafka and a fake player."""
 
 import json
-import sys
 
-import tap
+from assertions import has, same
 from on_kafka_test import PLACE, changed, played, ran, with_loss
-from tap import has, same
 
 
 def test_races():
@@ -27,7 +24,3 @@ def test_races():
         same((played(window, *arguments, **play).returncode, len(PLACE.read("calls").splitlines())), (code, 3))
     same(played(window, "--acks", "1", "--moment", "2.900101s").returncode, 0)
     same(json.loads(PLACE.read("script.json"))["steps"][0]["at_us"], 2_900_101)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""`find --on-kafka` with a fake player: `kafka_search_test.py PROGRAM`; speaks TAP."""
+"""`find --on-kafka` with a fake player."""
 
 import json
 import shlex
@@ -7,11 +6,12 @@ import shutil
 import sys
 from pathlib import Path
 
-import tap
-from place import ROOT, Place
-from tap import has, same
+import pytest
 
-PLACE = Place(sys.argv[1])
+from assertions import has, same
+from place import ROOT, Place
+
+PLACE = Place()
 PLAYER = shlex.join([sys.executable, "-S", f"{ROOT}/tests/cli/fake_searcher.py"])
 Path(PLACE.path(PLACE.write("player", f'#!/bin/sh\nexec {PLAYER} "$@"\n'))).chmod(0o755)
 PLACE.env.update(FENCEPOST_PYTHON=PLACE.path("player"), FAKE_SCRIPTS=PLACE.path("scripts"))
@@ -115,7 +115,7 @@ def test_refusals():
     has(PLACE.run("find", *CHANGED).err, "need --on-kafka")
 
 
-@tap.long
+@pytest.mark.long
 def test_not_repeated():
     """A finding that does not fail again keeps all its faults, and says so"""
     result = find(["once"], *CHANGED)
@@ -123,7 +123,7 @@ def test_not_repeated():
     has(result.text, "4 faults and 64 s.", "A replay did not fail")
 
 
-@tap.long
+@pytest.mark.long
 def test_same_result():
     """Jobs, shards and an interruption change no result"""
     search = [*CHANGED, "--all", "--runs", "12", "--format", "json"]
@@ -142,7 +142,7 @@ def test_same_result():
     has(PLACE.run("merge", "kafka-found").out, "--on-kafka --classpath 'my change'")
 
 
-@tap.long
+@pytest.mark.long
 def test_changed_classes():
     """A search starts again after its classes have changed"""
     search = [*CHANGED, "--runs", "3", "--jobs", "1"]
@@ -151,7 +151,7 @@ def test_changed_classes():
     same(len(find(["none"], *search, continues=True).scripts), 3)
 
 
-@tap.long
+@pytest.mark.long
 def test_worlds():
     """The worlds differ, except in what the options or a scenario name"""
 
@@ -179,7 +179,3 @@ def test_worlds():
         {(False, "[[2, 1]]")},
     )
     assert len(values(own, "replica.fetch.max.bytes")) > 1
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

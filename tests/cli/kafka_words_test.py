@@ -1,13 +1,10 @@
-#!/usr/bin/env python3
-"""Transactions, an operator's requests and log directories, with a fake player: `kafka_words_test.py PROGRAM`."""
+"""Transactions, an operator's requests and log directories, with a fake player."""
 
 import json
 import re
-import sys
 
-import tap
+from assertions import has, same
 from on_kafka_test import NAME, PLACE, breach, changed, history_without, played, ran, saved
-from tap import has, same
 
 TOPICS = {"t": {"partitions": 2, "replicas": 3}, "u": {"partitions": 1, "replicas": 3}}
 COPIER = {"copier": "x1", "from": "t", "to": "u"}
@@ -325,7 +322,3 @@ def test_unmeasured_harms():
         (result,) = json.loads(played(NAME, "--format", "json", failure=failure).out)["scenarios"]
         same(result["lost"]["kind"], kind)
         same("lost by design" in played(NAME, "--format", "junit", failure=failure).out, kind == "exact")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

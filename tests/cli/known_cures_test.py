@@ -1,16 +1,17 @@
-#!/usr/bin/env python3
-"""`why` recommends the cures of public reports and of common questions. `known_cures_test.py PROGRAM`; speaks TAP."""
+"""`why` recommends the cures of public reports and of common questions."""
 
 import shlex
-import sys
 
-import tap
+import pytest
+
 from advice import checked_advice, recommended
 from asking import ask
+from assertions import has, same
 from place import ROOT, Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+pytestmark = pytest.mark.slow
+
+PLACE = Place()
 QUESTIONS = shlex.quote(f"{ROOT}/tests/cli/questions")
 
 
@@ -76,7 +77,3 @@ def test_range():
     line = "--rate 5/s --fault 'cut b2 from b1 for 60s'"
     whole = ask(PLACE, f"run {line}").split("stopped for ")[1].split(" (")[0]
     has(ask(PLACE, f"why {line}"), f"(unchanged, at 8 moments) {whole}")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

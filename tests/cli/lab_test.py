@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""Lessons from outside: lab list, start, check, grade. `lab_test.py PROGRAM`; speaks TAP. ACCEPT=1 rewrites the golden
+"""Lessons from outside: lab list, start, check, grade. ACCEPT=1 rewrites the golden
 files."""
 
 import glob
@@ -8,17 +7,16 @@ import os
 import re
 import shlex
 import shutil
-import sys
 
-import tap
+import pytest
 from place import Place, ROOT
-from tap import has, same
+from assertions import has, same
 
 LESSONS = dict(sorted((int(os.path.basename(path).split("-")[0]), path)
                       for path in glob.glob(os.path.join(ROOT, "scenarios", "lessons", "*.json"))))
 IDS = [100, 112, 107, *range(101, 107), 109, 108, 110, 111, *range(1, 15)]  # in the order of their numbers
 GOLDEN = os.path.join(ROOT, "tests", "golden")
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 run, path_of, read, write = PLACE.run, PLACE.path, PLACE.read, PLACE.write
 LINES, COLUMNS = 70, 100
 
@@ -92,7 +90,7 @@ def test_list():
     same([lesson["number"] for lesson in found["lessons"] if lesson["course"]], [*range(1, 14)])
 
 
-@tap.long
+@pytest.mark.long
 def test_sheets():
     """Every sheet is one page with a blank for each question, and what it says hangs on no answer"""
     for number, path in LESSONS.items():
@@ -310,7 +308,7 @@ def test_bad_sheets():
     has(run("lab", "check", "broken.json").err, "broken.json:1:16: error[syntax]")
 
 
-@tap.long
+@pytest.mark.long
 def test_commands():
     """Every command that a check prints works, and runs what the check has run"""
     for number in LESSONS:
@@ -462,7 +460,3 @@ def test_golden():
     check_golden("lab_check.txt", "What a learner is told by \"lab check\" whose answers 1c and 2b are wrong: the "
                  "belief behind each,\nwhat the run shows instead, and commands that show more.\n\n" +
                  result.out.replace(program, "fencepost"))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,19 +1,16 @@
-#!/usr/bin/env python3
-"""`find` and `shrink` work on a small part of a large scenario. `large_search_test.py PROGRAM`; speaks TAP."""
+"""`find` and `shrink` work on a small part of a large scenario."""
 
 from __future__ import annotations
 
 import glob
 import json
 import re
-import sys
 from typing import Any
 
-import tap
+from assertions import has, same
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 Json = dict[str, Any]
 
 
@@ -160,7 +157,3 @@ def test_budget_of_shrink() -> None:
     has(PLACE.run(*options, *faults).out, "The budget ran out")
     has(PLACE.run(*options, *faults, "-o", "-").err, "The budget ran out")
     same(PLACE.run(*options, *faults[-2:], "-o", "-").err, "")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

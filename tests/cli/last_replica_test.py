@@ -1,16 +1,13 @@
-#!/usr/bin/env python3
-"""An outage without a leader gets its true reason. `last_replica_test.py PROGRAM`; speaks TAP."""
+"""An outage without a leader gets its true reason."""
 
 import random
-import sys
 
-import tap
 from asking import ask, ask_json
+from assertions import has, same
 from drawn import seeds
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 SMALL = "--rate 5/s --partitions 1"
 LAST_DIES = f"{SMALL} --acks 1 --fault 'stop b2,b3 at 10s for 40s' --fault 'crash b1 at 30s' --until 90s"
 STEP = 250_000  # between two looks at a run
@@ -106,7 +103,3 @@ def test_minimum_needs_leader():
     print(f"# {looks} looks, {named} named brokers")
     assert looks > 500
     assert named > 5
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

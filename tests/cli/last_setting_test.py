@@ -1,16 +1,12 @@
-#!/usr/bin/env python3
-"""The last --set of a key means what it means alone. `last_setting_test.py PROGRAM`; speaks TAP."""
+"""The last --set of a key means what it means alone."""
 
-import sys
-
-import tap
 from advice import file_of, saved
 from asking import ask, ask_json
+from assertions import same
 from drawn import Json
 from place import Place
-from tap import same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 # The first value of each key changes another key, or conflicts with one.
 REPLACED = [
     ("retries", "0", "5"),
@@ -85,7 +81,3 @@ def test_vary_and_why() -> None:
     same(*([(one["harms"], one["events"]) for one in side["comparisons"][0]["modes"]] for side in sides))
     offers = ask_json(PLACE, "why --fault 'crash b1 for 30s' --set retries=0 records_failed")["remedies"]
     same([(one["options"][1], one["worse"]) for one in offers], [("retries=2147483647", [])])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

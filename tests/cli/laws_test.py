@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""Laws that every answer obeys, on drawn scenarios. `laws_test.py PROGRAM`; speaks TAP.
+"""Laws that every answer obeys, on drawn scenarios.
 
 A law yields what is wrong with one result. An exact law allows no exception. A statistical law may fail in 2 % of the
 scenarios, because a race can decide it. blame_test.py has the laws about the blamed faults.
@@ -8,15 +7,15 @@ scenarios, because a race can decide it. blame_test.py has the laws about the bl
 import collections
 import functools
 import json
-import sys
+
+import pytest
 
 import drawn
-import tap
+from assertions import same
 from place import Place
-from tap import same
 from traced import SECOND
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 KILLING = ("crash", "power_loss", "wipe")
 
 
@@ -40,7 +39,6 @@ def case_of(seed):
 
 def law(tolerated_percent):
     def test_of(find_problems):
-        @functools.wraps(find_problems)
         def test():
             seeds = drawn.seeds(4)
             found = {seed: problem for seed in seeds if (problem := next(find_problems(**case_of(seed)), None))}
@@ -49,6 +47,7 @@ def law(tolerated_percent):
             ]
             assert 100 * len(found) <= tolerated_percent * len(seeds), "\n".join([f"{len(found)} scenarios", *lines])
 
+        test.__doc__ = find_problems.__doc__
         return test
 
     return test_of
@@ -109,8 +108,8 @@ def test_generator_is_uneven():
     assert sum(len(own) > 1 for own in sizes) >= 5
 
 
+@pytest.mark.long
 @exact
-@tap.long
 def test_measures_cover_the_records(scenario, result, **_):
     """A stop covers each silence and counts as slow, and an exact quantile has enough records that succeeded"""
     harms, kinds = result["impact"]["harms"], result["impact"]["harm_kinds"]
@@ -264,8 +263,8 @@ def test_sessions(result, **_):
             yield f"{phase} is too long"
 
 
+@pytest.mark.long
 @statistical
-@tap.long
 def test_named_setting(scenario, result, **_):
     """Halving the timeout of the longest phase, by the name that Kafka gives it, changes that phase"""
     timed = [one for one in phases_of(result) if (one["setting"] or "").endswith(".ms") and length(one) > 12 * SECOND]
@@ -279,7 +278,3 @@ def test_named_setting(scenario, result, **_):
         for after in phases_of(json.loads(ended.out)):
             if after["setting"] == phase["setting"] and abs(length(after) - length(phase)) < SECOND // 2:
                 yield f"--set {setting} leaves {phase} as long as it was"
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

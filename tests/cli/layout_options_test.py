@@ -1,17 +1,15 @@
-#!/usr/bin/env python3
-"""An option equals the same edit in the file. `layout_options_test.py PROGRAM`; speaks TAP."""
+"""An option equals the same edit in the file."""
 
-import sys
+import pytest
 
 import drawn
-import tap
 from advice import file_of, saved
 from asking import ask, ask_json
+from assertions import has, same
 from drawn_files import draw_cluster, draw_faults, options_for
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 SITES = {
     "cluster": {
         "mode": "kraft",
@@ -41,7 +39,7 @@ def grown_topics(line, old):
     return grown
 
 
-@tap.long
+@pytest.mark.long
 def test_cluster_files():
     """On drawn cluster files, an option and its edit give the same run"""
     for seed in drawn.seeds(4):
@@ -100,7 +98,3 @@ def test_other_commands():
     assert "no effect" not in text
     assert "ignores" not in text, text
     has(ask(PLACE, f"audit {files} --pairs 1 --repair 1m --tolerate 1 --replicas 3"), "Survives", "no fix has commands")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

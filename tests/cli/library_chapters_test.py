@@ -1,32 +1,34 @@
-#!/usr/bin/env python3
-"""The chapters and variations that `list` shows: `library_chapters_test.py PROGRAM`; speaks TAP."""
+"""The chapters and variations that `list` shows."""
 
+import functools
 import json
 import re
 import shlex
-import sys
 
-import tap
+from assertions import has, same
 from place import ROOT, Place, source
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
-LISTED = json.loads(PLACE.run("list", "--format", "json", cwd=ROOT).out)["scenarios"]
+PLACE = Place()
 SENTENCE_WORDS_MAX = 24
+
+
+@functools.cache
+def listed():
+    return json.loads(PLACE.run("list", "--format", "json", cwd=ROOT).out)["scenarios"]
 
 
 def test_chapters():
     """Each scenario is in exactly one chapter, and the list follows the chapters"""
     table = re.findall(r'\{"([\w-]+)",\s+"--', source("reports/describe/library_chapters.cpp"))
-    same(sorted(table), sorted(row["name"] for row in LISTED))
+    same(sorted(table), sorted(row["name"] for row in listed()))
     text = PLACE.run("list", cwd=ROOT).out
     same(re.findall(r"(?m)^([\w-]+)  ", text), table)
-    same(sorted(re.findall(r"(?m)^(.+)\n-+$", text)), sorted({row["chapter"] for row in LISTED}))
+    same(sorted(re.findall(r"(?m)^(.+)\n-+$", text)), sorted({row["chapter"] for row in listed()}))
 
 
 def test_variations():
     """Each scenario shows its story, and a command that makes it fail"""
-    for row in LISTED:
+    for row in listed():
         text, effect = PLACE.run("list", row["name"], cwd=ROOT).out, row["variation"]["text"]
         has(" ".join(text.split()), " ".join(row["story"].split()), row["variation"]["options"], effect)
         (command,) = re.findall(r"(?m)^vary it: (.*)", text)
@@ -39,7 +41,3 @@ def test_own_file():
     PLACE.write("broker-dies.json", source("scenarios/library/leader-crash.json"))
     text = PLACE.run("list", PLACE.path("broker-dies.json"), cwd=ROOT).out
     same(("run it:" in text, "vary it:" in text), (True, False))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,17 +1,14 @@
-#!/usr/bin/env python3
-"""Clients with "library": "librdkafka". `librdkafka_test.py PROGRAM`; speaks TAP."""
+"""Clients with "library": "librdkafka"."""
 
 import collections
 import json
-import sys
 import zlib
 
-import tap
+from assertions import has, same
 from place import Place
-from tap import has, same
 from traced import ROOT, SECOND, library, named, run_traced
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 
 
 def with_client(**client):
@@ -131,7 +128,3 @@ def test_settings_without_effect():
         ended = PLACE.run("validate", PLACE.write("s.json", json.dumps(with_client(**{kind: "x"}, config=config))))
         same(ended.returncode, 0)
         has(" ".join((ended.out + ended.err).split()), words)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,16 +1,13 @@
-#!/usr/bin/env python3
-"""A result names the deviations that can decide it, and no others: `limits_test.py PROGRAM`; speaks TAP."""
+"""A result names the deviations that can decide it, and no others."""
 
 import json
 import shlex
-import sys
 from pathlib import Path
 
-import tap
+from assertions import has, need, same
 from place import LIBRARY, Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 WRITER = {"producer": "p1", "topic": "t", "rate": 2}
 READER = {"consumer": "app", "topic": "t", "config": {"auto.offset.reset": "earliest"}}
 RDKAFKA = {"library": "librdkafka"}
@@ -152,7 +149,7 @@ def test_conditions():
 
 def test_served_connections():
     """A session names served-connections only if the application connects through a cut"""
-    tap.need("kcat")
+    need("kcat")
     for side, expected in [("application", ["served-connections"]), ("b2", [])]:
         fault = f"cut b1 from {side} at 900ms for 30s"
         run = result("serve", "--topic", "orders:1", "--fault", fault, "--", "sh", "-c", CONNECT_TWICE)
@@ -174,7 +171,3 @@ def test_library():
     runs = result("run", *sorted(Path(LIBRARY).glob("*.json")))["runs"]
     limited = {run["file"]: names(run) for run in runs if names(run)}
     assert len(limited) * 10 <= len(runs), limited
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,21 +1,18 @@
-#!/usr/bin/env python3
-"""The rate of a play's default cluster, with a fake player: `low_rate_test.py PROGRAM`; speaks TAP."""
+"""The rate of a play's default cluster, with a fake player."""
 
 from __future__ import annotations
 
 import json
 import shlex
 import shutil
-import sys
 import tarfile
 from pathlib import Path
 from typing import Any
 
-import tap
+from assertions import has, same
 from place import ROOT, Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 FAKE_PLAYER = """#!/bin/sh
 for last; do :; done
 if [ "$3" = check ]; then echo '{"refused": [[]]}'; exit; fi
@@ -109,7 +106,3 @@ def test_repeat() -> None:
         again = first.out.split("again: ")[1].splitlines()[0].split(" ", 1)[1]
         has(again, f"--rate {rate} ")
         same(played(again).scripts, first.scripts[-1:])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,22 +1,26 @@
-#!/usr/bin/env python3
-"""A limit on a harm is met only on evidence. `measures_test.py PROGRAM`; speaks TAP."""
+"""A limit on a harm is met only on evidence."""
 
 import json
-import sys
+
+import pytest
 
 import drawn
-import tap
+from assertions import has, same
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 MODES = ("kraft", "zookeeper")
-KEYS = json.loads(PLACE.run("run", "--until", "1s", "--format", "json").out)["impact"]["harms"]
-UNITS = {key.removesuffix("_us"): "ms" if key.endswith("_us") else "" for key in KEYS}
-OF_READS = {name for name in UNITS if "read" in name} | {"records_skipped", "lag_growing"}
-OF_WRITES = {name for name in UNITS if name.startswith(("write", "records_", "longest_"))} - OF_READS
-OF_WAITING = {name for name in OF_READS | OF_WRITES if UNITS[name]}
+UNITS, OF_READS, OF_WRITES, OF_WAITING = {}, set(), set(), set()
 OF_PARTITIONS = {"no_leader", "below_min_isr", "under_replicated", "partitions_harmed"}
+
+
+@pytest.fixture(scope="module", autouse=True)
+def measures():
+    keys = json.loads(PLACE.run("run", "--until", "1s", "--format", "json").out)["impact"]["harms"]
+    UNITS.update({key.removesuffix("_us"): "ms" if key.endswith("_us") else "" for key in keys})
+    OF_READS.update({name for name in UNITS if "read" in name} | {"records_skipped", "lag_growing"})
+    OF_WRITES.update({name for name in UNITS if name.startswith(("write", "records_", "longest_"))} - OF_READS)
+    OF_WAITING.update({name for name in OF_READS | OF_WRITES if UNITS[name]})
 
 
 def scenario(mode="kraft", producer=None, consumer=None):
@@ -222,7 +226,3 @@ def test_restarted_servers():
     stop = [one for one in episodes if one["kind"] == "writes_stopped"][-1]
     same((len(stop["faults"]), stop["phases"][-1]["kind"]), (2, "quorum_majority"))
     assert drawn.run(PLACE, scenario(), "--fault=wipe c2 at 10s for 15s")["impact"]["healthy_from_us"] > 25_000_000
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

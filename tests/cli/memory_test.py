@@ -1,19 +1,15 @@
-#!/usr/bin/env python3
-"""Memory and output follow what is shown. `memory_test.py PROGRAM`; speaks TAP."""
+"""Memory and output follow what is shown."""
 
 from __future__ import annotations
 
 import json
 import os
-import subprocess
-import sys
 from typing import Any
 
-import tap
+from assertions import has, same
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 BOOKKEEPING = {"metadata_appended", "metadata_high_watermark"}
 CRASH = ("--fault", "crash b2 at 2s for 12s")
 
@@ -63,10 +59,9 @@ def extra_megabytes(command: str, *options: str) -> float:
     peaks = []
     for words in ((command, *options), ("test", "--seed", "1")):
         scenario = ("--partitions", "100", "--rate", "1500/s", "--until", "40s", *CRASH)
-        with subprocess.Popen([PLACE.program, *words, *scenario], cwd=PLACE.name, stdout=subprocess.DEVNULL) as process:
-            _, status, usage = os.wait4(process.pid, 0)
+        status, kilobytes = PLACE.measure(*words, *scenario)
         same((words, status), (words, 0))
-        peaks.append(usage.ru_maxrss / 1024)
+        peaks.append(kilobytes / 1024)
     # The sanitizer holds freed memory back.
     return 0 if "ASAN_OPTIONS" in os.environ else peaks[0] - peaks[1]
 
@@ -102,7 +97,3 @@ def test_memory_of_exports() -> None:
     for name, limit in (("csv", 10), ("shiviz", 70), ("perfetto", 250)):
         extra = extra_megabytes("export", "--format", name)
         assert extra < limit, (name, extra)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

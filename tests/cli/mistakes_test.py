@@ -1,17 +1,14 @@
-#!/usr/bin/env python3
-"""How mistakes on the command line and in files are answered. `mistakes_test.py PROGRAM`; speaks TAP."""
+"""How mistakes on the command line and in files are answered."""
 
 import json
 import os
 import re
 import subprocess
-import sys
 
-import tap
 from place import Place, ROOT, source
-from tap import has, same
+from assertions import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 run, read, write = PLACE.run, PLACE.read, PLACE.write
 
 CRASH = source("scenarios", "library", "leader-crash.json")
@@ -149,7 +146,3 @@ def test_again_from_elsewhere():
     called = subprocess.run(["clone/fencepost", "run", "crash.json"], cwd=PLACE.name, capture_output=True, text=True,
                             check=False, env={**os.environ, "FENCEPOST_NO_BUILD": "1"})
     has(called.stdout, "\nagain: clone/fencepost run crash.json --seed 1\n")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

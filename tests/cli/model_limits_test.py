@@ -1,16 +1,13 @@
-#!/usr/bin/env python3
-"""What was not simulated cannot pass. `model_limits_test.py PROGRAM`; speaks TAP."""
+"""What was not simulated cannot pass."""
 
 import json
-import sys
 from typing import Any
 
-import tap
 from asking import ask
+from assertions import has
 from place import Place
-from tap import has
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 BROKEN, UNDECIDED = 11, 12
 NO_LOSS = "--expect 'records_lost == 0'"
 
@@ -112,7 +109,3 @@ def test_reads_after_loss() -> None:
         ("30.0", "p", "writes", "resume"),
         ("31.0", "r", "reads", "resume"),
     ], text
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

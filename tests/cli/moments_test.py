@@ -1,15 +1,14 @@
-#!/usr/bin/env python3
-"""Faults whose time the seed draws, in run, test and compare. `moments_test.py PROGRAM`; speaks TAP."""
+"""Faults whose time the seed draws, in run, test and compare."""
 
 import re
-import sys
 
-import tap
+import pytest
+
 from asking import ask, ask_json
+from assertions import has, same
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 SMALL = "--rate 10/s --partitions 1"
 CUT = f"{SMALL} --fault 'cut b2 from b1 for 60s'"
 
@@ -18,7 +17,7 @@ def times_of(run):
     return [fault["t_us"] for fault in run["faults"] if fault["t_us"] >= 0 and not fault["undo"]]
 
 
-@tap.long
+@pytest.mark.long
 def test_ranges():
     """The printed range covers three quarters of a sweep of exact times"""
     for options, fault, harm, pattern in [
@@ -93,7 +92,3 @@ def test_compare():
     has(ask(PLACE, f"compare -q {SMALL} --fault 'crash b2 at 9s' --set-b acks=1"), "B has weaker durability")
     ranges = ask(PLACE, f"compare -q {CUT} --set-b replica.lag.time.max.ms=36000")
     assert re.search(r"B: Writes and reads stopped for 3\S+ to 5\S+ s.*Worse in B: time with stopped writes", ranges)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

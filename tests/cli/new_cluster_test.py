@@ -1,17 +1,15 @@
-#!/usr/bin/env python3
-"""Scenarios from the files of a real cluster, from outside. `new_cluster_test.py PROGRAM`; speaks TAP."""
+"""Scenarios from the files of a real cluster, from outside."""
 
 import json
 import os
 import re
-import sys
 
-import tap
+import pytest
 from place import Place, ROOT, fewer
-from tap import has, same
+from assertions import has, same
 
 FILES = os.path.join(ROOT, "tests", "cluster_files")
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 run, read, write = PLACE.run, PLACE.read, PLACE.write
 
 
@@ -27,7 +25,7 @@ def sample(name):
 ZOOKEEPER = [sample(f"zk-broker-{broker}.properties") for broker in (101, 102, 205)]
 
 
-@tap.long
+@pytest.mark.long
 def test_passes():
     """What is made of every sample loads without a warning; with twenty seeds, only a loss with acks=all fails"""
     shapes = {
@@ -112,7 +110,7 @@ def test_description_through_a_pipe():
     has(read("piped.json"), '"orders"')
 
 
-@tap.long
+@pytest.mark.long
 def test_stories():
     """--story makes another scenario of the cluster, which passes unless it loses records; alone it lists what there is"""
     listed = run("new", "--story")
@@ -242,7 +240,3 @@ def test_warnings():
     has(made.err, 'did you mean "replica.lag.time.max.ms"?')
     has(made.err, 'odd.properties:4:1: warning[duplicate-key]')
     same(run("run", "odd.json").returncode, 0)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

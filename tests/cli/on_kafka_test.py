@@ -1,21 +1,19 @@
-#!/usr/bin/env python3
-"""--on-kafka with a fake player that returns a saved play: `on_kafka_test.py PROGRAM`; speaks TAP."""
+"""--on-kafka with a fake player that returns a saved play."""
 
 import json
 import re
 import shlex
 import shutil
-import sys
 import tarfile
 from pathlib import Path
 from unittest import mock
 from xml.etree import ElementTree
 
-import tap
+from assertions import has, same
+from fencepost_player.invariants.judge import names_for
 from place import ROOT, Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 NAME = "leader-fails-over"
 SUITE = Path(ROOT, "scenarios/kafka")
 PLACE.env.update(FENCEPOST_PYTHON=f"{ROOT}/tests/cli/saved_player", PLAY=PLACE.path("play"))
@@ -263,9 +261,6 @@ def described_invariants():
 
 def test_names_of_player():
     """The program knows every invariant that the player can report"""
-    sys.path.insert(0, f"{ROOT}/kafka/player")
-    from fencepost_player.invariants.judge import names_for
-
     names = {*names_for(True), *names_for(False)}
     same(names - described_invariants().keys(), set())
     result = played(NAME, findings={"invariants": [{"name": name, "state": "held"} for name in sorted(names)]})
@@ -466,7 +461,3 @@ def test_log():
     result = played(NAME, "--log", "kafka.Kafka$=DEBUG", findings=breach("isr-complete"))
     has(result.out.split("again: ")[1], "--log 'kafka.Kafka$=DEBUG'")
     same(("--log kafka.Kafka$=DEBUG" in PLACE.read("calls"), "--keep-disks" in PLACE.read("calls")), (True, False))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

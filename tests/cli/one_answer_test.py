@@ -1,17 +1,14 @@
-#!/usr/bin/env python3
-"""The answer to a question with --fault, and its end. `one_answer_test.py PROGRAM`; speaks TAP."""
+"""The answer to a question with --fault, and its end."""
 
 import json
 import re
 import shlex
-import sys
 
-import tap
 from asking import ask, ask_json
+from assertions import has, same
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 DEAD = "--rate 2/s --fault 'crash brokers at 10s'"
 RANGE = "--rate 2/s --seeds 1:3"
 
@@ -124,7 +121,3 @@ def test_why_without_harm():
     """why says so if nothing was harmed"""
     has(ask(PLACE, "why --rate 2/s"), "Nothing was harmed")
     same(ask_json(PLACE, "why --rate 2/s")["remedies"], [])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,6 +1,5 @@
-#!/usr/bin/env python3
 """Every command gives the same result with a scenario option as with the file that `new` saves for that option, or
-refuses the option with a reason: `one_input_test.py PROGRAM`; speaks TAP."""
+refuses the option with a reason."""
 
 import glob
 import json
@@ -8,13 +7,13 @@ import os
 import re
 import shlex
 import shutil
-import sys
 
-import tap
+import pytest
+
+from assertions import has, same
 from place import ROOT, Place, commands_in
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 FILES = os.path.join(ROOT, "tests", "cluster_files")
 BASE = {
     "cluster": {"mode": "kraft", "brokers": 3, "topics": {"t": {"partitions": 1, "replicas": 2}}},
@@ -154,7 +153,7 @@ def check_pairs(commands):
                 assert typed == saved, f"{command} {case}: {str(typed)[:600]} instead of {str(saved)[:600]}"
 
 
-@tap.long
+@pytest.mark.long
 def test_pairs():
     """Each command answers an option as it answers the saved file"""
     slow = () if "FENCEPOST_DRAWS" in os.environ else ("audit", "rehearse", "playground")
@@ -184,7 +183,7 @@ def test_other_commands():
                 same((command, option, PLACE.run(command, option, value).returncode), (command, option, 64))
 
 
-@tap.long
+@pytest.mark.long
 def test_printed_commands():
     """The commands that a run prints are accepted, and repeat the run"""
     losing = ["--acks", "1", "--rate", "5/s", "--fault", "cut b1 from brokers controllers at 2s for 20s"]
@@ -206,7 +205,3 @@ def test_advised_mode():
     sweep = ["compare", "--fault", "crash zk at 2s for 3s", "--until", "9s", "--vary", "kafka-version=2.8,3.9"]
     has(PLACE.run(*sweep).err, "add --mode zookeeper")
     same(PLACE.run(*sweep, "--mode", "zookeeper").returncode, 0)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,15 +1,11 @@
-#!/usr/bin/env python3
-"""`why` tries what an operator can do today. `operator_cures_test.py PROGRAM`; speaks TAP."""
+"""`why` tries what an operator can do today."""
 
-import sys
-
-import tap
 from advice import applied, checked_advice, file_of, recommended
 from asking import ask, ask_json
+from assertions import has, same
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 SMALL = "--rate 2/s --partitions 1"
 LAST_DIES = f"{SMALL} --acks 1 --fault 'stop b2,b3 at 10s for 40s' --fault 'crash b1 at 30s' --until 80s"
 
@@ -109,7 +105,3 @@ def test_whole_price():
     advice = ask_json(PLACE, "why --rate 5/s --fault 'crash b3 at 5s for 40s' --fault 'crash b1 at 20s for 20s'")
     both = next(one for one in advice["remedies"] if one["name"] == "more replicas and broker.session.timeout.ms")
     has(both["price"], "more disk space", "more brokers", "a shorter stall of a broker counts as a failure")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

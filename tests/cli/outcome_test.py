@@ -1,17 +1,16 @@
-#!/usr/bin/env python3
-"""`conform` judges the outcome of a recording apart from its timing: `outcome_test.py PROGRAM`; speaks TAP."""
+"""`conform` judges the outcome of a recording apart from its timing."""
 
 import copy
 import json
-import sys
 from pathlib import Path
 
-import tap
+import pytest
+
+from assertions import has, same
 from place import ROOT, Place
 from rehearsing import stored
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 SKIPPED = stored("rehearsals", "skipped-epoch-wide-4.4")
 RACK = stored("rehearsals", "x08-producer-keeps-asking-cut-rack")
 RACK_SEEDS = 6  # 60 producers send for 11 minutes
@@ -60,7 +59,7 @@ def agrees(recording, seeds=20):
     return found
 
 
-@tap.long
+@pytest.mark.long
 def test_stored_rehearsals():
     """Every recording of a released Kafka in tests/rehearsals agrees in outcome"""
     paths = sorted(Path(ROOT, "tests", "rehearsals").rglob("*.json"))
@@ -251,7 +250,7 @@ def with_fates(unlucky):
     return changed(RACK, deal)
 
 
-@tap.long
+@pytest.mark.long
 def test_groups():
     """Of equal producers it matters how many are unlucky, and not which"""
     agrees(with_fates(13), RACK_SEEDS)
@@ -372,7 +371,3 @@ def test_written_replay():
     ]
     same(cuts, ["10.007s", "10.812s", "14.208s", "28.006s"])
     has(PLACE.run("run", "replay.json").out, "1 acknowledged record lost")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

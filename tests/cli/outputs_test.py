@@ -1,19 +1,16 @@
-#!/usr/bin/env python3
-"""An output destroys neither an input nor an earlier output: `outputs_test.py PROGRAM`; speaks TAP."""
+"""An output destroys neither an input nor an earlier output."""
 
 import json
 import os
 import resource
 import signal
 import subprocess
-import sys
 import time
 
-import tap
+from assertions import has, same
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 INPUTS = {
     "cluster/server.properties": "broker.id=1\nzookeeper.connect=localhost:2181\nlog.dirs=/data\n",
     "own.json": '{"format": 1, "invariants": [{"name": "no-loss", "never": "record_lost"}]}\n',
@@ -72,8 +69,7 @@ def test_two_reports_in_one_file():
 
 def peak_kilobytes(*arguments):
     with open(PLACE.path("lines.jsonl"), "wb") as lines:
-        process = subprocess.Popen([PLACE.program, *arguments], cwd=PLACE.name, stdout=lines)
-        return os.wait4(process.pid, 0)[2].ru_maxrss
+        return PLACE.measure(*arguments, out=lines)[1]
 
 
 def test_memory_of_lines():
@@ -110,7 +106,3 @@ def test_folder_named_dash():
     """A command that writes a folder refuses standard output"""
     result = PLACE.run("audit", "leader-crash", "-o", "-")
     same((result.returncode, PLACE.exists("-")), (64, False))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""Commands replace only their own unchanged files. `own_files_test.py PROGRAM`; speaks TAP."""
+"""Commands replace only their own unchanged files."""
 
 import fcntl
 import json
@@ -7,14 +6,14 @@ import re
 import shlex
 import shutil
 import subprocess
-import sys
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
-import tap
+import pytest
+
+from assertions import has, same
 from place import ROOT, Place, source
-from tap import has, same
 
 QUICK = ["--pairs", "1", "--repair", "1m", "--jobs", "1"]
 LOSSY = source("examples", "payments", "compose.yaml")
@@ -29,7 +28,7 @@ def audit(place: Place, *arguments: str, **options: Any) -> Any:
 
 
 def with_compose() -> Place:
-    place = Place(sys.argv[1])
+    place = Place()
     place.write("compose.yaml", LOSSY)
     place.write("other/compose.yaml", OTHER)
     return place
@@ -48,10 +47,10 @@ def patch_in(text: str) -> str:
     return str(path)
 
 
-@tap.long
+@pytest.mark.long
 def test_foreign_files() -> None:
     """An audit keeps the files that are in its way, and names the files that it wrote instead"""
-    place = Place(sys.argv[1])
+    place = Place()
     shutil.copytree(Path(ROOT, "examples", "cluster"), place.path("cluster"))
     audit(place, "--from", "cluster", "-o", "usual")
     usual = files_in(place, "usual")
@@ -74,7 +73,7 @@ def test_foreign_files() -> None:
     same(place.read(patch_in(result.out)), usual["fix.patch"])
 
 
-@tap.long
+@pytest.mark.long
 def test_obsolete_files() -> None:
     """After a fix, the audit removes its findings and its patch, but not a finding that somebody has edited"""
     place = with_compose()
@@ -88,7 +87,7 @@ def test_obsolete_files() -> None:
     same(place.read(f"cluster-audit/{edited}"), "my notes")
 
 
-@tap.long
+@pytest.mark.long
 def test_folder_without_record() -> None:
     """The folder of a released version keeps its files, and a fix that is left there is named"""
     place = with_compose()
@@ -101,7 +100,7 @@ def test_folder_without_record() -> None:
     assert before.items() <= files_in(place, "cluster-audit").items()
 
 
-@tap.long
+@pytest.mark.long
 def test_input_is_kept() -> None:
     """An audit does not remove the finding that it reads, or the files of another command"""
     place = with_compose()
@@ -112,7 +111,7 @@ def test_input_is_kept() -> None:
     same((finding.exists(), finding.with_suffix(".html").exists(), place.exists("fix.patch")), (True, True, False))
 
 
-@tap.long
+@pytest.mark.long
 def test_default_folders() -> None:
     """The first input keeps cluster-audit in any spelling and after a move, and another input gets its own folder"""
     place = with_compose()
@@ -121,7 +120,7 @@ def test_default_folders() -> None:
     second = audit(place, "--from", "other")
     same((patch_in(second.out), files_in(place, "cluster-audit")), ("cluster-audit-2/fix.patch", first))
     has(second.err, "writes to cluster-audit-2/")
-    moved = Place(sys.argv[1])
+    moved = Place()
     shutil.copytree(place.name, moved.name, dirs_exist_ok=True)
     moved.write("compose.yaml", "# changed\n" + LOSSY)
     for words in (["./compose.yaml"], [moved.path("compose.yaml")], [".", "--ignore", "other"]):
@@ -133,7 +132,7 @@ def test_default_folders() -> None:
 
 def test_results_are_no_input() -> None:
     """--from skips what the other commands have left in the folder"""
-    place = Place(sys.argv[1])
+    place = Place()
     place.write("compose.yaml", LOSSY)
     place.run("serve", "--", "true")
     place.run("serve", "--drill", "--", "true")
@@ -145,16 +144,16 @@ def test_results_are_no_input() -> None:
     same(place.run("test", "--from", ".", "--seed", "1", "--expect", "records_lost == 0").returncode, 0)
 
 
-@tap.long
+@pytest.mark.long
 def test_piped_inputs() -> None:
     """Clusters that come through a pipe are told apart by their topics"""
-    place = Place(sys.argv[1])
+    place = Place()
     outputs = [audit(place, "--from", "-", "--format", "json", commands=text).out for text in (LOSSY, OTHER, FIXED)]
     folders = [{name.split("/")[0] for name in named_files(text) if "audit" in name} for text in outputs]
     same(folders, [{"cluster-audit"}, {"cluster-audit-2"}, {"cluster-audit"}])
 
 
-@tap.long
+@pytest.mark.long
 def test_parallel_audits() -> None:
     """The commands that several-clusters prints can run at the same time"""
     place = with_compose()
@@ -167,7 +166,7 @@ def test_parallel_audits() -> None:
         has(place.read(patch_in(result.out)), f"--- a/{Path(words[words.index('--from') + 1])}\t")
 
 
-@tap.long
+@pytest.mark.long
 def test_shared_out() -> None:
     """An audit stays out of the --out of a running audit, and says when it replaces a finished audit"""
     place = with_compose()
@@ -188,7 +187,7 @@ def test_pages_and_sessions() -> None:
         (["playground"], "playground", ".html"),
         (["serve", "--", "true"], "session", ".json"),
     ]:
-        place = Place(sys.argv[1])
+        place = Place()
         place.run(*words)
         place.run(*(words if stem == "playground" else [words[0], "--seed", "7", *words[1:]]))
         same(list(files_in(place, ".")), [stem + extension])
@@ -202,7 +201,7 @@ def test_pages_and_sessions() -> None:
 
 def test_drill() -> None:
     """A drill replaces its own log, but not one with notes"""
-    place = Place(sys.argv[1])
+    place = Place()
     for word in ("first", "second"):
         place.run("serve", "--drill", "--", "echo", word)
     same(sorted(files_in(place, "drill")), ["healthy.json", "healthy.log"])
@@ -216,7 +215,7 @@ def test_drill() -> None:
 def test_edited_findings() -> None:
     """find and shrink keep an edited finding, and their commands name the new file"""
     for words in (["find", "--lost", "--runs", "100"], ["shrink"]):
-        place = Place(sys.argv[1])
+        place = Place()
         first = place.run(words[0], "all-isr-die-unclean", *words[1:])
         (path,) = re.findall(r"again: \S+ run (\S+)", first.out)
         text = place.read(path)
@@ -229,7 +228,7 @@ def test_edited_findings() -> None:
 
 def test_folder_of_search() -> None:
     """A search makes its folder again if another search has removed it, and keeps a folder that it did not make"""
-    place = Place(sys.argv[1])
+    place = Place()
     folder, words = Path(place.path("leader-crash-found")), ["find", "leader-crash", "-j1", "--format", "json"]
     with subprocess.Popen([place.program, *words, "--runs", "300"], cwd=place.name, stdout=subprocess.PIPE) as search:
         while search.poll() is None:
@@ -238,7 +237,3 @@ def test_folder_of_search() -> None:
     folder.mkdir()
     place.run(*words, "--runs", "1")
     assert folder.exists()
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,15 +1,14 @@
-#!/usr/bin/env python3
-"""The invariants of the guide, in every command that takes them. `own_invariants_test.py PROGRAM`; speaks TAP."""
+"""The invariants of the guide, in every command that takes them."""
 
 import json
 import re
-import sys
 
-import tap
+import pytest
+
+from assertions import has, same
 from place import Place, source
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 GUIDE = source("docs/reference/scenarios.md").split("## Your own invariants")[1]
 RULES = {rule["name"]: rule for rule in json.loads(re.search(r"```jsonc\n(.*?)```", GUIDE, re.S)[1])}
 LED_AGAIN = {"fact": "partition_state", "leader": "none", "per": "partition", "followed_by": {"fact": "became_leader"}}
@@ -47,7 +46,7 @@ def test_run():
     same(broken_in(scenario([1], crash("200s")), *rules), ["led-again", "two-copies"])
 
 
-@tap.long
+@pytest.mark.long
 def test_rules_hold():
     """The examples of the guide and eight typical rules hold in random clusters, and each of them is exercised"""
     for rules in (re.search(r"```jsonc\n(.*?)```", GUIDE, re.S)[1], source("tests/random/own-invariants.jsonc")):
@@ -130,7 +129,3 @@ def test_mistakes():
         ended = PLACE.run("run", "leader-crash", "--invariants", PLACE.write("wrong.json", json.dumps([rule])))
         same((ended.returncode, ended.out), (64, ""))
         has(ended.err, "wrong.json:1:", words)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,15 +1,16 @@
-#!/usr/bin/env python3
-"""Checks the setting of every long phase in the library by raising it. `phases_test.py PROGRAM`; speaks TAP."""
+"""Checks the setting of every long phase in the library by raising it."""
 
 import json
-import sys
 from pathlib import Path
 
-import tap
-from place import ROOT, Place
-from tap import same
+import pytest
 
-PLACE = Place(sys.argv[1])
+from assertions import same
+from place import ROOT, Place
+
+pytestmark = pytest.mark.slow
+
+PLACE = Place()
 SECOND = 1_000_000
 
 
@@ -49,7 +50,3 @@ def test_library():
     print(f"# {len(results)} phases")
     same([case for case, has_grown in results.items() if not has_grown], [])
     assert len({setting for _, setting in results}) >= 5
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -12,6 +12,13 @@ import termios
 
 ROOT = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 LIBRARY = os.path.join(ROOT, "scenarios", "library")
+BUILD = os.path.join(ROOT, os.environ.get("FENCEPOST_BUILD") or "build")
+PROGRAM = os.path.join(ROOT, os.environ.get("FENCEPOST_TESTED_PROGRAM") or os.path.join(BUILD, "cli", "fencepost"))
+# Linux counts the memory of the parent into a child's peak, so a small process starts the program instead of pytest.
+MEASURE = """import os, sys
+_, status, usage = os.wait4(os.posix_spawn(sys.argv[1], sys.argv[1:], os.environ), 0)
+print(status, usage.ru_maxrss, file=sys.stderr)
+"""
 
 
 def fewer(number):
@@ -31,9 +38,14 @@ def commands_in(help_text):
 
 
 class Place:
-    def __init__(self, program, env=None):
+    def __init__(self, program=PROGRAM, env=None):
         self.program = os.path.abspath(program)
         self.env = env if env is not None else dict(os.environ)
+        self.folder = tempfile.TemporaryDirectory()
+        self.name = self.folder.name
+
+    def clear(self):
+        self.folder.cleanup()
         self.folder = tempfile.TemporaryDirectory()
         self.name = self.folder.name
 
@@ -62,6 +74,13 @@ class Place:
         result.err = result.stderr.decode("utf-8")
         return result
 
+    def measure(self, *arguments, out=subprocess.DEVNULL):
+        """Returns the wait status and the peak memory in kilobytes."""
+        result = subprocess.run([sys.executable, "-I", "-S", "-c", MEASURE, self.program, *arguments], cwd=self.name,
+                                env=self.env, stdin=subprocess.DEVNULL, stdout=out, stderr=subprocess.PIPE, check=True)
+        status, kilobytes = result.stderr.split()[-2:]
+        return int(status), int(kilobytes)
+
     def on_terminal(self, arguments, env=None, rows_columns=None):
         """Standard output and standard error are one terminal."""
         ours, theirs = pty.openpty()
@@ -82,7 +101,3 @@ class Place:
         os.close(ours)
         process.wait(timeout=60)
         return output.decode("utf-8", "replace")
-
-
-if __name__ == "__main__":
-    sys.exit("a module for tests, nothing to run")

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""Tests `fencepost playground`, and the check for a stale module. `playground_test.py PROGRAM`; speaks TAP."""
+"""Tests `fencepost playground`, and the check for a stale module."""
 
 import json
 import os
@@ -9,11 +8,10 @@ import subprocess
 import sys
 from pathlib import Path
 
-import tap
+from assertions import has, same
 from place import LIBRARY, ROOT, Place, source
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 run, read, write = PLACE.run, PLACE.read, PLACE.write
 SMALL = {"cluster": {"brokers": 3}, "until": "5s"}
 
@@ -162,7 +160,3 @@ def test_packaging_renews():
     same(steps("--allow-stale-module"), ["ninja", "meson"])
     same(steps(), ["ninja", "clang", "node", "ninja", "meson"])
     same(steps(), ["ninja", "ninja", "meson"])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""The line that shows long work on a terminal: `progress_test.py PROGRAM`; speaks TAP.
+"""The line that shows long work on a terminal.
 
 No case measures a time. A case waits for a line during work that would take hours, or enlarges its work until a line
 appears."""
@@ -19,11 +18,10 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-import tap
+from assertions import has, same
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1], {**os.environ, "NO_COLOR": "1"})
+PLACE = Place(env={**os.environ, "NO_COLOR": "1"})
 ERASE = "\r\x1b[K"
 LINE = re.compile(r"\r\d+ s: [^\r\n\x1b]+\x1b\[K")
 ABOUT = r"\(about \d+ (s|min|h)"
@@ -159,7 +157,3 @@ def test_play() -> None:
             terminal.read_to_end()
             same("\x1e" in terminal.shown, False)
     has(without_lines(terminal.shown), "a message of the player\n")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,15 +1,14 @@
-#!/usr/bin/env python3
-"""Prometheus evaluates an exported run. `promtool_test.py PROGRAM PROMTOOL`; speaks TAP."""
+"""Prometheus evaluates an exported run. FENCEPOST_PROMTOOL is the absolute path of a promtool outside the PATH."""
 
+import os
 import re
 import subprocess
-import sys
 
-import tap
+from assertions import need, same
 from place import Place
-from tap import same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
+PROMTOOL = os.environ.get("FENCEPOST_PROMTOOL", "promtool")
 RULES = """groups:
   - name: kafka
     rules:
@@ -29,15 +28,17 @@ EXPECTED = """    alert_rule_test:
 
 def test_alerts():
     """The alerts fire during a broker's crash, and not during a controller's crash"""
+    need(PROMTOOL)
     PLACE.write("alerts.yml", RULES)
     for server, code in [("b1", 0), ("c1", 1)]:
         exported = PLACE.run("export", "--fault", f"crash {server} at 10s for 30s", "--format", "promtool").out
-        command = [sys.argv[2], "test", "rules", PLACE.write("test.yml", exported + EXPECTED)]
+        command = [PROMTOOL, "test", "rules", PLACE.write("test.yml", exported + EXPECTED)]
         same(subprocess.run(command, cwd=PLACE.name, capture_output=True, check=False).returncode, code)
 
 
 def test_exporter():
     """kafka_exporter's series follow the run, the file lists them, and a label stays text"""
+    need(PROMTOOL)
     faults = ["--fault", "pause app at 8s", "--fault", "crash b2 at 10s for 30s", "--set", 'group.id=it\'s \\ "x"']
     exported = PLACE.run("export", *faults, "--format", "promtool", "--label", "pod=kafka-{id}").out
     same(set(re.findall(r"^#   (\w+)$", exported, re.M)), set(re.findall(r"series: '(\w+)", exported)))
@@ -54,10 +55,6 @@ def test_exporter():
     ]:
         sample = f"{{labels: '{{}}', value: {value}}}"
         expected += f"      - {{eval_time: {second}s, expr: '{query}', exp_samples: [{sample}]}}\n"
-    command = [sys.argv[2], "test", "rules", PLACE.write("test.yml", exported + expected)]
+    command = [PROMTOOL, "test", "rules", PLACE.write("test.yml", exported + expected)]
     done = subprocess.run(command, cwd=PLACE.name, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

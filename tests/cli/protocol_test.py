@@ -1,20 +1,19 @@
-#!/usr/bin/env python3
-"""A broken protocol fails, and "not checked" never passes for "held". `protocol_test.py PROGRAM`; speaks TAP.
+"""A broken protocol fails, and "not checked" never passes for "held".
 
 .ci/run runs the whole gate on the unchanged model."""
 
 import json
 import re
-import sys
 from pathlib import Path
 from xml.etree import ElementTree
 
-import tap
+import pytest
+
+from assertions import has, same
 from place import LIBRARY, ROOT, Place, source
 from small_gate import flawed_build, small_installation
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 RACY_FINDING = "newer-broker-epoch-refused"  # only some seeds exercise it
 PAUSE = {"at": "10s", "pause": "b2", "for": "15s"}
 
@@ -47,7 +46,7 @@ def test_liveness():
     has(PLACE.run("run", scenario([{"at": "10s", "pause": "b2"}], "600s")).out, "not checked:", "still active")
 
 
-@tap.long
+@pytest.mark.long
 def test_library():
     """No library scenario asks for a later end"""
     same([file.stem for file in Path(LIBRARY).glob("*.json") if '"until"' in PLACE.run("run", str(file)).out], [])
@@ -110,7 +109,7 @@ def test_renewal():
     has(place.run("test", "--protocol", "failing.json", "--defect", RACY_FINDING).out, "FAIL  saved findings")
 
 
-@tap.long
+@pytest.mark.long
 def test_gate():
     """The gate stops at the first failure, with a shrunk scenario and a JUnit report"""
     ended = PLACE.run("test", "--protocol", "--defect", "votes-by-length-alone", "--junit", "gate.xml")
@@ -149,7 +148,7 @@ def test_endless_scenario():
     has(ended.out, "PASS  library", "FAIL  history", "at most 1,000,000 events")
 
 
-@tap.long
+@pytest.mark.long
 def test_baseline():
     """A hit is only listed if the baseline has it too"""
     defect = "votes-by-length-alone"
@@ -166,7 +165,3 @@ def test_baseline():
     ended = PLACE.run("find", "--defect", defect, "--baseline", str(flawed), "--out", "unread")
     same(ended.returncode, 10)
     has(ended.err, "could not run a scenario (exit code 65)")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,17 +1,14 @@
-#!/usr/bin/env python3
-"""Ordinary questions without JSON, and the claims in their answers. `questions_test.py PROGRAM`; speaks TAP."""
+"""Ordinary questions without JSON, and the claims in their answers."""
 
 import json
 import re
 import shlex
-import sys
 
-import tap
 from asking import ask, ask_json
+from assertions import has, same
 from place import ROOT, Place, commands_in, source
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 QUESTIONS = shlex.quote(f"{ROOT}/tests/cli/questions")
 RUN = "run --rate 10/s"
 GROUP = f"{RUN} --consumers 3 --set max.poll.interval.ms=10000"
@@ -152,7 +149,3 @@ def test_describe():
     has(ask(PLACE, "describe settings min.insync.replicas"), "topic, default 1")
     has(ask(PLACE, "describe crsh", 64), '"crash"')
     ask(PLACE, "list zombie", 64)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

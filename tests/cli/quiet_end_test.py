@@ -1,18 +1,16 @@
-#!/usr/bin/env python3
-"""Quiet time at the end of a run changes no answer. `quiet_end_test.py PROGRAM`; speaks TAP."""
+"""Quiet time at the end of a run changes no answer."""
 
-import sys
+import pytest
 
-import tap
 from asking import ask, ask_json
+from assertions import has, same
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 SMALL = "--rate 1/s --partitions 1"
 
 
-@tap.long
+@pytest.mark.long
 def test_moments() -> None:
     """A limit gets all its moments, however long the runs are"""
     has(
@@ -31,7 +29,7 @@ def test_causes() -> None:
     same(long, short)
 
 
-@tap.long
+@pytest.mark.long
 def test_remedies() -> None:
     """A long run gets the remedies of a short one"""
     line = "why --rate 1/s --fault 'crash b2 at 10s for 20s'"
@@ -40,7 +38,3 @@ def test_remedies() -> None:
     )
     has(short, "broker.session.timeout.ms")
     same(long, short)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

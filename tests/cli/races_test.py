@@ -1,18 +1,15 @@
-#!/usr/bin/env python3
-"""Faults that strike while a write is in flight. `races_test.py PROGRAM`; speaks TAP."""
+"""Faults that strike while a write is in flight."""
 
 import json
 import re
 import shlex
 import statistics
-import sys
 
-import tap
 from asking import ask, ask_json
+from assertions import has, same
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 CRASH = "--rate 1/s --fault 'crash leader(t-0) for 20s'"
 NO_LOSS, NO_COPY = "--never record_lost", "--expect 'records_duplicated == 0'"
 
@@ -170,7 +167,3 @@ def test_why_and_compare():
     found = ask_json(PLACE, f"compare {isolated} --vary rate=100/s,1/s")["comparisons"][0]
     same(["lost in a race" in side["headline"] for side in found["modes"]], [True, False])
     assert "records_lost" not in found["conclusions"][0]["better"]  # its race has only missed
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,17 +1,16 @@
-#!/usr/bin/env python3
-"""Tests `find` without a scenario: `random_clusters_test.py PROGRAM`. Prints TAP."""
+"""Tests `find` without a scenario."""
 
 import glob
 import json
 import subprocess
-import sys
 import time
 
-import tap
-from place import Place
-from tap import has, same
+import pytest
 
-PLACE = Place(sys.argv[1])
+from assertions import has, same
+from place import Place
+
+PLACE = Place()
 
 
 def printed(*arguments):
@@ -26,7 +25,7 @@ def scenario_found(*options):
     return json.loads(PLACE.read(found["scenario"]))
 
 
-@tap.long
+@pytest.mark.long
 def test_recovery_defects():
     """Defects after a lost disk, in reassignments, in eligible replicas and in consumers are found"""
     for defect, invariant in [
@@ -54,7 +53,7 @@ def test_options():
     same(PLACE.run(*unsafe, "eligible.leader.replicas.version=0").returncode, 14)
 
 
-@tap.long
+@pytest.mark.long
 def test_workers_shards_and_resuming():
     """One worker, three workers, merged shards and a killed search give the same result"""
     search = ["find", "--defect", "controller-epoch-reused", "--all", "--runs", "430", "--out", "parts"]
@@ -103,7 +102,3 @@ def test_mistakes():
         ended = PLACE.run("find", *arguments)
         same((arguments, ended.returncode), (arguments, code))
         has(ended.err, words)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,14 +1,11 @@
-#!/usr/bin/env python3
-"""What operators ask of large clusters and of data that takes time. `real_size_test.py PROGRAM`; speaks TAP."""
+"""What operators ask of large clusters and of data that takes time."""
 
 import json
-import sys
 
-import tap
+from assertions import has, same
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 
 
 def run(scenario, *options):
@@ -119,7 +116,3 @@ def test_mistakes():
         result = run(scenario)
         same(result.returncode, 65)
         has(result.err, words)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

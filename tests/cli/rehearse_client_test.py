@@ -1,16 +1,15 @@
-#!/usr/bin/env python3
-"""Tests `rehearse --client` without Kafka: `rehearse_client_test.py PROGRAM`; speaks TAP."""
+"""Tests `rehearse --client` without Kafka."""
 
 import json
-import sys
 from pathlib import Path
 
-import tap
+import pytest
+
+from assertions import has, same
 from place import Place
 from rehearsing import rehearse, rehearse_client
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 
 
 def script_of(*arguments):
@@ -41,7 +40,7 @@ def test_end():
         same(script_of("scenario.json")["application"]["has_end"], bool(end))
 
 
-@tap.long
+@pytest.mark.long
 def test_results():
     """The text has the story, and a failing command outweighs a play that departed from its script"""
     for members, code, words in [
@@ -67,7 +66,3 @@ def test_mistakes():
     has(result.err, "cannot plant a defect")
     same(result.returncode, 65)
     same(rehearse(PLACE, "--client", "true", plays={"scenario": 12}).returncode, 12)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

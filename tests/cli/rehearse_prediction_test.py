@@ -1,16 +1,13 @@
-#!/usr/bin/env python3
-"""A rehearsal agrees only if it tested the prediction: `rehearse_prediction_test.py PROGRAM`; speaks TAP."""
+"""A rehearsal agrees only if it tested the prediction."""
 
 import json
-import sys
 from xml.etree import ElementTree
 
-import tap
+from assertions import has, same
 from place import Place, source
 from rehearsing import LATE_CUT, LOSSY_FAULTS, rehearse, simulated_play, stored
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 
 
 def judged(scenario, recording):
@@ -106,7 +103,3 @@ def test_real_deposed_controller():
     play = real_play("cli/rehearsed/deposed-controller.json", "deposed-controller")
     same(play["recorded"]["lost"], 0)
     same((play["verdict"], any(each["lost"] for each in play["likely"])), ("agrees", False))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,18 +1,15 @@
-#!/usr/bin/env python3
-"""`rehearse` can play what other commands write: `rehearse_scaling_test.py PROGRAM`; speaks TAP."""
+"""`rehearse` can play what other commands write."""
 
 import json
 import random
-import sys
 from pathlib import Path
 
 import drawn
-import tap
+from assertions import has, same
 from place import Place
 from rehearsing import rehearse
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 CLUSTER = {"mode": "kraft", "controllers": 1, "topics": {"t": {"partitions": [[1, 2]]}}}
 
 
@@ -78,7 +75,3 @@ def test_loss_is_kept():
             same((path.read_text(), play["predicted"]["lost"] > 0), (path.read_text(), losses[-1]))
     print(f"# {sum(losses)} of {len(losses)} results lose records")
     assert any(losses)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

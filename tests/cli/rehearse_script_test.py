@@ -1,19 +1,18 @@
-#!/usr/bin/env python3
-"""What `rehearse` does before a play: the script, the refusals and the timing. `rehearse_script_test.py PROGRAM`.
+"""What `rehearse` does before a play: the script, the refusals and the timing.
 
-It speaks TAP. ACCEPT=1 rewrites the scripts in tests/golden/scripts.
+ACCEPT=1 rewrites the scripts in tests/golden/scripts.
 """
 
 import json
-import sys
 from pathlib import Path
 
-import tap
+import pytest
+
+from assertions import has, same
 from place import ROOT, Place
 from rehearsing import is_accepting, library, rehearse
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 PLAIN = {"cluster": {"topics": {"t": {"partitions": [[1, 2, 3]]}}}, "clients": [{"producer": "p1"}], "until": "30s"}
 # Ids of its own, racks, roles, triggers, voters, clients of other versions, and keys that the cluster must not get.
 EVERYTHING = {
@@ -93,7 +92,7 @@ def test_left_out():
     has(play["err"], "does not get listeners, metric.reporters and zookeeper.connect")
 
 
-@tap.long
+@pytest.mark.long
 def test_options():
     """--kafka-version and --set change the script, and --model-version and --defect do not"""
     settings = [
@@ -200,7 +199,7 @@ def moved(faults, index, by_ms):
     ]
 
 
-@tap.long
+@pytest.mark.long
 def test_retimed():
     """A sensitive scenario gets a timing in which `run` loses the record with each fault moved by a second"""
     play, script = dry_run("skipped-epoch-wide")
@@ -238,7 +237,3 @@ def test_slow_restart():
     same((later > 0, script["consumers"][0]["start_ms"], script["until_ms"]), (True, 25_000 + later, 30_000 + later))
     same(script["producers"][0]["count"], script["until_ms"] // 50 + 1)
     same(script["scenario"]["clients"][1]["start"], f"{25 + later / 1000:g}s")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""`rehearse` with a fake player that returns stored recordings: `rehearse_test.py PROGRAM`; speaks TAP."""
+"""`rehearse` with a fake player that returns stored recordings."""
 
 import json
 import os
@@ -9,13 +8,14 @@ import subprocess
 import sys
 from xml.etree import ElementTree
 
+import pytest
+
 import junit_schema
-import tap
+from assertions import has, same
 from place import Place
 from rehearsing import as_rehearsal, calls_in, environment, library, rehearse, simulated_play, skipped_epoch, stored
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 NAME = "skipped-epoch-wide"
 AS_RECORDED = ["--kafka-version", "4.4", "--as-written"]
 LATE = {**skipped_epoch(), "deviations": ["the step stop b3 came 2 s late"]}
@@ -152,7 +152,7 @@ def test_defect():
     same(rehearse(PLACE, NAME, "--defect", "no-such-defect").returncode, 64)
 
 
-@tap.long
+@pytest.mark.long
 def test_model_version():
     """A loss on Kafka 3.9 agrees with the rules of 3.9 and differs from those of 4.4"""
     scenario, recording = as_rehearsal(stored("rehearsals", "x14-controller-cut-then-power-loss"))
@@ -184,7 +184,7 @@ def test_other_than_predicted():
     has(flowed(result.out), "early: agrees:", "not the outcome that was predicted", "the prediction has no lost record")
 
 
-@tap.long
+@pytest.mark.long
 def test_isolation():
     """A real controller or leader that is cut off counts as missing, as it does in a run"""
     isolated = stored("rehearsals", "everyday/isolated-broker")
@@ -196,7 +196,7 @@ def test_isolation():
         assert abs(first["from_us"] / 1e6 - recording["faults"][0]["t"]) < 0.5, first
 
 
-@tap.long
+@pytest.mark.long
 def test_not_played():
     """A deviation, a failed boot or an unusable recording gives "not played as written" and exit code 12"""
     other = {**skipped_epoch(), "scenario": {key: library(NAME)[key] for key in ("cluster", "clients")}}
@@ -213,7 +213,7 @@ def test_not_played():
         has(play["reasons"][0], words)
 
 
-@tap.long
+@pytest.mark.long
 def test_many():
     """Refusals come first, the other files are played, and the worst verdict sets the exit code"""
     for name in ("a-good", "b-late", "c-wrong"):
@@ -361,7 +361,7 @@ def test_windows_follow_timing():
     has(rows[0]["text"], "between 22 s and 24 s (as played: between 2")
 
 
-@tap.long
+@pytest.mark.long
 def test_junit():
     """JUnit has a case for each verdict and each expectation, and is valid"""
     for name in ("good", "wrong", "late"):
@@ -385,7 +385,3 @@ def test_junit():
             "ci/refused.json": ["skipped"],
         },
     )
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,19 +1,16 @@
-#!/usr/bin/env python3
-"""`rehearse --virtual` without Java: `rehearse_virtual_test.py PROGRAM`; speaks TAP. tests/jvm has the real plays."""
+"""`rehearse --virtual` without Java. tests/jvm has the real plays."""
 
 import json
 import os
 import signal
 import subprocess
-import sys
 import time
 
-import tap
+from assertions import has, same
 from place import Place
 from rehearsing import calls_in, environment, rehearse, skipped_epoch
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 NAME = "skipped-epoch-wide"
 COMMAND = ["--virtual", NAME, "--kafka-version", "4.4"]
 CLOCK = {"seed": 2**64 - 1, "jdk": "17.0.15", "fingerprint": "0123456789abcdef"}
@@ -81,7 +78,3 @@ def test_refusals():
         result = PLACE.run("rehearse", *options, "--until", "3s")
         has(" ".join((result.out + result.err).split()), words)
         same(result.returncode, code)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

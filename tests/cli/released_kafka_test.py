@@ -1,25 +1,28 @@
-#!/usr/bin/env python3
-"""What releases made with --on-kafka keeps working, without Java. `released_kafka_test.py PROGRAM`; speaks TAP.
+"""What releases made with --on-kafka keeps working, without Java.
 
 Fake players return the stored play of Kafka, and the new plays of a search.
 """
 
 import json
 import shutil
-import sys
 from pathlib import Path
+
+import pytest
 
 import kafka_search_test as searcher
 import on_kafka_test as tester
-import tap
+from assertions import has, same
 from place import ROOT
-from tap import has, same
 
 RELEASED = Path(ROOT, "tests", "released")
-for place in (tester.PLACE, searcher.PLACE):
-    for folder in ("9ab619e5", "ee0867bf"):
-        shutil.copytree(RELEASED / folder, place.path(folder))
 SEARCH = ["9ab619e5/searched.json", "--classpath", "my change", "--until", "5s", "--all", "--runs", "4"]
+
+
+@pytest.fixture(scope="module", autouse=True)
+def released_files():
+    for place in (tester.PLACE, searcher.PLACE):
+        for folder in ("9ab619e5", "ee0867bf"):
+            shutil.copytree(RELEASED / folder, place.path(folder))
 
 
 def stored(name, release="9ab619e5"):
@@ -110,7 +113,3 @@ def test_campaign_is_resumed():
     same((new["runs"], new["kafka"]["episodes"], new["events"]), (2, old["kafka"]["episodes"] + 3, old["events"] + 10))
     for key in ("cause", "sentence", "run", "faults", "lines"):
         same((key, [cause[key] for cause in new["causes"]]), (key, [old["causes"][0][key]]))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

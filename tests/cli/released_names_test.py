@@ -1,23 +1,20 @@
-#!/usr/bin/env python3
-"""The names that the manuals of the releases show still exist. `released_names_test.py PROGRAM`; speaks TAP.
+"""The names that the manuals of the releases show still exist.
 
 The JSON members come from docs/reference/results.schema.json, which json_docs_test.py compares with real outputs.
-`released_names_test.py PROGRAM --list` prints the list for a new release.
+Run as a script, this file prints the list for a new release.
 """
 
 import json
 import re
 import subprocess
-import sys
 from collections.abc import Iterator
 from pathlib import Path
 
-import tap
+from assertions import need, same
 from place import Place, commands_in, source
 from results_schema import nodes_of
-from tap import same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 PYTHON = "python" + source(".python-version").strip()
 Names = Iterator[tuple[str, list[str]]]  # an owner, such as "command run", and its names
 
@@ -54,7 +51,7 @@ def json_members() -> Names:
 
 
 def python_names() -> Names:
-    tap.need(PYTHON)
+    need(PYTHON)
     yield from json.loads(subprocess.check_output([PYTHON, "-B", Path(__file__).with_name("python_names.py")])).items()
 
 
@@ -82,7 +79,4 @@ def test_names() -> None:
 
 
 if __name__ == "__main__":
-    if sys.argv[2:] == ["--list"]:
-        print("\n".join(f"{owner}: {' '.join(names)}" for owner, names in todays_names() if names))
-    else:
-        sys.exit(tap.main(tap.cases_of(globals())))
+    print("\n".join(f"{owner}: {' '.join(names)}" for owner, names in todays_names() if names))

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""The files that released commits wrote or accepted still open. `released_outputs_test.py PROGRAM`; speaks TAP.
+"""The files that released commits wrote or accepted still open.
 
 Runs may change, so the tests compare no events and no fingerprints, except that a saved session must replay exactly.
 """
@@ -10,22 +9,26 @@ import json
 import os
 import re
 import shutil
-import sys
+
+import pytest
 
 import rehearsing
-import tap
+from assertions import has, same
 from place import ROOT, Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
-shutil.copytree(os.path.join(ROOT, "tests", "released", "b67fbb9"), PLACE.name, dirs_exist_ok=True)
-# The calls of a release also use the inputs of the releases before it.
-for release in ("a12ec77", "2bd8c9a", "5d0ec69", "e6d09acf", "9df23089", "9ab619e5", "ee0867bf"):
-    shutil.copytree(os.path.join(ROOT, "tests", "released", release), PLACE.path(release))
+PLACE = Place()
 LESSONS = 14
 # These sessions no longer replay exactly, because their model lacked KAFKA-18723.
 CORRECTED = ("session-crash-zookeeper.json", "session-zombie-zookeeper.json")
 SESSIONS = ["crash-kraft", "crash-zookeeper", "zombie-kraft", "zombie-zookeeper"]
+
+
+@pytest.fixture(scope="module", autouse=True)
+def released_files():
+    shutil.copytree(os.path.join(ROOT, "tests", "released", "b67fbb9"), PLACE.name, dirs_exist_ok=True)
+    # The calls of a release also use the inputs of the releases before it.
+    for release in ("a12ec77", "2bd8c9a", "5d0ec69", "e6d09acf", "9df23089", "9ab619e5", "ee0867bf"):
+        shutil.copytree(os.path.join(ROOT, "tests", "released", release), PLACE.path(release))
 
 
 def stored(name):
@@ -327,7 +330,3 @@ def test_corrected_sheet():
     same((sheet["name"], sheet["first"], sheet["now"], sheet["of"]), ("Ada", 2, 3, 3))
     # A change of the lesson's run needs a new version in meson.build.
     assert sheet["run"] == "proved" or sheet["run"].startswith("of version 0.7.0"), sheet["run"]
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

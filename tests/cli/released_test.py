@@ -1,18 +1,15 @@
-#!/usr/bin/env python3
-"""What people have stored with commit 78bbe2f still opens. `released_test.py PROGRAM`; speaks TAP.
+"""What people have stored with commit 78bbe2f still opens.
 
 The files of tests/released are those of that commit, and are never edited. Recordings are never edited either, so
 the suite `conform` holds them.
 """
 
 import os
-import sys
 
-import tap
+from assertions import has, same
 from place import ROOT, Place, source
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 
 
 def released(name):
@@ -34,7 +31,3 @@ def test_sheet():
     same(PLACE.run("lab", "check", PLACE.write("right.json", sheet)).returncode, 0)
     wrong = sheet.replace('"2b": "no"', '"2b": "yes"')
     same(PLACE.run("lab", "check", PLACE.write("wrong.json", wrong)).returncode, 11)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

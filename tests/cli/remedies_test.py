@@ -1,16 +1,13 @@
-#!/usr/bin/env python3
-"""The remedies that `why` offers. `remedies_test.py PROGRAM`; speaks TAP."""
+"""The remedies that `why` offers."""
 
 import shlex
-import sys
 
-import tap
 from advice import checked_advice, file_of, recommended
 from asking import ask, ask_json
+from assertions import has, same
 from place import ROOT, Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 QUESTIONS = shlex.quote(f"{ROOT}/tests/cli/questions")
 SMALL = "--rate 5/s --partitions 1"
 
@@ -92,7 +89,3 @@ def test_text():
     has(ask(PLACE, f"{line} -v"), text, "No help:", "request.timeout.ms=15000", "request.timeout.ms=60000")
     has(text, "Trade-offs that weaken durability --set acks=1", "reads still stop for")
     same(ask(PLACE, f"{line} -j 3"), text)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,16 +1,13 @@
-#!/usr/bin/env python3
-"""What `run` and `test` say of a run, from outside: `run_output_test.py PROGRAM`; speaks TAP."""
+"""What `run` and `test` say of a run, from outside."""
 
 import json
 import os
 import re
-import sys
 
-import tap
 from place import Place, ROOT
-from tap import has, same
+from assertions import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 run = PLACE.run
 
 # The leader is cut off and dies: what it alone has is gone, and acks=1 had it acknowledged.
@@ -141,7 +138,3 @@ def test_width():
         for line in run("run", os.path.join("scenarios", "library", name + ".json"), cwd=ROOT).out.splitlines():
             if len(line) > 100 and not line.lstrip().startswith(("why: ", "again: ")):
                 raise AssertionError(line)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,17 +1,14 @@
-#!/usr/bin/env python3
-"""Files as editors, shells and Windows save them, and what messages and reports repeat of them.
-`saved_files_test.py PROGRAM`; speaks TAP."""
+"""Files as editors, shells and Windows save them, and what messages and reports repeat of them."""
 
 import json
 import os
 import re
-import sys
 
-import tap
+import pytest
 from place import Place, source
-from tap import has, same
+from assertions import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 run, write = PLACE.run, PLACE.write
 
 CRASH = source("scenarios", "library", "leader-crash.json")
@@ -42,7 +39,7 @@ def made(*options):
     return result.returncode, result.out, result.err, PLACE.exists("made.json") and PLACE.read("made.json")
 
 
-@tap.long
+@pytest.mark.long
 def test_every_kind_of_file():
     """A scenario, a recording, a sheet, a script and a cluster's files say the same however they are saved"""
     recording = source("tests", "recordings", "z01-controller-crash.json")
@@ -126,7 +123,7 @@ def test_decimal_comma():
     same(place("1,500"), place("1500"))
 
 
-@tap.long
+@pytest.mark.long
 def test_text_stays_text():
     """No title, name or value of a file begins a line of a report or steers a terminal"""
     evil = "x\n::error::the build is broken \x1b[31m\r\x9b31m"
@@ -162,7 +159,3 @@ def test_text_stays_text():
         for text in (result.out, result.err):
             if found := re.search(r".{0,40}[\x00-\x08\x0b-\x1f\x7f\x80-\x9f].{0,40}|(?m:^\s*::error::the.*)", text):
                 raise AssertionError(f"{arguments}: {found.group(0)!r}")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,16 +1,15 @@
-#!/usr/bin/env python3
-"""A saved finding fails `test` until its cause is cured. `saved_findings_test.py PROGRAM`; speaks TAP."""
+"""A saved finding fails `test` until its cause is cured."""
 
 import glob
 import json
-import sys
 
-import tap
+import pytest
+
 from asking import ask, ask_json
+from assertions import same
 from place import Place, source
-from tap import same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 
 
 def saved(pattern):
@@ -27,7 +26,7 @@ def found(name, goal, cluster, producer):
     return path
 
 
-@tap.long
+@pytest.mark.long
 def test_audit():
     """Each scenario of an audit fails, and the fix passes although the producer with acks=1 still loses records"""
     PLACE.write("compose.yaml", source("examples", "payments", "compose.yaml"))
@@ -60,7 +59,3 @@ def test_outages():
     """The findings of --offline and --silent break the limit of their goal"""
     for name, goal in (("offline", "--offline 8s"), ("silent", "--silent 5s")):
         ask(PLACE, f"test {found(name, goal, {}, {})}", 11)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

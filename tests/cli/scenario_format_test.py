@@ -1,20 +1,16 @@
-#!/usr/bin/env python3
-"""docs/reference/scenario-format.md and `describe` are complete, and their examples load:
-`scenario_format_test.py PROGRAM`; speaks TAP.
+"""docs/reference/scenario-format.md and `describe` are complete, and their examples load.
 
 This test shares no code with the page's generator, so it notices an object that the generator does not know.
 """
 
 import json
 import re
-import sys
 from pathlib import Path
 
-import tap
+from assertions import has, same
 from place import ROOT, Place, source
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 PAGE = source("docs/reference/scenario-format.md")
 SCHEMA = json.loads(source("scenarios/scenario.schema.json"))
 STATES = set(SCHEMA["definitions"]["state_words"])
@@ -147,7 +143,3 @@ def test_examples():
     }
     PLACE.write("examples.json", json.dumps(scenario))
     same(json.loads(PLACE.run("validate", "examples.json", "--format", "json").out)["files"][0]["problems"], [])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

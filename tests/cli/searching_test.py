@@ -1,18 +1,15 @@
-#!/usr/bin/env python3
-"""find, shrink and merge, as people call them. `searching_test.py PROGRAM`; speaks TAP."""
+"""find, shrink and merge, as people call them."""
 
 import glob
 import json
 import random
 import subprocess
-import sys
 import time
 
-import tap
+from assertions import has, same
 from place import Place, source
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 SHORT = {"zookeeper.session.timeout.ms": 4000, "replica.lag.time.max.ms": 4000, "request.timeout.ms": 4000}
 DEFECT = ["--defect", "election-outside-isr"]
 
@@ -227,7 +224,3 @@ def test_damaged_records():
         part[dice.choice(list(part))] = dice.choice([None, -1, 2**63 - 1, "../x", [], [0], [[]], {}])
         codes.add(PLACE.run("merge", PLACE.write("damaged/r.campaign", json.dumps(record))).returncode)
     same(codes - {14}, {10, 65})
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,18 +1,15 @@
-#!/usr/bin/env python3
-"""Commands that look into runs: why, diff, export. `seeing_test.py PROGRAM`; speaks TAP."""
+"""Commands that look into runs: why, diff, export."""
 
 import csv
 import io
 import json
 import os
 import re
-import sys
 
-import tap
 from place import LIBRARY, Place, source
-from tap import has, same
+from assertions import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 run, read, write = PLACE.run, PLACE.read, PLACE.write
 
 CRASH = source("scenarios", "library", "leader-crash.json")
@@ -268,7 +265,3 @@ def test_export_arguments():
         wrong = run("export", *arguments)
         same((wrong.returncode, wrong.out), (code, ""))
         has(wrong.err, words)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

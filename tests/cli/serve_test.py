@@ -1,19 +1,16 @@
-#!/usr/bin/env python3
-"""`serve` as users call it, with one short session of kcat: `serve_test.py PROGRAM`; speaks TAP."""
+"""`serve` as users call it, with one short session of kcat."""
 
 import json
 import os
 import signal
 import socket
 import subprocess
-import sys
 from concurrent.futures import ThreadPoolExecutor
 
-import tap
+from assertions import has, need, same
 from place import ROOT, Place, source
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 STORED = os.path.join(ROOT, "tests", "tools", "wire", "zombie-session.json")
 WRITE = 'echo x | kcat -b "$KAFKA_BOOTSTRAP_SERVERS" -P -t t'
 # The first record starts the clock. Only the zombie gets the next three, and the reader never sees them.
@@ -26,7 +23,7 @@ echo key:secret-value | write all && sleep 1 && seq 3 | write 1 &&
 
 def test_session():
     """kcat writes to a zombie leader and reads, and the saved session replays the loss without the payloads"""
-    tap.need("kcat")
+    need("kcat")
     fault = "cut leader(orders-0) from brokers controllers at 900ms for 20s"
     command = ["sh", "-c", SCRIPT, "sh", "{bootstrap}"]
     done = PLACE.run("serve", "--topic", "orders:1", "--fault", fault, "--format", "json", "--", *command)
@@ -49,7 +46,7 @@ def test_stored_session():
 
 def test_session_among_scenarios():
     """Commands that take a folder name a session in it and leave it out"""
-    place = Place(sys.argv[1])
+    place = Place()
     place.write("session.json", source(STORED))
     place.write("crash.json", source("scenarios/library/leader-crash.json"))
     for command in ("test", "list", "validate"):
@@ -89,7 +86,7 @@ def test_killed_with_command():
 
 def test_signals():
     """A signal that ends the command gives 130 even if the command exits with 0, and an ignored signal ends nothing"""
-    tap.need("kcat")
+    need("kcat")
     script = f"trap 'exit 0' INT TERM HUP; {WRITE}; echo ready >&2; read line"
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         for action, code, replayed in [("-", 130, 12), ("''", 0, 0)]:
@@ -115,11 +112,11 @@ def replay_in_format_1(place):
 
 def test_until():
     """--until stops the command and says so, and only a command that worked and obeys SIGTERM passes"""
-    tap.need("kcat")
+    need("kcat")
 
     def check(case):
         script, code, words = case
-        place = Place(sys.argv[1])
+        place = Place()
         done = place.run("serve", "--until", "1s", "--", "sh", "-c", script)
         same((script, done.returncode, replay_in_format_1(place)), (script, code, code))
         has(done.out, words)
@@ -148,11 +145,11 @@ def test_console():
 
 def test_created_topics():
     """The default cluster creates topics like its own, --set changes that, and a misspelt topic does not pass"""
-    tap.need("kcat")
+    need("kcat")
 
     def check(case):
         options, code, words = case
-        done = Place(sys.argv[1]).run("serve", *options, "--", "sh", "-c", f"{WRITE}; timeout 5 sh -c '{WRITE}2'; true")
+        done = Place().run("serve", *options, "--", "sh", "-c", f"{WRITE}; timeout 5 sh -c '{WRITE}2'; true")
         same((options, done.returncode), (options, code))
         has(" ".join(done.out.split()), words)
 
@@ -168,7 +165,7 @@ def test_created_topics():
 
 def test_saved_results():
     """Overlapping sessions keep their own files, and each shows its result if it no longer replays"""
-    place = Place(sys.argv[1])
+    place = Place()
     place.run("serve", "--", place.program, "serve", "--", "sh", "-c", "exit 3")
     for name, words in [("session.json", "exit code 3"), ("session-2.json", "exit code 11")]:
         saved = json.loads(place.read(name))
@@ -180,7 +177,7 @@ def test_saved_results():
 
 def test_taken_port():
     """A session is saved, and names the cause, if another server takes the port of a crashed broker"""
-    place = Place(sys.argv[1])
+    place = Place()
     words = [place.program, "serve", "--format", "jsonl"]
     pipes = dict.fromkeys(["stdin", "stdout", "stderr"], subprocess.PIPE)
     with subprocess.Popen(words, cwd=place.name, text=True, **pipes) as served:
@@ -214,7 +211,3 @@ def test_mistakes():
             same((arguments, done.returncode), (arguments, 64))
             has(done.err, words)
     same(PLACE.read("mine.json"), "{}")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

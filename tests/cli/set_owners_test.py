@@ -1,16 +1,13 @@
-#!/usr/bin/env python3
-"""Whom `--set` reaches. `set_owners_test.py PROGRAM`; speaks TAP."""
+"""Whom `--set` reaches."""
 
 import json
 import re
-import sys
 
-import tap
+from assertions import has, same
 from place import Place
-from tap import has, same
 from traced import ROOT
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 SETUP = "socket.connection.setup.timeout.ms"
 CLIENTS = [
     {"producer": "java"},
@@ -79,7 +76,3 @@ def test_named_settings():
         settings = [f"{name}={values.get(name, 7000)}" for name in sorted(names) if not name.startswith(others)]
         lines = run(*settings, mode=mode, clients=[*CLIENTS, member]).err.splitlines()
         same([line for line in lines if line.startswith("--set")], [])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,17 +1,16 @@
-#!/usr/bin/env python3
-"""Shortcuts and the budget change no answer silently. `shortcuts_test.py PROGRAM`; speaks TAP."""
+"""Shortcuts and the budget change no answer silently."""
 
 import json
 import re
 import shlex
-import sys
 
-import tap
+import pytest
+
 from asking import ask, ask_json
+from assertions import has, same
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 CRASH = "--fault 'crash b2 for 20s'"
 SAMPLE = "on a sample of the cluster"
 
@@ -95,7 +94,7 @@ def test_odd_client():
     assert float(re.search(r"Writes stopped for up to ([\d.]+) s", text)[1]) > 15, text
 
 
-@tap.long
+@pytest.mark.long
 def test_near_limit():
     """A pass needs every moment that is near the limit"""
     line = f"test {many_topics('equal.json')} {CRASH} --expect"
@@ -110,7 +109,7 @@ def test_near_limit():
     ask(PLACE, f"{line} 'writes_stopped <= {limit - 1}ms'", 11)
 
 
-@tap.long
+@pytest.mark.long
 def test_never_thinned():
     """Records, latency, bandwidth and the luck of a client are judged on the whole cluster"""
     equal = many_topics("equal.json")
@@ -137,7 +136,7 @@ def test_remedy_is_real():
     same(remedy["after"], cured["impact"]["harms"][remedy["harm"]])
 
 
-@tap.long
+@pytest.mark.long
 def test_budget():
     """An answer names the proofs that it has skipped, and --no-budget runs them"""
     faults = [f"delay b3 by {i}ms at {i}s for 200s" for i in range(1, 13)] + ["crash b2 at 150s for 20s"]
@@ -146,7 +145,3 @@ def test_budget():
     proven = ask(PLACE, f"{line} --no-budget")
     has(proven, "because of the crash of b2")
     assert "unproven" not in proven, proven
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,15 +1,11 @@
-#!/usr/bin/env python3
-"""The site takes the files that its pages link to, and its check notices what is broken. No generator runs here.
-
-`site_test.py`; speaks TAP."""
+"""The site takes the files that its pages link to, and its check notices what is broken. No generator runs here."""
 
 import sys
 import tempfile
 from pathlib import Path
 
-import tap
+from assertions import has, same
 from place import ROOT
-from tap import has, same
 
 sys.path.insert(0, str(Path(ROOT, "packaging", "site")))
 from site_links import problems_of
@@ -59,7 +55,3 @@ def test_code():
     """Code is not searched for links, and only a table's code loses the backslash before a pipe"""
     code = "`[a](b.txt)` `a\\|b`\n\n```\n[a](b.txt)\n```\n\n"
     same(collected({"docs/a.md": code + "| `a\\|b` |", "docs/b.txt": ""}), {"docs/a.md": code + "| `a|b` |"})
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

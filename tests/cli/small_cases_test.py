@@ -1,15 +1,12 @@
-#!/usr/bin/env python3
-"""Cases that are small enough for the sanitizers, from areas that are not: `small_cases_test.py PROGRAM`."""
+"""Cases that are small enough for the sanitizers, from areas that are not."""
 
 import json
-import sys
 from pathlib import Path
 
-import tap
+from assertions import has, same
 from place import ROOT, Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 CRASH = ["--rate", "2/s", "--partitions", "1", "--fault", "crash b1 for 12s"]
 CURE = "broker.session.timeout.ms=4500"
 
@@ -43,7 +40,3 @@ def test_audit():
     done = PLACE.run("audit", "leader-crash", "--pairs", "4", "--repair", "40s")
     assert done.returncode == 10, done.err
     has(done.out, "DATA LOSS after two failures", "min.insync.replicas=2")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -7,8 +7,8 @@ from pathlib import Path
 from place import LIBRARY, Place, source
 
 
-def small_installation(program: str) -> Place:
-    place = Place(program)
+def small_installation() -> Place:
+    place = Place()
     place.program = shutil.copy(place.program, place.path("fencepost"))
     for folder in ("library", "history", "findings"):
         for file in Path(LIBRARY).glob("election-of-*.json"):

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""The walk through a run: step, in a pipe, as a script and on a terminal. `step_test.py PROGRAM`; speaks TAP.
+"""The walk through a run: step, in a pipe, as a script and on a terminal.
 ACCEPT=1 writes tests/golden/step_walk.txt anew."""
 
 import json
@@ -8,15 +7,13 @@ import pty
 import re
 import select
 import subprocess
-import sys
 import time
 
-import tap
 from place import LIBRARY, Place, ROOT
-from tap import has, same
+from assertions import has, same
 
 ZOMBIE = os.path.join(LIBRARY, "zombie-controller.json")
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 GOLDEN = os.path.join(ROOT, "tests", "golden", "step_walk.txt")
 ABOUT = """A walk through the run of zombie-controller: on to the election of a new controller, what led there, what the
 step changed; then a fork with one more crash, which the scenario's expectations notice.
@@ -188,7 +185,3 @@ def test_not_started():
     leader = os.path.join(LIBRARY, "zombie-leader.json")
     has(step("goto 0s\nlook\n", file=leader).out, "up · p1 not started")
     has(step("goto 2s\nlook\n", file=leader).out, "p1 up")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,16 +1,13 @@
-#!/usr/bin/env python3
-"""A run without a chosen end lasts until its story has ended. `story_end_test.py PROGRAM`; speaks TAP."""
+"""A run without a chosen end lasts until its story has ended."""
 
 import json
 import re
-import sys
 
-import tap
 from asking import ask, ask_json
+from assertions import has, same
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 PAUSE = "--rate 2/s --library librdkafka --fault 'pause b1 at 10s'"
 WINDOW = "--rate 2/s --seeds 1:3 --library librdkafka --set socket.timeout.ms=100000 --fault 'pause b1'"
 DEAD = "--rate 1/s --fault 'crash b1,b2 at 10s'"
@@ -121,7 +118,3 @@ def test_new_writes_no_end():
 def test_compare_ranks_lengths():
     """Two stops that both outlast a minute are compared by their whole lengths"""
     has(ask(PLACE, f"compare {PAUSE} --set-b socket.timeout.ms=100000"), "Worse in B: time with stopped writes")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,20 +1,17 @@
-#!/usr/bin/env python3
-"""A teacher's own lessons: answer keys, steps and translations. `teachers_test.py PROGRAM`; speaks TAP."""
+"""A teacher's own lessons: answer keys, steps and translations."""
 
 import json
 import os
 import re
 import shlex
-import sys
 import unicodedata
 from pathlib import Path
 from typing import Any
 
-import tap
+from assertions import has, same
 from place import ROOT, Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 LESSONS = Path(ROOT, "scenarios/lessons")
 
 
@@ -209,7 +206,3 @@ def test_comparison_headline() -> None:
     del lesson["cluster"]["config"], lesson["lesson"]
     page = PLACE.run("compare", save("modes.json", lesson), "--format", "html").out
     has(page, 'The session timeout also changes, from 18 s to 9 s."')
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,17 +1,14 @@
-#!/usr/bin/env python3
-"""A timeout takes its configured time, and its consequences are told truly. `timeouts_test.py PROGRAM`; speaks TAP."""
+"""A timeout takes its configured time, and its consequences are told truly."""
 
 import json
 import re
-import sys
 from pathlib import Path
 
-import tap
+from assertions import has, same
 from place import ROOT, Place, source
 from small_gate import small_installation
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 RANDOM = f"{ROOT}/tests/random"
 SETTINGS = {
     "zookeeper-session": "zookeeper.session.timeout.ms",
@@ -148,7 +145,3 @@ def test_open_alarms():
     for file in Path(RANDOM, "open").iterdir():
         has(json.loads(file.read_text())["story"], "Diagnosis: ")
         same(re.findall("No help|No change was found|What helps", answer("why", str(file))[1]), [])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,20 +1,17 @@
-#!/usr/bin/env python3
-"""Translations of lessons, and the wording of the Korean ones. `translations_test.py PROGRAM`; speaks TAP."""
+"""Translations of lessons, and the wording of the Korean ones."""
 
 import json
 import re
 import shutil
-import sys
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-import tap
+from assertions import has, same
 from place import ROOT, Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 LESSONS = Path(ROOT, "scenarios/lessons")
 LESSON = LESSONS / "103-when-the-leader-dies.json"
 KOREAN = LESSON.with_suffix(".ko.jsonc").read_text("utf-8")
@@ -148,7 +145,3 @@ def test_reordered() -> None:
     question["wrong"].reverse()
     lesson.write_text(json.dumps(changed), "utf-8")
     expect_message(lesson, 0, 'the page shows "within a second"', 'the page shows "The followers see', "2 warnings")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,17 +1,14 @@
-#!/usr/bin/env python3
-"""A secret in a typed setting reaches no output. `typed_secrets_test.py PROGRAM`; speaks TAP."""
+"""A secret in a typed setting reaches no output."""
 
 import json
 import re
 import shlex
-import sys
 from pathlib import Path
 from typing import Any
 
 import on_kafka_test
-import tap
+from assertions import has, same
 from place import ROOT, Place
-from tap import has, same
 
 SECRET = "hunter2"
 JAAS = f'sasl.jaas.config=org.example.Login required username="a" password="{SECRET}";'
@@ -21,7 +18,7 @@ LOSS = ["--fault", "wipe brokers at 5s for 1s", "--rate", "5/s", "--until", "30s
 
 def without_leak(*arguments: str, commands: str = "") -> Any:
     """Runs the command in a new folder, and searches all that it printed and saved."""
-    place = Place(sys.argv[1])
+    place = Place()
     result = place.run(*arguments, commands=commands)
     result.files = {path.name: path.read_text() for path in Path(place.name).rglob("*") if path.is_file()}
     leaks = [name for name, text in {"out": result.out, "err": result.err, **result.files}.items() if SECRET in text]
@@ -59,7 +56,7 @@ def test_audit_and_session() -> None:
     has(" ".join(without_leak("audit", "--from", compose, "--pairs", "1", "-v", "--set", JAAS).files), "lost-payments")
     has(without_leak("serve", "--set", JAAS, "--", "true").files["session.json"], "sasl.jaas.config")
     has(" ".join(without_leak("serve", "--set", JAAS, "--drill", "--format", "junit", "--", "true").files), "healthy")
-    refusal = Place(sys.argv[1]).run("serve", "--", "sh", "-c", 'echo "$@"', "sh", "--set", JAAS)
+    refusal = Place().run("serve", "--", "sh", "-c", 'echo "$@"', "sh", "--set", JAAS)
     has(refusal.out + refusal.err, JAAS)  # the words of the user's own command stay as they are
 
 
@@ -137,7 +134,3 @@ def test_play() -> None:
     has(result.out + result.err, "ssl.key.password")
     files = [path.read_text() for path in Path(place.name).rglob("*") if path.is_file()]
     same([text for text in [result.out, result.err, *files] if SECRET in text], [])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,16 +1,13 @@
-#!/usr/bin/env python3
-"""The line of the verdict. `verdict_line_test.py PROGRAM`; speaks TAP."""
+"""The line of the verdict."""
 
 import re
 import shlex
-import sys
 
-import tap
 from asking import ask, ask_json
+from assertions import has, same
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 LOSS = "--rate 2/s --acks 1 --set unclean.leader.election.enable=true --fault 'stop b2,b3 at 10s for 40s'"
 LOSS += " --fault 'crash b1 at 30s' --until 80s"
 CRASH = "--rate 2/s --fault 'crash b1 at 10s'"
@@ -59,7 +56,3 @@ def test_missing_guarantee():
         assert not re.search("breaks the invariant|invariants broken", text), form
     old = ask_json(PLACE, line)["comparisons"][0]["modes"][1]
     same((old["broken_invariants"], old["missing_guarantees"]), ([], ["high-watermark-min-isr"]))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,15 +1,12 @@
-#!/usr/bin/env python3
-"""The options mean what they say, and a comparison tells all that differs: `what_if_test.py PROGRAM`; speaks TAP."""
+"""The options mean what they say, and a comparison tells all that differs."""
 
 import json
 import os
-import sys
 
-import tap
+from assertions import has, same
 from place import ROOT, Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 SECOND = 1_000_000
 
 
@@ -129,7 +126,3 @@ def test_unfinished_recovery():
         move = {"at": "1s", "reassign": "t-0", "to": [1, 3], "throttle": rate}
         PLACE.write(name, json.dumps({"cluster": cluster, "faults": [move], "until": "30s"}))
     same(conclusion("fast.json", "--with", "slow.json")["worse"], ["bytes_behind"])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,12 +1,9 @@
-#!/usr/bin/env python3
-"""`why --on-kafka`, with a fake player: `why_on_kafka_test.py PROGRAM`; speaks TAP."""
+"""`why --on-kafka`, with a fake player."""
 
 import json
-import sys
 
-import tap
+from assertions import has, same
 from on_kafka_test import NAME, PLACE, breach, changed, played
-from tap import has, same
 
 TRACE = {
     "subjects": ["t-0", "b2"],
@@ -89,7 +86,3 @@ def test_command():
     """A test that breaks an invariant prints the command that explains it"""
     has(played(NAME, findings=BOTH).text, f"why {NAME} --seed 1 --on-kafka")
     assert "why:" not in played(NAME, "--expect", "writes_stopped <= 1s").text
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,18 +1,12 @@
-#!/usr/bin/env python3
-"""Words mean the same in a file as in --fault and --expect, and their mistakes get advice in words.
-
-`words_test.py PROGRAM`; speaks TAP.
-"""
+"""Words mean the same in a file as in --fault and --expect, and their mistakes get advice in words."""
 
 import json
 import re
-import sys
 
-import tap
+from assertions import has, same
 from place import Place
-from tap import has, same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 BASE = {
     "cluster": {"mode": "kraft", "brokers": 4, "topics": {"t": {"partitions": [[1, 2, 3]]}}},
     "clients": [{"producer": "p1", "acks": "all", "rate": "2/s"}],
@@ -217,7 +211,3 @@ def test_names_of_options():
     ]:
         has(PLACE.run("run", option).err, f'did you mean "{meant}"?')
     assert "--replicas" not in PLACE.run("list", "--replication-factor").err
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,18 +1,17 @@
-#!/usr/bin/env python3
-"""Producers with keys and real rates, on drawn clusters. `workloads_test.py PROGRAM`; speaks TAP."""
+"""Producers with keys and real rates, on drawn clusters."""
 
 import collections
 import itertools
 import json
 import re
-import sys
+
+import pytest
 
 import drawn
-import tap
+from assertions import same
 from place import Place
-from tap import same
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 ONE_PARTITION = {"mode": "kraft", "version": "3.9", "topics": {"t": {"partitions": [[1, 2, 3]]}}}
 
 
@@ -98,7 +97,7 @@ def check_counts(seed, totals):
         totals[harm] += len(found)
 
 
-@tap.long
+@pytest.mark.long
 def test_counts():
     """Latencies and the lost, duplicated and reordered records equal what the keys and the consumer show"""
     totals = collections.Counter()
@@ -148,7 +147,3 @@ def test_slow_candidate():
     _, facts = traced({"cluster": ONE_PARTITION, "faults": faults, "until": "40s"}, "quorum_role")
     times = [fact["t_us"] for fact in facts if (fact["node"], fact["role"]) == ("c3", "candidate") and fact["t_us"] > 0]
     same((len(times) > 3, min(b - a for a, b in itertools.pairwise(times)) >= 5_000_000), (True, True))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

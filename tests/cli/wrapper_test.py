@@ -13,8 +13,9 @@ import sys
 import time
 
 import tap
-from place import ROOT, Place, source
 from tap import has, same
+
+from place import ROOT, Place, source
 
 PLACE = Place(sys.argv[1])
 FOLDERS = ["cli", "kafka", "model", "playground", "reports", "scenarios", "sim", "tools"]

@@ -1,20 +1,17 @@
-#!/usr/bin/env python3
-"""The user's Java program on the virtual clock: `application_test.py PROGRAM [TEST...]`. Speaks TAP."""
+"""The user's Java program on the virtual clock."""
 
 import os
 import shlex
 import subprocess
-import sys
 from pathlib import Path
 
 from kafka_edits import COMMITS_ALONE, write_classes
 from on_kafka import PLACE, broken, printed, recorded
 
-import tap
+from assertions import has, same
 from fencepost_player.machines.virtual.jdk import find_jdk, installed_homes
 from fencepost_player.releases.distribution import client_libraries
 from place import ROOT
-from tap import has, same
 
 SOURCES = Path(__file__).resolve().parent / "applications"
 ONE_SERVER = ["--kafka-version", "4.4", "--brokers", "1", "--replicas", "1", "--controllers", "1", "--combined"]
@@ -157,7 +154,3 @@ def test_search():
     code, output = printed("find", "--client", example("WordCount.java", "-Dmistake=true"))
     assert code == 11, output
     has(output, "times, but counted", "crash application")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

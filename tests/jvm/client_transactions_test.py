@@ -1,14 +1,10 @@
-#!/usr/bin/env python3
-"""Defects in Kafka's bytecode break the promises to transactional clients: `client_transactions_test.py PROGRAM`.
+"""Defects in Kafka's bytecode break the promises to transactional clients.
 
-The suite plays the same scenarios without a defect. Speaks TAP."""
-
-import sys
+The suite plays the same scenarios without a defect."""
 
 from on_kafka import broken_by
 
-import tap
-from tap import has, same
+from assertions import has, same
 
 
 def test_aborted_read():
@@ -34,7 +30,3 @@ def test_offsets_left_out():
     """A producer that leaves the offsets out of its transaction makes the copier repeat its inputs"""
     found = broken_by("offsets-left-out")
     has(found, "copied-once")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

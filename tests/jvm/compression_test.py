@@ -1,21 +1,18 @@
-#!/usr/bin/env python3
-"""Compressed records are checked like any others: `compression_test.py PROGRAM [TEST...]`. Speaks TAP."""
+"""Compressed records are checked like any others."""
 
 import gzip
 import json
 import struct
-import sys
 from pathlib import Path
 
 from kafka_edits import MARKS_ALL_COMMITTED, write_classes
 from on_kafka import PLACE, broken, results
 
-import tap
+from assertions import has, same
 from fencepost_player.errors import RehearsalError
 from fencepost_player.kafka_files.compression import Codecs
 from fencepost_player.kafka_files.record_batches import batches_of
 from fencepost_player.machines.virtual.jdk import find_jdk, installed_homes
-from tap import has, same
 
 SCENARIO = Path(__file__).resolve().with_name("scenarios") / "compression/every-codec.json"
 
@@ -52,7 +49,3 @@ def test_unreadable_batch() -> None:
         has(value_in(1, b"not gzip"), "t-0 cannot be read at offset 7", "ZipException", "compression.type")
         has(value_in(4, b""), "ClassNotFoundException")
         same(value_in(1, gzip.compress(bytes([14, 0, 0, 0, 1, 2, 65, 0]))), "A")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

@@ -1,17 +1,14 @@
-#!/usr/bin/env python3
-"""Plays of JUnit classes reach real databases: `databases_test.py PROGRAM [TEST...]`. Speaks TAP."""
+"""Plays of JUnit classes reach real databases."""
 
 import re
 import socket
-import sys
 from pathlib import Path
 
 import database_servers
 from maven_projects import FILES, NEWEST, Project
 
-import tap
+from assertions import has, same
 from place import ROOT
-from tap import has, same
 
 
 def check_database(name, url):
@@ -45,7 +42,3 @@ def test_example_on_postgresql():
         text = results[name][1]
         has(Path(re.findall(r"logs: +(.*)", text)[0], "application.log").read_text(), "org.postgresql")
         same(project.test(option, "-Dmistake=true", re.findall(r"-Dfencepost\.seed=[\w:.]+", text)[0]), results)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

@@ -1,11 +1,9 @@
-#!/usr/bin/env python3
-"""--debug, --log and a program that does not end: `debugging_test.py PROGRAM [TEST...]`. Speaks TAP."""
+"""--debug, --log and a program that does not end."""
 
 import os
 import shlex
 import socket
 import subprocess
-import sys
 import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
@@ -16,10 +14,9 @@ from framework_builds import SOURCES as FRAMEWORKS
 from framework_builds import built
 from on_kafka import printed, recorded
 
-import tap
+from assertions import has, same
 from fencepost_player.machines.virtual.driver import PATIENCE
 from fencepost_player.machines.virtual.jdk import find_jdk, installed_homes
-from tap import has, same
 
 LOOPBACK = "0100007F"  # as /proc/net/tcp writes it
 LIBRARIES = {
@@ -94,7 +91,3 @@ def test_program_that_does_not_end():
         assert code == 12, output
         has(output, words, error)
     ends_with(12, 'its shutdown hook "closer" waits in Conduct.hang(', conduct("hangs-at-exit"))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

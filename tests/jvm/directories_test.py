@@ -1,15 +1,10 @@
-#!/usr/bin/env python3
-"""Plays the faults of log directories on Kafka, with and without defects: `directories_test.py PROGRAM [TEST...]`.
+"""Plays the faults of log directories on Kafka, with and without defects."""
 
-Speaks TAP."""
-
-import sys
 from pathlib import Path
 
 from on_kafka import broken, broken_by, recorded, results
 
-import tap
-from tap import has, same
+from assertions import has, same
 
 CASES = Path(__file__).resolve().with_name("scenarios") / "directories"
 LEADS_NOTHING, MOVES_COMPLETE = "failed-directory-leads-nothing", "replica-moves-complete"
@@ -54,7 +49,3 @@ def test_endless_move():
 def test_early_promotion():
     """A future replica that is promoted before it has caught up loses records, without an excuse"""
     has(broken_by("promotes-early"), "acked-record-not-lost")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

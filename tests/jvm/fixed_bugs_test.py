@@ -1,16 +1,13 @@
-#!/usr/bin/env python3
-"""Plays scenarios/kafka/fixed on the buggy and the fixed releases: `fixed_bugs_test.py PROGRAM`. Speaks TAP."""
+"""Plays scenarios/kafka/fixed on the buggy and the fixed releases."""
 
 import json
 import re
-import sys
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from on_kafka import broken_in, results
 
-import tap
-from tap import same
+from assertions import same
 
 FIXED = Path(__file__).resolve().parents[2] / "scenarios/kafka/fixed"
 CAUGHT_BY = {
@@ -49,7 +46,3 @@ def test_fixed_bugs():
     """Each fixed bug breaks an invariant on its buggy release, and passes on its fixed release"""
     with ThreadPoolExecutor(2) as pool:
         same(dict(pool.map(both_sides, sorted(FIXED.glob("*.json")))), dict.fromkeys(CAUGHT_BY, (True, 0)))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

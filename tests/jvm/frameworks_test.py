@@ -1,19 +1,17 @@
-#!/usr/bin/env python3
-"""Programs on common frameworks run unchanged and repeatably: `frameworks_test.py PROGRAM [TEST...]`. Speaks TAP."""
+"""Programs on common frameworks run unchanged and repeatably."""
 
 import os
 import shlex
 import subprocess
-import sys
 from unittest import mock
 
+import pytest
 from application_test import CLUSTER, ONE_SERVER, faults
 from framework_builds import built
 from on_kafka import PLACE, recorded
 
-import tap
+from assertions import same
 from fencepost_player.machines.virtual.jdk import installed_homes
-from tap import same
 
 TOPICS = ["--topic", "orders:2", "--topic", "accepted:2"]
 FEED = [*TOPICS, "--feed", "orders", "--records", "100", "--until", "20s"]
@@ -123,14 +121,10 @@ def test_current_java():
     homes = [home for home in installed_homes() if (home / "release").is_file()]
     current = [home for home in homes if 'JAVA_VERSION="25' in (home / "release").read_text()]
     if not current:
-        raise tap.Skip("this machine has no JDK 25")
+        pytest.skip("this machine has no JDK 25")
     class_path = f"{built('libraries')}/classes{os.pathsep}{built('libraries')}/lib/*"
     javac = [current[0] / "bin/javac", "-J-XX:TieredStopAtLevel=1", "-proc:none", "-cp", class_path, "-d", "current"]
     subprocess.run([*javac, PLACE.write("Current.java", IN_JAVA_25)], cwd=PLACE.name, check=True)
     with mock.patch.dict(os.environ, JAVA_HOME=str(current[0])):
         client = shlex.join(["java", "-cp", f"current{os.pathsep}{class_path}", "Current"])
         passes_twice(client, *CRASH, "--until", "15s")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

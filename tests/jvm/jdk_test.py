@@ -1,21 +1,19 @@
-#!/usr/bin/env python3
-"""Compares the JDK's libraries on the virtual clock and under `java`: `jdk_test.py [TEST...]`. Speaks TAP.
+"""Compares the JDK's libraries on the virtual clock and under `java`.
 
 JAVA_HOME chooses the JDK."""
 
 import subprocess
-import sys
 import tempfile
 from pathlib import Path
 
+import pytest
 from small_programs import SOURCES, new_machine, program
 
-import tap
+from assertions import has, same
 from fencepost_player.cluster.settings import absolute_path
 from fencepost_player.errors import RehearsalError
 from fencepost_player.machines.virtual.machine import JavaCall
 from fencepost_player.machines.virtual.runtime import compiled
-from tap import has, same
 
 
 def classes():
@@ -122,7 +120,7 @@ def test_newer_methods():
     """The waits of JDK 21 and 25 use the virtual clock, and their ways out of the scheduler are refused by name"""
     feature = program().runtime.jdk.feature
     if feature < 21:
-        raise tap.Skip("needs JDK 21")
+        pytest.skip("needs JDK 21")
     same(output("Platform newer"), ["false 10", "true 100", *(["150"] if feature >= 25 else [])])
     same(output("Platform unused-virtual"), ["true"])
     for way, cause in [("virtual", "asked for a virtual thread"), ("foreign", "asked for a linker of native code")]:
@@ -132,7 +130,3 @@ def test_newer_methods():
             has(str(error), cause)
         else:
             raise AssertionError(f"{way} was not refused")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[1:]] or tap.cases_of(globals())))

@@ -1,12 +1,8 @@
-#!/usr/bin/env python3
-"""Classes and services on Kafka's code, under Maven: `junit_plays_test.py PROGRAM [TEST...]`. Speaks TAP."""
-
-import sys
+"""Classes and services on Kafka's code, under Maven."""
 
 from maven_projects import NEWEST, Project
 
-import tap
-from tap import has
+from assertions import has
 
 LOST = '3 acknowledged records ("lost 1", "lost 2", "lost 3")'
 
@@ -42,7 +38,3 @@ def test_services():
         "drawnCopy": ["failure", "expected: <10> but was: <11>"],
     }
     project.expect(project.test(*NEWEST, "-Dtest=ServiceTest"), wanted)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

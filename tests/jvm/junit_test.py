@@ -1,20 +1,17 @@
-#!/usr/bin/env python3
-"""The JUnit extension under Maven, outside the checkout: `junit_test.py PROGRAM [TEST...]`. Speaks TAP.
+"""The JUnit extension under Maven, outside the checkout.
 
 The cases that need no Kafka use junit/fake/fencepost.
 """
 
 import re
 import subprocess
-import sys
 from pathlib import Path
 
 from maven_projects import FILES, NEWEST, OLDEST, Project, with_fake
 from on_kafka import PLACE
 
-import tap
+from assertions import has, same
 from place import ROOT
-from tap import has, same
 
 PLAY = ["asks play method 10m", "inside initializer", "inside extension", "inside beforeAll", "inside constructor"]
 PLAY += ["inside beforeEach", "asks draw faults", "asks show leader(t-0)", "inside method b1", "asks end"]
@@ -218,7 +215,3 @@ def test_example():
     text = results[name][1]
     assert Path(re.findall(r"logs: +(.*)", text)[0], "application.log").is_file(), text
     same(project.test("-Dmistake=true", re.findall(r"-Dfencepost\.seed=[\w:.]+", text)[0]), results)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

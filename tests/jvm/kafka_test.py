@@ -1,7 +1,6 @@
-#!/usr/bin/env python3
-"""Plays scenarios on Kafka's code with `rehearse --virtual`: `kafka_test.py PROGRAM [TEST...]`. Speaks TAP.
+"""Plays scenarios on Kafka's code with `rehearse --virtual`.
 
-JAVA_HOME chooses the JDK, and XDG_CACHE_HOME the folder for Kafka's jars."""
+JAVA_HOME chooses the JDK."""
 
 import contextlib
 import json
@@ -14,19 +13,16 @@ import tempfile
 import time
 from pathlib import Path
 
+from kafka_edits import SKIPPED_EPOCH_FIX, write_classes
+
+from assertions import has, same
+from fencepost_player.machines.virtual.jdk import find_jdk, installed_homes
+from fencepost_player.releases.distribution import asm_jars, from_maven
+from place import Place
+
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "kafka/player"), str(ROOT / "tests" / "cli")]
-
-from kafka_edits import SKIPPED_EPOCH_FIX, write_classes  # noqa: E402
-
-import tap  # noqa: E402
-from fencepost_player.machines.virtual.jdk import find_jdk, installed_homes  # noqa: E402
-from fencepost_player.releases.distribution import asm_jars, from_maven  # noqa: E402
-from place import Place  # noqa: E402
-from tap import has, same  # noqa: E402
-
 MARK = f"virtual-test-{os.getpid()}"  # in the environment of every process that the test starts
-PLACE = Place(sys.argv[1], {**os.environ, "MARK": MARK})
+PLACE = Place(env={**os.environ, "MARK": MARK})
 PLACE.env["TMPDIR"] = tempfile.mkdtemp(dir=PLACE.name)
 SCENARIOS, GAPS = ROOT / "tests/jvm/scenarios", ROOT / "tests/random/gaps"
 SKIPPED_EPOCH = ["skipped-epoch-wide", "--kafka-version", "4.4"]
@@ -218,7 +214,3 @@ def test_interrupted():
         if number == signal.SIGKILL:
             wait_until(lambda: not leftovers())
         same((leftovers(), list(out.glob("*/recording.json"))), ([], []))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

@@ -1,21 +1,19 @@
-#!/usr/bin/env python3
-"""A search counts each documented bug as known, but finds a nearby defect: `known_bugs_test.py PROGRAM [BUG...]`.
+"""A search counts each documented bug as known, but finds a nearby defect.
 
-Each defect in the bytecode breaks the bug's invariant, in a variant of the bug's scenario. Speaks TAP."""
+Each defect in the bytecode breaks the bug's invariant, in a variant of the bug's scenario."""
 
 import json
-import sys
 from concurrent.futures import ThreadPoolExecutor
 from functools import cache
 from typing import NamedTuple
 
+import pytest
 from kafka_edits import CONTROLLER, KRAFT_DEFECTS, MARKS_ALL_COMMITTED, NEVER_ADMITS, RAFT, write_classes
 from on_kafka import PLACE, first_play
 
-import tap
+from assertions import has, same
 from fencepost_player.search.known_bugs import SIGNATURES
 from place import source
-from tap import has, same
 
 IGNORES_MINIMUM = "kafka.cluster.Partition effectiveMinIsr return 1"
 FORGETS_BATCHES = "org.apache.kafka.storage.internals.log.ProducerStateEntry findDuplicateBatch return empty"
@@ -246,7 +244,9 @@ def classes_with(version, defect):
     return write_classes(version, defect, PLACE.path(f"defect-{classes_with.cache_info().currsize}"))
 
 
-def check(bug):
+@pytest.mark.parametrize("bug", SIGNATURES)
+def test_signature(bug):
+    """The signature of a bug hides no nearby defect"""
     row = NEARBY[bug]
     scenario = json.loads(source(row.scenario or f"scenarios/kafka/bug-{bug}.json"))
 
@@ -262,15 +262,3 @@ def check(bug):
     for record in released:
         same((record["known"], record["findings"]), ([{"cause": bug, "runs": 1}], []))
     has([name for finding in nearby["findings"] for name in finding["broken"]], row.invariant)
-
-
-def case_of(bug):
-    def case():
-        check(bug)
-
-    case.__doc__ = f"The signature of {bug} hides no nearby defect"
-    return case
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([case_of(bug) for bug in sys.argv[2:] or SIGNATURES]))

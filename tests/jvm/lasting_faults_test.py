@@ -1,18 +1,13 @@
-#!/usr/bin/env python3
-"""A lasting fault hides no defect elsewhere, and raises no alarm: `lasting_faults_test.py PROGRAM [TEST...]`.
-
-Speaks TAP."""
+"""A lasting fault hides no defect elsewhere, and raises no alarm."""
 
 import json
-import sys
 from pathlib import Path
 from typing import Any
 
 from kafka_edits import DEAD_BROKERS_REPORTED, NEVER_ADMITS, NEVER_TIMES_OUT, write_classes
 from on_kafka import PLACE, broken_in, printed, results
 
-import tap
-from tap import has, same
+from assertions import has, same
 
 SCENARIO = json.loads((Path(__file__).resolve().with_name("scenarios") / "lasting/spare-broker.json").read_text())
 LASTING = [
@@ -56,7 +51,3 @@ def test_named_checks() -> None:
     waived, _, unobserved = output.partition("not observed")
     same((code, "isr-recovers" in unobserved), (0, False))
     has(waived, "not checked because of the hanging disk of c1", "isr-recovers")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""Compares programs under `java` and on the virtual clock: `launcher_test.py PROGRAM [TEST...]`. Speaks TAP.
+"""Compares programs under `java` and on the virtual clock.
 
 Only the last test starts Kafka."""
 
@@ -14,12 +13,11 @@ from pathlib import Path
 from on_kafka import PLACE, printed
 from small_programs import new_machine, program, start
 
-import tap
+from assertions import has, same
 from fencepost_player.application.command import parse_command
 from fencepost_player.application.programs import prepare, program_of
 from fencepost_player.errors import RehearsalError
 from fencepost_player.releases.distribution import client_libraries, from_maven
-from tap import has, same
 
 SOURCES = Path(__file__).resolve().parent / "launched"
 FOLDER = Path(PLACE.name).resolve() / "my programs"
@@ -209,7 +207,3 @@ def test_tested_clients():
     code, output = printed("test", *ONE_SERVER, *tested, "--client", f"java -Xmx1g -cp {{kafka}} {source}")
     assert code == 0, output
     has(output, "`-Xmx1g` has no effect")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

@@ -1,15 +1,12 @@
-#!/usr/bin/env python3
-"""The checks of markers catch real bugs and planted defects: `markers_test.py PROGRAM [TEST...]`. Speaks TAP."""
+"""The checks of markers catch real bugs and planted defects."""
 
 import shlex
-import sys
 from pathlib import Path
 
 from kafka_edits import MARKS_ALL_COMMITTED, NEVER_TIMES_OUT, write_classes
 from on_kafka import PLACE, broken, broken_in, results
 
-import tap
-from tap import has, same
+from assertions import has, same
 
 HERE = Path(__file__).resolve().parent
 MATCH, END = "markers-match-decision", "transactions-end"
@@ -50,7 +47,3 @@ def test_lost_markers():
     for version in ("3.9", "4.4"):
         (result,) = results(str(HERE / "scenarios/markers/power-loss.json"), "--kafka-version", version)
         same((broken_in(result), result["exit"]), (set(), 0))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

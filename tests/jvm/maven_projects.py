@@ -11,8 +11,8 @@ from pathlib import Path
 
 from on_kafka import PLACE
 
+from assertions import has, same
 from place import source
-from tap import has, same
 
 FILES = Path(__file__).resolve().parent / "junit"
 VERSION = re.findall(r"^  version: '(.*)',$", source("meson.build"), re.MULTILINE)[0]

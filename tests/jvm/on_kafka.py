@@ -2,7 +2,6 @@
 
 import json
 import subprocess
-import sys
 import tempfile
 from pathlib import Path
 from typing import Any
@@ -10,11 +9,9 @@ from typing import Any
 from caught_defects import CAUGHT
 from unshrunk_search import search_unshrunk
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "cli"))
-
 from place import Place
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 
 
 def results(*arguments: str) -> Any:

@@ -1,14 +1,11 @@
-#!/usr/bin/env python3
-"""Faults strike at places in Kafka's code: `places_test.py PROGRAM [TEST...]`. Speaks TAP."""
+"""Faults strike at places in Kafka's code."""
 
 import json
-import sys
 from pathlib import Path
 
 from on_kafka import PLACE, broken_in, printed, recorded, results
 
-import tap
-from tap import has, same
+from assertions import has, same
 
 FIXED = Path(__file__).resolve().parents[2] / "scenarios/kafka/fixed"
 TOPICS = {"t": {"partitions": [[1, 2, 3]], "config": {"min.insync.replicas": 2}}}
@@ -93,7 +90,3 @@ def test_seeds():
         (file,) = FIXED.glob(f"kafka-{ticket}-*.json")
         for seed in ("2", "3"):
             has(broken_in(results(str(file), "--kafka-version", release, "--seed", seed)[0]), invariant)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""A play costs only what it must: `play_cost_test.py PROGRAM [TEST...]`. Speaks TAP."""
+"""A play costs only what it must."""
 
 from __future__ import annotations
 
@@ -15,8 +14,7 @@ from unittest import mock
 from on_kafka import PLACE, printed
 from small_programs import new_machine, start
 
-import tap
-from tap import has, same
+from assertions import has, same
 
 SMALL = ["--controllers", "1", "--until", "20s"]
 CRASH = [*SMALL, "--fault", "crash b2 at 3s for 5s"]
@@ -108,7 +106,3 @@ def test_bounded_logs() -> None:
         code, output = printed("test", *CRASH)
     same(code, 12)
     has(output, "has more lines that the checks need")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

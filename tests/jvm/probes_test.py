@@ -1,17 +1,14 @@
-#!/usr/bin/env python3
-"""Stops the threads of a small program at places, without Kafka: `probes_test.py [TEST...]`. Speaks TAP."""
+"""Stops the threads of a small program at places, without Kafka."""
 
 import contextlib
 import itertools
 import signal
-import sys
 from pathlib import Path
 
 from small_programs import new_machine, start
 
-import tap
+from assertions import same
 from fencepost_player.machines.contract import Probe, Sighting, Watch
-from tap import same
 
 ENTRY, EXIT = 0, 1
 PROBES = {Probe("programs.Steps", "step", "(Ljava/lang/String;)V", side == EXIT): side for side in (ENTRY, EXIT)}
@@ -131,7 +128,3 @@ def test_fingerprint():
     with new_machine() as machine:
         start(machine, "Steps").wait()
         same(machine.identity(), probed)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[1:]] or tap.cases_of(globals())))

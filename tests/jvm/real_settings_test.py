@@ -1,17 +1,14 @@
-#!/usr/bin/env python3
-"""A play runs Kafka as it is installed and configured: `real_settings_test.py PROGRAM [TEST...]`. Speaks TAP."""
+"""A play runs Kafka as it is installed and configured."""
 
-import sys
 import zipfile
 from pathlib import Path
 
 from kafka_edits import write_classes
 from on_kafka import PLACE, printed, results
 
-import tap
+from assertions import has, same
 from fencepost_player.kafka_files.needed_lines import LINES, missing_lines
 from fencepost_player.releases.distribution import Kafka, from_maven
-from tap import has, same
 
 SCENARIOS = Path(__file__).resolve().parent / "scenarios/internal"
 ONE_BROKER = ["--brokers", "1", "--replicas", "1", "--rate", "2/s", "--until", "3s"]
@@ -82,7 +79,3 @@ def test_lowered_level():
     code, output = printed("test", *ONE_BROKER, "--kafka-version", "4.4", "--controllers", "1", "--classpath", classes)
     same(code, 12)
     has(output, 'c1 did not log "Completed transition to"')
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

@@ -1,10 +1,8 @@
-#!/usr/bin/env python3
-"""A program asks for faults and states during its play: `requests_test.py PROGRAM [TEST...]`. Speaks TAP."""
+"""A program asks for faults and states during its play."""
 
 import json
 import shlex
 import socket
-import sys
 import tempfile
 import threading
 import time
@@ -12,8 +10,7 @@ from pathlib import Path
 
 from on_kafka import printed
 
-import tap
-from tap import has, same
+from assertions import has, same
 
 SOURCE = Path(__file__).resolve().parent / "applications" / "Asking.java"
 CLUSTER = ["--kafka-version", "4.4", "--controllers", "1", "--until", "10m"]
@@ -125,7 +122,3 @@ def test_failure_after_end():
     code, output, _, _ = asked("end", "wait 5s", "fail")
     same(code, 11)
     has(output, "the test fails")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""Runs small Java programs on the virtual clock, without Kafka: `runtime_test.py [TEST...]`. Speaks TAP.
+"""Runs small Java programs on the virtual clock, without Kafka.
 
 JAVA_HOME chooses the JDK, and XDG_CACHE_HOME the folder for what is built."""
 
@@ -7,15 +6,13 @@ import collections
 import contextlib
 import functools
 import signal
-import sys
 from pathlib import Path
 
 from small_programs import new_machine, output, start
 
-import tap
+from assertions import has, same
 from fencepost_player.errors import RehearsalError
 from fencepost_player.machines.virtual.driver import PATIENCE
-from tap import has, same
 
 BOTH_WAYS = {("a", "b"), ("b", "a")}
 
@@ -456,7 +453,3 @@ def test_hangs():
     """A thread that keeps the baton ends the play with its name"""
     has(failure_of("loop", patience=3), 'the thread "main" of a computes without ever waiting')
     has(failure_of("lock", patience=3), "of a is blocked outside the scheduler")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[1:]] or tap.cases_of(globals())))

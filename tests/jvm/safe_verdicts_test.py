@@ -1,19 +1,16 @@
-#!/usr/bin/env python3
-"""The default verdict on Kafka's code is the safe one: `safe_verdicts_test.py PROGRAM [TEST...]`. Speaks TAP."""
+"""The default verdict on Kafka's code is the safe one."""
 
 from __future__ import annotations
 
 import json
 import shlex
-import sys
 import tempfile
 from pathlib import Path
 from typing import Any
 
 from on_kafka import PLACE, printed, recorded, results
 
-import tap
-from tap import has, same
+from assertions import has, same
 
 SMALL = ["--kafka-version", "3.9", "--rate", "2/s", "--partitions", "1", "--controllers", "1", "--jobs", "1"]
 NO_LOSS = ["--expect", "records_lost == 0"]
@@ -74,7 +71,3 @@ def test_moved_schedule() -> None:
     (repeated,) = results(*(word for word in again if word != "--on-kafka"))
     same((result["exit"], repeated["exit"]), (11, 11))
     assert repeated["expectations"][0]["found"] in result["expectations"][0]["found"]
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""A search strikes at places in Kafka's code: `searched_places_test.py PROGRAM`. Speaks TAP."""
+"""A search strikes at places in Kafka's code."""
 
 import json
 import os
@@ -10,14 +9,10 @@ from pathlib import Path
 
 from on_kafka import printed
 
-import tap
+from assertions import same
+from fencepost_player.search.rare_places import draws_places
 from kafka_search_test import PLACE, find
 from place import ROOT
-from tap import same
-
-sys.path.insert(0, f"{ROOT}/kafka/player")
-
-from fencepost_player.search.rare_places import draws_places
 
 
 def searched(folder, *options):
@@ -68,7 +63,3 @@ def test_kraft():
 def test_zookeeper():
     """That holds for Scala's classes in ZooKeeper mode too"""
     check_repetition("zookeeper", "--kafka-version", "3.9", "--mode", "zookeeper")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

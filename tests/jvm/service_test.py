@@ -1,16 +1,13 @@
-#!/usr/bin/env python3
-"""A service with a feed and with several instances: `service_test.py PROGRAM [TEST...]`. Speaks TAP."""
+"""A service with a feed and with several instances."""
 
 import json
 import re
 import shlex
-import sys
 from pathlib import Path
 
 from on_kafka import PLACE, printed
 
-import tap
-from tap import has, same
+from assertions import has, same
 
 SOURCES = Path(__file__).resolve().parent / "applications"
 RELEASE = ["--kafka-version", "4.4", "--seed", "1"]
@@ -91,7 +88,3 @@ def test_search_with_producer():
     programs = ["--client", java("Conduct.java", "serves"), "--check", java("Conduct.java", "returns")]
     _, output = printed("find", PLACE.write("fed.json", json.dumps(scenario)), "--runs", "1", *RELEASE, *programs)
     has(output, "NOT FOUND Nothing breaks an invariant in 1 play", "with 1 episode")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

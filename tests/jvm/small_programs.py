@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "kafka/player"), str(ROOT / "tests" / "cli")]
+sys.path.insert(0, str(ROOT / "kafka/player"))
 
 from fencepost_player.machines.virtual.driver import PATIENCE, Driver  # noqa: E402
 from fencepost_player.machines.virtual.jdk import find_jdk, installed_homes  # noqa: E402

@@ -1,15 +1,10 @@
-#!/usr/bin/env python3
-"""The checks of compaction and of an operator's requests, on Kafka's code: `storage_test.py PROGRAM [TEST...]`.
+"""The checks of compaction and of an operator's requests, on Kafka's code."""
 
-Speaks TAP."""
-
-import sys
 from pathlib import Path
 
 from on_kafka import results, with_defect
 
-import tap
-from tap import has, same
+from assertions import has, same
 
 TRANSACTIONS = Path(__file__).resolve().with_name("scenarios") / "storage/compacted-transactions.json"
 
@@ -50,7 +45,3 @@ def test_hasty_deletion():
 def test_undeleted_topic():
     """A controller that confirms the deletion of a topic without a record breaks requests-take-effect"""
     has(breach("deletes-no-topic", "requests-take-effect"), "the topic t was never deleted")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,21 +1,18 @@
-#!/usr/bin/env python3
-"""`--on-kafka` on released and changed classes of Kafka: `suite_test.py PROGRAM [TEST...]`. Speaks TAP."""
+"""`--on-kafka` on released and changed classes of Kafka."""
 
 import json
 import os
 import re
 import shlex
 import subprocess
-import sys
 from pathlib import Path
 from unittest import mock
 
 from kafka_edits import KRAFT_DEFECTS, SKIPPED_EPOCH_FIX, ZOOKEEPER_DEFECTS, write_classes
 from on_kafka import PLACE, broken, results
 
-import tap
+from assertions import has, same
 from place import source
-from tap import has, same
 
 
 def test_releases():
@@ -108,7 +105,3 @@ def test_new_group_protocol():
     group += ["--set", "offsets.topic.num.partitions=1", "--fault", "crash app1 at 20s", "--until", "45s"]
     (result,) = results(*group, "--expect", "reads_stopped <= 25s", "--expect", "reads_stopped >= 4s")
     same(result["exit"], 0)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

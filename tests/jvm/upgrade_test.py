@@ -1,14 +1,11 @@
-#!/usr/bin/env python3
-"""Rolling upgrades on Kafka's own code: `upgrade_test.py PROGRAM [TEST...]`. Speaks TAP."""
+"""Rolling upgrades on Kafka's own code."""
 
 import json
-import sys
 
 from kafka_edits import FETCHES_TOO_NEW, REFUSES_FEATURES, write_classes
 from on_kafka import PLACE, broken, broken_in, first_play, printed, recorded, results
 
-import tap
-from tap import has, same
+from assertions import has, same
 
 CLIENTS = ["--rate", "5/s", "--consumers", "2", "--set", "offsets.topic.num.partitions=1"]
 ONE_CONTROLLER = ["--controllers", "1", "--rate", "5/s"]
@@ -84,7 +81,3 @@ def test_search():
     assert record["kafka"]["episodes"] >= 4, record["kafka"]
     exercised = {row["name"] for row in record["checked"]["invariants"] if row["exercised"]}
     assert "upgrade-completes" in exercised, record
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

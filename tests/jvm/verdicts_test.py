@@ -1,18 +1,13 @@
-#!/usr/bin/env python3
-"""`test --on-kafka` catches real bugs of Kafka, and passes its legal behaviour: `verdicts_test.py PROGRAM [TEST...]`.
-
-Speaks TAP."""
+"""`test --on-kafka` catches real bugs of Kafka, and passes its legal behaviour."""
 
 import shlex
-import sys
 from pathlib import Path
 
 from caught_defects import CAUGHT
 from kafka_edits import write_classes
 from on_kafka import PLACE, broken, broken_by, broken_in, results, with_defect
 
-import tap
-from tap import has, same
+from assertions import has, same
 
 CASES = Path(__file__).resolve().with_name("scenarios") / "verdicts"
 PROMISES, PROGRAMS = CASES.with_name("promises"), Path(__file__).resolve().with_name("applications")
@@ -132,7 +127,3 @@ def test_group_defects():
         CAUGHT[defect].write_classes(folder)
     found = broken(case("removed-member-commits"), "--classpath", folder)
     same(found, {"stale-commit-refused", "resumes-at-commit", "no-programming-error"})
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

@@ -1,13 +1,10 @@
-#!/usr/bin/env python3
-"""A folder of a virtual disk can fail or fill up by itself: `volumes_test.py [TEST...]`. Speaks TAP."""
+"""A folder of a virtual disk can fail or fill up by itself."""
 
-import sys
 from pathlib import Path
 
 from small_programs import new_machine, start
 
-import tap
-from tap import same
+from assertions import same
 
 
 def test_failed_folder():
@@ -53,7 +50,3 @@ def test_renamed_folder():
         machine.changed_paths()
         process.give_input(b"")
         same((process.wait(), machine.changed_paths()), (0, {"a/new", "a/new/file"}))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[1:]] or tap.cases_of(globals())))

@@ -1,15 +1,12 @@
-#!/usr/bin/env python3
-"""`why --on-kafka` explains real plays: `why_test.py PROGRAM [TEST...]`. Speaks TAP."""
+"""`why --on-kafka` explains real plays."""
 
 import json
 import re
-import sys
 
 from on_kafka import PLACE, printed
 
-import tap
+from assertions import has, same
 from place import source
-from tap import has, same
 
 
 def fingerprint_in(output):
@@ -54,7 +51,3 @@ def test_remedy():
     assert float(after) < 0.75 * float(before)
     (played,) = re.findall(r"writes stopped for ([\d.]+) s", printed("run", *asked, *options.split())[1])
     same(f"{float(played):.1f}", after)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

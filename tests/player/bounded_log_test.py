@@ -1,28 +1,23 @@
-#!/usr/bin/env python3
-"""A shortened log keeps what the checks need. Speaks TAP."""
+"""A shortened log keeps what the checks need."""
 
 from __future__ import annotations
 
 import json
-import sys
 import tarfile
 import tempfile
 from collections.abc import Callable
 from pathlib import Path
 
+from assertions import has, same
+from fencepost_player.cluster.bounded_log import BoundedLog
+from fencepost_player.errors import RehearsalError
+from fencepost_player.kafka_files.node_log import may_have_fact
+from fencepost_player.player import Play
+from fencepost_player.recordings.recording import make_recording
+from fencepost_player.script import read_script
+from fencepost_player.workloads.consumer import RecordedLines, consumer_result
+
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "kafka/player"), str(ROOT / "tests" / "cli")]
-
-import tap  # noqa: E402
-from fencepost_player.cluster.bounded_log import BoundedLog  # noqa: E402
-from fencepost_player.errors import RehearsalError  # noqa: E402
-from fencepost_player.kafka_files.node_log import may_have_fact  # noqa: E402
-from fencepost_player.player import Play  # noqa: E402
-from fencepost_player.recordings.recording import make_recording  # noqa: E402
-from fencepost_player.script import read_script  # noqa: E402
-from fencepost_player.workloads.consumer import RecordedLines, consumer_result  # noqa: E402
-from tap import has, same  # noqa: E402
-
 LIMIT = 20_000
 TIME = "[2026-01-01 00:00:10,000]"
 
@@ -116,7 +111,3 @@ def test_saved_plays() -> None:
                 followed(path, text, 3 * LIMIT, may_have_fact)
                 assert path.stat().st_size < len(text) / 2
             same(make_recording(script, "4.4.0", play, logs), whole)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""The player keeps its bytecode in the cache. Speaks TAP."""
+"""The player keeps its bytecode in the cache."""
 
 from __future__ import annotations
 
@@ -12,11 +11,9 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "tests" / "cli")]
+from assertions import has, same
 
-import tap  # noqa: E402
-from tap import has, same  # noqa: E402
+ROOT = Path(__file__).resolve().parents[2]
 
 
 @contextlib.contextmanager
@@ -73,7 +70,3 @@ def test_no_cache() -> None:
         (folder / "file").touch()
         for cache in ("file", "a:b"):
             has(helps(folder, cache=cache)[0], "Use `fencepost")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,23 +1,20 @@
-#!/usr/bin/env python3
-"""The checks of the clients' transactions, on an edited play: `client_transactions_test.py PROGRAM`; speaks TAP.
+"""The checks of the clients' transactions, on an edited play.
 
 In that play, transaction k of p1 has the values 2k and 2k + 1 at the offsets 3k and 3k + 1 of t-0, and its marker at
 3k + 2. p1 aborts the transactions 2 and 5. x1 copies the others to u-0, and r1 reads them."""
 
-import sys
 from dataclasses import replace
 from unittest import mock
 
 from saved_looks import p1, saved
 
-import tap
+from assertions import same
 from fencepost_player.facts import BecameLeader, PartitionState
 from fencepost_player.invariants import looks
 from fencepost_player.invariants import transaction_calls as calls
 from fencepost_player.invariants.judge import Judge
 from fencepost_player.invariants.markers import MarkerCheck
 from fencepost_player.kafka_files.stored_records import Record
-from tap import same
 
 SCRIPT, LOOKS = saved("copier-copies")
 FACTS = [fact for look in LOOKS for fact in look.facts]
@@ -178,7 +175,3 @@ def test_blocked_copier():
     same(codes(unread, then=[leaderless], among=["reads-progress"]), {})
     with mock.patch.object(MarkerCheck, "why_stuck", return_value="the power loss of b1"):
         same(codes(unread, among=["reads-progress"]), {})
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

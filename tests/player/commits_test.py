@@ -1,8 +1,6 @@
-#!/usr/bin/env python3
-"""Adds commits to the cluster of a saved play, and checks the promises about groups. Speaks TAP."""
+"""Adds commits to the cluster of a saved play, and checks the promises about groups."""
 
 import struct
-import sys
 import tempfile
 from contextlib import chdir
 from dataclasses import replace
@@ -10,7 +8,7 @@ from functools import cache
 
 from saved_looks import GROUP, judge_after, last, saved
 
-import tap
+from assertions import same
 from fencepost_player.cluster.settings import data_folder
 from fencepost_player.inspection.commit_watch import CommitWatch
 from fencepost_player.inspection.log_watch import logged_commits
@@ -24,7 +22,6 @@ from fencepost_player.invariants.permissions import Permissions
 from fencepost_player.invariants.transaction_facts import TransactionStored
 from fencepost_player.kafka_files.stored_records import Record
 from fencepost_player.kafka_files.transaction_log import Status
-from tap import same
 
 LOG, WEEK = "__consumer_offsets-0", 7 * 24 * 3600
 KEPT, RESUMES, FENCED = commits.NAMES
@@ -229,7 +226,3 @@ def test_transactional_commits():
     same(offsets((1, 5), (0, 6), (1, "commit")), [(6, 1)])
     same(offsets((1, 5), (2, 6), (2, "commit"), (1, "commit")), [(6, 2)])
     same(offsets((1, 5), (2, 6), (2, "abort"), (1, "commit")), [(5, 3)])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,21 +1,18 @@
-#!/usr/bin/env python3
-"""Tests the checks of compaction, and the reading of compacted segments. Speaks TAP."""
+"""Tests the checks of compaction, and the reading of compacted segments."""
 
 import struct
-import sys
 import tempfile
 from dataclasses import replace
 from pathlib import Path
 
 from saved_looks import KRAFT, judge_after, saved
 
-import tap
+from assertions import same
 from fencepost_player import facts
 from fencepost_player.invariants import looks
 from fencepost_player.kafka_files.record_batches import batches_of
 from fencepost_player.kafka_files.segments import Segments
 from fencepost_player.kafka_files.stored_records import Record, records_of
-from tap import same
 
 KEEPS, STAYS_DELETED = "compaction-keeps-latest", "deleted-keys-stay-deleted"
 SCRIPT = replace(saved(KRAFT)[0], on_kafka={"application": True})
@@ -266,7 +263,3 @@ def test_wipe_after_cleaning():
             (bool(codes_of(judge)), judge.findings.states["no-committed-rewrite"] == "excused"),
             (is_broken, not is_broken),
         )
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,16 +1,13 @@
-#!/usr/bin/env python3
-"""What the player says about a program that does not end, and about --log. Speaks TAP."""
+"""What the player says about a program that does not end, and about --log."""
 
-import sys
 import tempfile
 from pathlib import Path
 
 import saved_looks  # noqa: F401 - it puts the player on the path
 
-import tap
+from assertions import has, same
 from fencepost_player.application.diagnosis import note_on_levels, waiting_thread
 from fencepost_player.application.last_error import first_error
-from tap import has, same
 
 PARKS = "java.base/java.util.concurrent.locks.LockSupport.park(LockSupport.java:211)"
 
@@ -65,7 +62,3 @@ def test_note_on_levels():
         same(note_on_levels([("shop", "DEBUG")], []), "")
         log.write_text("\x1b[32mDEBUG\x1b[0m detail\n")
         same(note_on_levels([("shop", "TRACE")], [log]), "")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,9 +1,7 @@
-#!/usr/bin/env python3
-"""The checks and faults of log directories: `directories_test.py PROGRAM [TEST...]`. Speaks TAP."""
+"""The checks and faults of log directories."""
 
 import contextlib
 import os
-import sys
 import tempfile
 from dataclasses import replace
 from pathlib import Path
@@ -11,7 +9,7 @@ from unittest import mock
 
 from saved_looks import KRAFT, ZOOKEEPER, conditions, judge_after, judged, log, saved, state
 
-import tap
+from assertions import has, same
 from fencepost_player.cluster.directories import Directories
 from fencepost_player.cluster.replica_folders import ReplicaFolder, future_replicas_in, replicas_of
 from fencepost_player.inspection.directory_watch import logged_failures
@@ -23,7 +21,6 @@ from fencepost_player.invariants.directory_facts import (
     DirectoryOffline,
     FailureReportTimedOut,
 )
-from tap import has, same
 
 CALM = looks.RecoveryEnded([])  # the faults of the saved play no longer count
 OFFLINE, EXIT = DirectoryOffline("b1", 2), looks.Exited("b1", 1)
@@ -196,7 +193,3 @@ def test_repair():
         directories.prepare_start("b1")
         machine.impair_folder.assert_called_with("b1", Path("b1/data2"), False, True)
         same(sorted(map(str, Path("b1").glob("*/*"))), ["b1/data/t-0", "b1/data2/t-1"])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([globals()[name] for name in sys.argv[2:]] or tap.cases_of(globals())))

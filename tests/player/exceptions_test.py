@@ -1,15 +1,11 @@
-#!/usr/bin/env python3
-"""Adds stack traces to a saved play, and checks no-programming-error. Speaks TAP."""
-
-import sys
+"""Adds stack traces to a saved play, and checks no-programming-error."""
 
 from saved_looks import KRAFT, conditions, judged
 
-import tap
+from assertions import same
 from fencepost_player.inspection.log_watch import logged_facts, logged_programming_errors
 from fencepost_player.invariants import looks
 from fencepost_player.invariants.harmless_exceptions import HARMLESS
-from tap import same
 
 NAME, PLACE = "no-programming-error", "kafka.cluster.Partition.makeLeader"
 SENDER = "org.apache.kafka.clients.producer.internals.Sender.run"
@@ -77,7 +73,3 @@ def test_application():
         later = ["12:00 WARN Retrying", *trace("java.io.IOException", "Shop.main")]
         facts = list(logged_programming_errors("application", [*trace(f"java.lang.{exception}", *frames), *later]))
         same(bool(code(facts)), counts)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

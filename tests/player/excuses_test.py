@@ -1,7 +1,5 @@
-#!/usr/bin/env python3
-"""An excuse of `--on-kafka` names its records or its process, and it ends. Speaks TAP."""
+"""An excuse of `--on-kafka` names its records or its process, and it ends."""
 
-import sys
 from dataclasses import replace
 
 from saved_looks import (
@@ -22,13 +20,12 @@ from saved_looks import (
     written,
 )
 
-import tap
+from assertions import has, same
 from fencepost_player import facts
 from fencepost_player.inspection.log_watch import logged_facts
 from fencepost_player.invariants import looks
 from fencepost_player.invariants.permissions import Allowed, Scope
 from fencepost_player.kafka_files.metadata_log import METADATA_LOG
-from tap import has, same
 
 LAST = OFFSET, EPOCH, CONTENT, *_ = last(KRAFT, looks.LogChanged, log="t-0", node="b1").appended[-1]
 COMMITTED, RAFT_EPOCH, *_ = last(KRAFT, looks.MetadataCommitted).entries[-1]
@@ -237,7 +234,3 @@ def test_abandoned_offset():
     ]
     same(lost(*healed), set())
     same(lost(*healed, 600, [log(n, removed=[OFFSET]) for n in BROKERS]), {"isr-complete", "acked-record-not-lost"})
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,12 +1,10 @@
-#!/usr/bin/env python3
-"""Makes up the logs of a play, and checks the trace of a broken invariant. Speaks TAP."""
+"""Makes up the logs of a play, and checks the trace of a broken invariant."""
 
 import json
-import sys
 
 from saved_looks import KRAFT, saved
 
-import tap
+from assertions import same
 from fencepost_player import facts
 from fencepost_player.explanation.logged_lines import last_exception, line_rows
 from fencepost_player.explanation.requests import PREFIX, request_row
@@ -15,7 +13,6 @@ from fencepost_player.explanation.subject import subject_of
 from fencepost_player.invariants.transaction_facts import TransactionStored
 from fencepost_player.kafka_files.logged_errors import Entry
 from fencepost_player.kafka_files.transaction_log import Status
-from tap import same
 
 HISTORY = [
     facts.TopicCreated("t", topic_id="id-of-t"),
@@ -121,7 +118,3 @@ def test_exception():
     same(last_exception(logs, hosts, None, 9), ("b1", 2, ["failed", second.rest[0], "  at kafka.Log.b(L)"]))
     same([last_exception(logs, hosts, 1, breach_at)[1] for breach_at in (9, 2)], [1, 2])
     same(last_exception({"b1": explained}, hosts, None, 9), None)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

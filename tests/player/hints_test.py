@@ -1,13 +1,9 @@
-#!/usr/bin/env python3
-"""Checks what a breach quotes from its node's log, and the moment to which it points. Speaks TAP."""
-
-import sys
+"""Checks what a breach quotes from its node's log, and the moment to which it points."""
 
 from saved_looks import KRAFT, judged, last, log, saved, state
 
-import tap
+from assertions import same
 from fencepost_player.invariants import looks
-from tap import same
 
 NOW = saved(KRAFT)[1][-1].t
 LOSS = log("b3", removed=[last(KRAFT, looks.LogChanged, log="t-0", node="b1").appended[-1].offset])
@@ -57,7 +53,3 @@ def test_onset():
         [since(), since(5, looks.FaultStruck("pause", ["b3"])), since(5, looks.FaultStruck("pause", ["b2"]))],
         [10, 15, 10],
     )
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,10 +1,8 @@
-#!/usr/bin/env python3
-"""The harms that the ledger counts in saved and edited plays: `history_file_test.py PROGRAM`. Speaks TAP."""
+"""The harms that the ledger counts in saved and edited plays."""
 
 from __future__ import annotations
 
 import json
-import sys
 import tempfile
 from collections.abc import Callable, Sequence
 from dataclasses import replace
@@ -28,7 +26,7 @@ from saved_looks import (
     state,
 )
 
-import tap
+from assertions import has, same
 from fencepost_player import facts
 from fencepost_player.inspection.history_file import HistoryFile
 from fencepost_player.invariants import looks
@@ -36,7 +34,6 @@ from fencepost_player.invariants.judge import Judge
 from fencepost_player.invariants.transaction_calls import Retired, TransactionBegan
 from fencepost_player.script import Script
 from on_kafka_test import changed, ran, saved_text
-from tap import has, same
 
 COPIER = "copier-copies"
 LAST = last(KRAFT, looks.LogChanged, log="t-0", node="b1").appended[-1]
@@ -261,7 +258,3 @@ def test_damaged_history() -> None:
         result = run_of(KRAFT, text)
         same(result.returncode, 12)
         has(result.text, "no readable history.txt")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

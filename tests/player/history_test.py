@@ -1,7 +1,5 @@
-#!/usr/bin/env python3
-"""The promises about records, topics and settings, on edited plays. Speaks TAP."""
+"""The promises about records, topics and settings, on edited plays."""
 
-import sys
 from dataclasses import replace
 
 from saved_looks import (
@@ -20,7 +18,7 @@ from saved_looks import (
     written,
 )
 
-import tap
+from assertions import has, same
 from fencepost_player import facts
 from fencepost_player.facts import Truncates
 from fencepost_player.invariants import looks
@@ -29,7 +27,6 @@ from fencepost_player.invariants.log_facts import BatchRetried
 from fencepost_player.kafka_files.logged_starts import LogStartMoved, logged_starts
 from fencepost_player.kafka_files.metadata_log import METADATA_LOG
 from fencepost_player.kafka_files.stored_records import Numbered, Record
-from tap import has, same
 
 LAST = last(KRAFT, looks.LogChanged, log="t-0", node="b1").appended[-1]
 NEXT, EPOCH, BROKERS = LAST.offset + 1, LAST.epoch, ("b1", "b2", "b3")
@@ -320,7 +317,3 @@ def test_missing_protocol():
     failure = looks.ClientFailed("r1", "UnsupportedVersionException", "")
     has(judge_after(KRAFT, failure, script=replace(script, consumers=members)).blindness, "group.protocol of r1")
     assert not judge_after(KRAFT, failure).blindness
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,15 +1,12 @@
-#!/usr/bin/env python3
-"""An internal topic that the player creates has the settings that Kafka would give it. Speaks TAP."""
+"""An internal topic that the player creates has the settings that Kafka would give it."""
 
-import sys
 from dataclasses import replace
 
 from saved_looks import KRAFT, saved
 
-import tap
+from assertions import same
 from fencepost_player.application.cluster_defaults import with_topic_defaults
 from fencepost_player.script import OFFSETS_TOPIC, TRANSACTIONS_TOPIC, Topic
-from tap import same
 
 OF_OFFSETS = {"cleanup.policy": "compact", "compression.type": "producer", "segment.bytes": "104857600"}
 OF_TRANSACTIONS = OF_OFFSETS | {
@@ -60,7 +57,3 @@ def test_added_offsets_topic():
 def test_share_groups():
     """The topic of share groups has an unlimited retention from Kafka 4.1 on"""
     same([played("__share_group_state", version=each).get("retention.ms") for each in ("4.0", "4.1")], [None, "-1"])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

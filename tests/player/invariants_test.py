@@ -1,7 +1,5 @@
-#!/usr/bin/env python3
-"""Breaks each invariant of `--on-kafka` by editing the saved looks of a real play. Speaks TAP."""
+"""Breaks each invariant of `--on-kafka` by editing the saved looks of a real play."""
 
-import sys
 from dataclasses import replace
 
 from saved_looks import (
@@ -22,7 +20,7 @@ from saved_looks import (
     written,
 )
 
-import tap
+from assertions import has, same
 from fencepost_player import facts
 from fencepost_player.inspection.log_watch import logged_resets
 from fencepost_player.invariants import deadlines, looks
@@ -31,7 +29,6 @@ from fencepost_player.invariants.judge import names_for
 from fencepost_player.kafka_files.metadata_log import METADATA_LOG
 from fencepost_player.kafka_files.offsets_topic import partition_of_group
 from fencepost_player.kafka_files.stored_records import Record
-from tap import has, same
 
 
 def vote(node, epoch, voted=-1, leader=-1):
@@ -353,7 +350,3 @@ def test_deadlines():
         [["a"], [], ["b"]],
     )
     same([clock.overdue(59, [first]), clock.overdue(60, [second])], [[], ["b"]])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,10 +1,8 @@
-#!/usr/bin/env python3
-"""--kafka-home finds the jars and the release of a download, a vendor's build and a source tree. Speaks TAP."""
+"""--kafka-home finds the jars and the release of a download, a vendor's build and a source tree."""
 
 import contextlib
 import os
 import struct
-import sys
 import tempfile
 from pathlib import Path
 from unittest import mock
@@ -12,9 +10,8 @@ from unittest import mock
 from parts_test import error_of
 from releases_test import write_jar
 
-import tap
+from assertions import has, same
 from fencepost_player.releases.home import from_home, notes_on, streams_jars
-from tap import has, same
 
 BINDING = "slf4j-reload4j-1.7.36.jar"
 SERVER = "core/build/libs/kafka_2.13-4.5.0-SNAPSHOT.jar"
@@ -158,7 +155,3 @@ def test_changed_source():
         has(*notes_on(home, from_home(home)), "Api.java is newer than kafka-storage-api-4.5.0-SNAPSHOT.jar")
         os.utime(main, (1, 1))
         same([*notes_on(home, from_home(home))], [])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

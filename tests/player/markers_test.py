@@ -1,13 +1,11 @@
-#!/usr/bin/env python3
-"""Makes up the logs of a coordinator and of a partition, and checks the promises about markers. Speaks TAP."""
+"""Makes up the logs of a coordinator and of a partition, and checks the promises about markers."""
 
 import struct
-import sys
 from dataclasses import replace
 
 from saved_looks import KRAFT, saved
 
-import tap
+from assertions import same
 from fencepost_player import facts
 from fencepost_player.invariants import looks, markers
 from fencepost_player.invariants.directory_state import DirectoryState
@@ -20,7 +18,6 @@ from fencepost_player.invariants.transaction_facts import TransactionStored
 from fencepost_player.kafka_files import record_batches
 from fencepost_player.kafka_files.stored_records import Record
 from fencepost_player.kafka_files.transaction_log import Status, TransactionState, state_in
-from tap import same
 
 STATES, DATA, OFFSETS = "__transaction_state-0", "t-0", "__consumer_offsets-0"
 BROKERS = ["b1", "b2", "b3"]
@@ -305,7 +302,3 @@ def test_values():
     for value, expected in ((old, state), (flexible, state._replace(version=2)), (b"", ("w", Status.DEAD))):
         same(state_in(record_batches.Record(0, 0, key, value))[: len(expected)], expected)
     same(state_in(record_batches.Record(0, 0, b"\0\x09", old)), None)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

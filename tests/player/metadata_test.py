@@ -1,22 +1,16 @@
-#!/usr/bin/env python3
-"""Decodes metadata records that the saved plays lack. The layouts are those of Kafka's schemas. Speaks TAP."""
+"""Decodes metadata records that the saved plays lack. The layouts are those of Kafka's schemas."""
 
 import struct
-import sys
 import tarfile
 import tempfile
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "kafka/player"), str(ROOT / "tests" / "cli")]
+from parts_test import error_of
 
-from parts_test import error_of  # noqa: E402
-
-import tap  # noqa: E402
-from fencepost_player.facts import TopicDeleted, UnknownRecord  # noqa: E402
-from fencepost_player.kafka_files.metadata_log import METADATA_LOG, MetadataDecoder, MetadataFollower  # noqa: E402
-from fencepost_player.kafka_files.record_batches import batches_of  # noqa: E402
-from tap import has, same  # noqa: E402
+from assertions import has, same
+from fencepost_player.facts import TopicDeleted, UnknownRecord
+from fencepost_player.kafka_files.metadata_log import METADATA_LOG, MetadataDecoder, MetadataFollower
+from fencepost_player.kafka_files.record_batches import batches_of
 
 
 def saved_log(name):
@@ -101,7 +95,3 @@ def test_directory_ids():
     logs = dict.fromkeys(nodes, data)
     same(len(follow(logs, nodes, ids.get)), len(changes))
     assert len(follow(logs, nodes, (ids | {103: "f" * 32}).get)) < len(changes)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,7 +1,5 @@
-#!/usr/bin/env python3
-"""Changed code must keep the log lines that the checks read, and the guide lists them. Speaks TAP."""
+"""Changed code must keep the log lines that the checks read, and the guide lists them."""
 
-import sys
 import tempfile
 from dataclasses import replace
 from pathlib import Path
@@ -10,13 +8,12 @@ from parts_test import error_of
 from releases_test import write_jar
 from saved_looks import GROUP, KRAFT, ZOOKEEPER, saved
 
-import tap
+from assertions import has, same
 from fencepost_player import facts
 from fencepost_player.inspection import log_watch
 from fencepost_player.kafka_files import node_log
 from fencepost_player.kafka_files.needed_lines import LINES, missing_lines, needed_lines, require_lines
 from fencepost_player.releases.distribution import Kafka
-from tap import has, same
 
 TRUNCATES = next(each for each in LINES if each.words == "Truncating to offset")
 LOG = "org/apache/kafka/storage/UnifiedLog.class"
@@ -69,7 +66,3 @@ def test_readers_agree():
     unlisted = {each for each in markers if not any(each.strip("]( ") in line.words for line in LINES)}
     # The boot awaits the first. The second is the name of a setting.
     same(unlisted, {"] started (kafka.server.KafkaServer)", r"group\.instance\.id"})
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,18 +1,15 @@
-#!/usr/bin/env python3
-"""A lasting fault waives only the duties that it hinders. Edits the saved looks of real plays, and speaks TAP."""
+"""A lasting fault waives only the duties that it hinders. Edits the saved looks of real plays."""
 
-import sys
 from dataclasses import replace
 
 from saved_looks import GROUP, KRAFT, ZOOKEEPER, conditions, judge_after, last, log, p1, saved, state
 
-import tap
+from assertions import has, same
 from fencepost_player import facts
 from fencepost_player.invariants import looks
 from fencepost_player.invariants.directory_facts import DirectoriesImpaired, DirectoryListed
 from fencepost_player.invariants.judge import Judge
 from fencepost_player.script import Script
-from tap import has, same
 
 Edit = facts.Fact | list[facts.Fact] | int
 WITHOUT_B2 = {name: state(name, isr=[1, 3]) for name in (KRAFT, ZOOKEEPER)}
@@ -152,7 +149,3 @@ def test_overload() -> None:
         )
 
     same([is_due(3), is_due(0), is_due(3, copies=False), is_due(3, since=None)], [False, True, True, True])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

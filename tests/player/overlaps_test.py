@@ -1,29 +1,23 @@
-#!/usr/bin/env python3
-"""The player treats overlapping faults as the simulator does. `overlaps_test.py PROGRAM`; speaks TAP."""
+"""The player treats overlapping faults as the simulator does."""
 
 import dataclasses
 import json
 import random
-import sys
 from pathlib import Path
 from unittest import mock
 
-ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "kafka/player"), str(ROOT / "tests" / "cli")]
+from parts_test import SCRIPT
 
-from parts_test import SCRIPT  # noqa: E402
+import drawn
+from assertions import has, same
+from fencepost_player import player
+from fencepost_player.application.processes import Application
+from fencepost_player.facts import Timed, TopicCreated
+from fencepost_player.refusals import refusals_of
+from fencepost_player.script import FactPattern, Step, Target
+from place import Place
 
-import drawn  # noqa: E402
-import tap  # noqa: E402
-from fencepost_player import player  # noqa: E402
-from fencepost_player.application.processes import Application  # noqa: E402
-from fencepost_player.facts import Timed, TopicCreated  # noqa: E402
-from fencepost_player.refusals import refusals_of  # noqa: E402
-from fencepost_player.script import FactPattern, Step, Target  # noqa: E402
-from place import Place  # noqa: E402
-from tap import has, same  # noqa: E402
-
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 CHANGES = {
     **dict.fromkeys(["crash", "wipe", "power_loss"], (("up", "paused"), "down")),
     "start": (("down",), "up"),
@@ -119,7 +113,3 @@ def test_refusals():
         same(refusals([("crash", 1, None), ("start", 2, None), (kind, 3, 5)]), "")
     same(refusals([("power_loss", 1, 5), ("power_loss", 2, 10)]), "")
     has(play(script_of([("power_loss", 1, 5), ("crash", 2, 10)])).deviations[0], "b1 stayed without power")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,44 +1,38 @@
-#!/usr/bin/env python3
-"""The parts of the player of `fencepost rehearse` that need neither Java nor a cluster. Speaks TAP."""
+"""The parts of the player of `fencepost rehearse` that need neither Java nor a cluster."""
 
 import dataclasses
 import hashlib
 import os
 import struct
-import sys
 import tempfile
 import zipfile
 from pathlib import Path
 from unittest import mock
 
-ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "kafka/player"), str(ROOT / "tests" / "cli")]
-
-import tap  # noqa: E402
-from fencepost_player.cluster.settings import server_settings  # noqa: E402
-from fencepost_player.cluster.state import State  # noqa: E402
-from fencepost_player.errors import RehearsalError  # noqa: E402
-from fencepost_player.facts import AssignmentChanged, PartitionState, QuorumRole, Timed  # noqa: E402
-from fencepost_player.faults.cuts import Cuts, directions_of  # noqa: E402
-from fencepost_player.faults.triggers import Trigger  # noqa: E402
-from fencepost_player.kafka_files.metadata_log import committed_batches  # noqa: E402
-from fencepost_player.kafka_files.record_batches import Batch, LogTail, batches_of  # noqa: E402
-from fencepost_player.machines import tools  # noqa: E402
-from fencepost_player.machines.real import disks  # noqa: E402
-from fencepost_player.machines.real.delay_line import PacketQueue  # noqa: E402
-from fencepost_player.machines.real.network import addresses_of  # noqa: E402
-from fencepost_player.recordings.overload import signs_of_overload  # noqa: E402
-from fencepost_player.refusals import refusals_of  # noqa: E402
-from fencepost_player.releases import distribution  # noqa: E402
-from fencepost_player.releases.java import java_command, properties_text  # noqa: E402
-from fencepost_player.releases.own_classes import replaced_classes  # noqa: E402
-from fencepost_player.script import Condition, FactPattern, Producer, Script, Server, Step, Target, Topic  # noqa: E402
-from fencepost_player.workloads.client_log import Event  # noqa: E402
-from fencepost_player.workloads.clients import hosts_of_clients  # noqa: E402
-from fencepost_player.workloads.consumer import consumer_result  # noqa: E402
-from fencepost_player.workloads.deliveries import check_reads, checked_reads, checked_writes  # noqa: E402
-from fencepost_player.workloads.producer import count_reordered, producer_result  # noqa: E402
-from tap import has, same  # noqa: E402
+from assertions import has, same
+from fencepost_player.cluster.settings import server_settings
+from fencepost_player.cluster.state import State
+from fencepost_player.errors import RehearsalError
+from fencepost_player.facts import AssignmentChanged, PartitionState, QuorumRole, Timed
+from fencepost_player.faults.cuts import Cuts, directions_of
+from fencepost_player.faults.triggers import Trigger
+from fencepost_player.kafka_files.metadata_log import committed_batches
+from fencepost_player.kafka_files.record_batches import Batch, LogTail, batches_of
+from fencepost_player.machines import tools
+from fencepost_player.machines.real import disks
+from fencepost_player.machines.real.delay_line import PacketQueue
+from fencepost_player.machines.real.network import addresses_of
+from fencepost_player.recordings.overload import signs_of_overload
+from fencepost_player.refusals import refusals_of
+from fencepost_player.releases import distribution
+from fencepost_player.releases.java import java_command, properties_text
+from fencepost_player.releases.own_classes import replaced_classes
+from fencepost_player.script import Condition, FactPattern, Producer, Script, Server, Step, Target, Topic
+from fencepost_player.workloads.client_log import Event
+from fencepost_player.workloads.clients import hosts_of_clients
+from fencepost_player.workloads.consumer import consumer_result
+from fencepost_player.workloads.deliveries import check_reads, checked_reads, checked_writes
+from fencepost_player.workloads.producer import count_reordered, producer_result
 
 P1 = Producer("p1", "t", None, 1000, 100_000, 1, 100, 0, [], {})
 SCRIPT = Script(
@@ -338,7 +332,3 @@ def test_write_back():
             disk.write_back(second)
             flushed_at += [second] * fsync.call_count
     same(flushed_at, [40])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

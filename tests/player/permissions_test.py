@@ -1,15 +1,10 @@
-#!/usr/bin/env python3
-"""A setting permits a harm only for a period, and only together with an event. Speaks TAP."""
+"""A setting permits a harm only for a period, and only together with an event."""
 
-import sys
 from dataclasses import replace
-from pathlib import Path
 
 from saved_looks import KRAFT, ZOOKEEPER, ack, conditions, judge_after, judged, last, log, p1, read, state, written
 
-sys.path.insert(0, str(Path(__file__).parent))  # tests/cli has a history_test too
-
-import tap
+from assertions import same
 from fencepost_player import facts
 from fencepost_player.inspection.log_watch import logged_facts, logged_retries
 from fencepost_player.invariants import looks
@@ -17,7 +12,6 @@ from fencepost_player.invariants.log_facts import BatchDropped, BatchRetried
 from fencepost_player.invariants.permissions import Allowed, Permissions, Scope
 from fencepost_player.kafka_files.metadata_log import METADATA_LOG
 from history_test import APPLICATION, EPOCH, NEXT, trimmed, with_producer
-from tap import same
 
 MINIMUM, UNCLEAN = "min.insync.replicas", "unclean.leader.election.enable"
 COMMITTED = last(KRAFT, looks.MetadataCommitted).entries[-1]
@@ -163,7 +157,3 @@ def test_lines():
     same([*logged_retries(2 * lines)], [BatchRetried("p1", "t-0"), BatchRetried("p1", "t-1")])
     line = "[2026-01-01 00:00:01,000] INFO [KafkaApi-1] Closing connection due to error during produce request with"
     same([*logged_facts("b1", [line])], [BatchDropped("b1")])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

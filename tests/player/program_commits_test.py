@@ -1,12 +1,10 @@
-#!/usr/bin/env python3
-"""Adds the commits of a program's group to a saved play, and checks the promises about them. Speaks TAP."""
+"""Adds the commits of a program's group to a saved play, and checks the promises about them."""
 
-import sys
 from dataclasses import replace
 
 from saved_looks import GROUP, conditions, judge_after, last, log, saved
 
-import tap
+from assertions import same
 from fencepost_player import facts
 from fencepost_player.inspection.commit_watch import logged_expiries, logged_fetches
 from fencepost_player.invariants import commits, looks
@@ -14,7 +12,6 @@ from fencepost_player.invariants.group_facts import CommitFetched, CommitsExpire
 from fencepost_player.invariants.transaction_facts import TransactionStored
 from fencepost_player.kafka_files.offsets_topic import partition_of_group
 from fencepost_player.kafka_files.transaction_log import Status
-from tap import same
 
 KEPT, RESUMES, _ = commits.NAMES
 SCRIPT = replace(saved(GROUP)[0], on_kafka={"application": True})
@@ -158,7 +155,3 @@ def test_lines():
         ],
     }.items():
         same(list(logged_expiries("b1", [f"[1970-01-01 00:00:05,000] INFO {line}"])), found)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,7 +1,5 @@
-#!/usr/bin/env python3
-"""The command of --client, its class path, its errors and its topics, without Java. Speaks TAP."""
+"""The command of --client, its class path, its errors and its topics, without Java."""
 
-import sys
 import tempfile
 import zipfile
 from pathlib import Path
@@ -9,7 +7,7 @@ from unittest import mock
 
 from parts_test import error_of
 
-import tap
+from assertions import has, same
 from fencepost_player.application import source_file
 from fencepost_player.application.argument_file import words_in
 from fencepost_player.application.class_path import searched
@@ -18,7 +16,6 @@ from fencepost_player.application.kafka_entries import kafka_entries
 from fencepost_player.application.last_error import last_error
 from fencepost_player.application.programs import program_of
 from fencepost_player.errors import RehearsalError
-from tap import has, same
 
 
 def test_command():
@@ -170,7 +167,3 @@ def test_last_error():
     same(last_error(trace), "java.io.IOException: disk")
     same(last_error(f"\x1b[31mERROR\x1b[0m no order\n[main] WARN retrying\n{trace}"), "ERROR no order")
     same(last_error("INFO started\n"), "")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

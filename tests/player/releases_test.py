@@ -1,26 +1,20 @@
-#!/usr/bin/env python3
-"""Damaged downloads and unusable caches, without Java or Maven. Speaks TAP."""
+"""Damaged downloads and unusable caches, without Java or Maven."""
 
 import contextlib
 import os
 import shutil
-import sys
 import tempfile
 import time
 import zipfile
 from pathlib import Path
 from unittest import mock
 
-ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "kafka/player"), str(ROOT / "tests" / "cli")]
+from parts_test import error_of
 
-from parts_test import error_of  # noqa: E402
-
-import tap  # noqa: E402
-from fencepost_player.machines.virtual.jdk import Jdk  # noqa: E402
-from fencepost_player.machines.virtual.runtime import runtime_for  # noqa: E402
-from fencepost_player.releases import distribution  # noqa: E402
-from tap import has, same  # noqa: E402
+from assertions import has, same
+from fencepost_player.machines.virtual.jdk import Jdk
+from fencepost_player.machines.virtual.runtime import runtime_for
+from fencepost_player.releases import distribution
 
 JARS = ["kafka_2.13", "kafka-clients", "kafka-raft", "scala-library", "metrics-core", "slf4j-api", "reload4j"]
 MAVEN = """#!/bin/sh
@@ -140,7 +134,3 @@ def test_colon_in_cache():
     with mirror_and_cache("a:b") as (mirror, cache):
         for error in error_of(distribution.from_maven, "4.4"), error_of(runtime_for, jdk_that_fails(mirror, "")):
             has(str(error), f'the cache {cache} has a ":"', "XDG_CACHE_HOME")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

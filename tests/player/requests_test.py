@@ -1,20 +1,17 @@
-#!/usr/bin/env python3
-"""Tests the checks of an operator's requests, and the names of a topic that is created again. Speaks TAP."""
+"""Tests the checks of an operator's requests, and the names of a topic that is created again."""
 
-import sys
 import tempfile
 from contextlib import chdir
 from dataclasses import replace
 
 from saved_looks import KRAFT, ack, conditions, judge_after, judged, last, log, p1, read, saved
 
-import tap
+from assertions import same
 from fencepost_player import facts
 from fencepost_player.cluster.settings import data_folder
 from fencepost_player.inspection.topic_generations import TopicGenerations
 from fencepost_player.invariants import looks
 from fencepost_player.kafka_files.logged_starts import LogStartMoved
-from tap import same
 
 NAME, BROKERS = "requests-take-effect", ("b1", "b2", "b3")
 OLD_ID, NEW_ID = "a" * 22, "b" * 22
@@ -152,7 +149,3 @@ def test_generations_of_clients():
     assert looks.Owns("r1", ["t#2-0"]) in seen
     look = [log("b2", "t#2-0", appended=[(0, 0, p1(2))]), ack(1, 7), ack(2, 0), read(7, 1), read(0, 2)]
     same([vars(each)["partition"] for each in [*topics.visible(look)][1:]], ["t-0", "t#2-0"] * 2)
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

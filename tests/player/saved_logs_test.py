@@ -1,27 +1,21 @@
-#!/usr/bin/env python3
-"""Makes recordings from the saved logs of rehearsals. Speaks TAP.
+"""Makes recordings from the saved logs of rehearsals.
 
 Each archive in saved/ is the folder of one rehearsal, without the names of the machine's folders. For KRaft,
 dump.txt has the records of logs/metadata.bin, as Kafka's DumpLogSegments prints them."""
 
 import json
 import re
-import sys
 import tarfile
 import tempfile
 from itertools import zip_longest
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "kafka/player"), str(ROOT / "tests" / "cli")]
-
-import tap  # noqa: E402
-from fencepost_player.errors import RehearsalError  # noqa: E402
-from fencepost_player.kafka_files.node_log import node_facts  # noqa: E402
-from fencepost_player.player import Play  # noqa: E402
-from fencepost_player.recordings.recording import make_recording, text_of  # noqa: E402
-from fencepost_player.script import read_script  # noqa: E402
-from tap import has, same  # noqa: E402
+from assertions import has, same
+from fencepost_player.errors import RehearsalError
+from fencepost_player.kafka_files.node_log import node_facts
+from fencepost_player.player import Play
+from fencepost_player.recordings.recording import make_recording, text_of
+from fencepost_player.script import read_script
 
 SAVED = Path(__file__).with_name("saved")
 KRAFT = ["kraft-3.9", "kraft-4.4", "voters-4.4"]
@@ -155,7 +149,3 @@ def test_changed_wording():
             has(str(error), message)
         else:
             raise AssertionError(f"no error after {edit}")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

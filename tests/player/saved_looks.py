@@ -6,7 +6,6 @@ writes them. At the end of the two plays in which the leader fails over, b1 lead
 from __future__ import annotations
 
 import json
-import sys
 import tarfile
 import tempfile
 from dataclasses import replace
@@ -14,17 +13,15 @@ from functools import cache
 from pathlib import Path
 from typing import Any, TypeVar
 
+from fencepost_player.application.cluster_defaults import with_topic_defaults
+from fencepost_player.facts import Fact, PartitionState
+from fencepost_player.invariants import looks
+from fencepost_player.invariants.findings import Findings
+from fencepost_player.invariants.judge import Judge
+from fencepost_player.kafka_files.stored_records import Numbered, Record
+from fencepost_player.script import Script, read_script
+
 ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "kafka/player"), str(ROOT / "tests" / "cli")]
-
-from fencepost_player.application.cluster_defaults import with_topic_defaults  # noqa: E402
-from fencepost_player.facts import Fact, PartitionState  # noqa: E402
-from fencepost_player.invariants import looks  # noqa: E402
-from fencepost_player.invariants.findings import Findings  # noqa: E402
-from fencepost_player.invariants.judge import Judge  # noqa: E402
-from fencepost_player.kafka_files.stored_records import Numbered, Record  # noqa: E402
-from fencepost_player.script import Script, read_script  # noqa: E402
-
 KRAFT, ZOOKEEPER, GROUP = "leader-fails-over", "zk-leader-fails-over", "group-outlives-coordinator"
 HARMED = ("settings-permit-harms", "election-permits-harms")
 INSPECTED = Path(__file__).with_name("inspected")

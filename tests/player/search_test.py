@@ -1,9 +1,7 @@
-#!/usr/bin/env python3
-"""The faults that a search draws, without Java: `search_test.py PROGRAM`; speaks TAP."""
+"""The faults that a search draws, without Java."""
 
 import json
 import random
-import sys
 from collections import Counter
 from dataclasses import replace
 from pathlib import Path
@@ -11,7 +9,7 @@ from unittest import mock
 
 import saved_looks  # noqa: F401  (it extends the path)
 
-import tap
+from assertions import has, same
 from fencepost_player.cluster.state import Partition, State
 from fencepost_player.faults.holds import Hold, Holds
 from fencepost_player.faults.table import KINDS
@@ -27,7 +25,6 @@ from fencepost_player.search.rare_places import RarePlaces
 from fencepost_player.search.saved_faults import fault_of
 from fencepost_player.search.searched_play import searched_play
 from kafka_search_test import PLACE, find
-from tap import has, same
 
 OFFSETS = "__consumer_offsets-0"
 CLUSTERS = [
@@ -172,7 +169,3 @@ def test_refusals():
     script = script_of(CLUSTERS[0], ["hang_disk b1 at 1s"])
     reasons = refusals_of(replace(script, search=replace(script.search, goal="isr-complet")), "3.9.1", True, True)
     has(" ".join(reasons), 'did you mean "isr-complete"', '"hang_disk": a search needs a cluster that recovers')
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,8 +1,6 @@
-#!/usr/bin/env python3
-"""Instances, the feed, and the groups of the user's program, without a JVM. Speaks TAP."""
+"""Instances, the feed, and the groups of the user's program, without a JVM."""
 
 import struct
-import sys
 import tempfile
 from contextlib import chdir, contextmanager
 from dataclasses import replace
@@ -11,7 +9,7 @@ from unittest import mock
 
 from saved_looks import KRAFT, saved
 
-import tap
+from assertions import has, same
 from fencepost_player.application.environment import OWN_FILES
 from fencepost_player.application.feed import FeedWriter
 from fencepost_player.application.feed_verdict import FeedVerdict
@@ -31,7 +29,6 @@ from fencepost_player.kafka_files.group_members import Member
 from fencepost_player.kafka_files.record_batches import batches_of
 from fencepost_player.kafka_files.stored_records import Record
 from fencepost_player.script import Feed, Producer, Step, Target
-from tap import has, same
 
 FEED, LOG = Feed("orders", [b"a", b"b", b"c"], 50_000), "__consumer_offsets-0"
 ONE = replace(saved(KRAFT)[0], on_kafka={"application": True}, producers=[], consumers=[])
@@ -264,7 +261,3 @@ def test_results_without_check():
     has(result({"out": 3}, last_commit=2).complaint, "end 1 record behind")
     has(result({"out": 2}, crash).what, "only 2 distinct records")
     has(result({}, crash).what, "writes to no topic")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

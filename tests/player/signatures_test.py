@@ -1,18 +1,17 @@
-#!/usr/bin/env python3
-"""A documented bug explains the breach that its steps cause, and no unrelated breach. Speaks TAP."""
+"""A documented bug explains the breach that its steps cause, and no unrelated breach."""
 
 import re
-import sys
 from collections import defaultdict
 from copy import deepcopy
 from dataclasses import replace
 from functools import cache
 
+import pytest
 from bug_steps import CASES, COPIER, EARLIER, EPOCH, LAST, OFFSET, SECOND_COPY, UNATTACHED, clue, death, error
 from saved_looks import KRAFT, ROOT, ZOOKEEPER, conditions, judge_after, judged, last, log, p1, saved, state
 from transaction_steps import FIRST, appended, coordinator, logged, stored_state
 
-import tap
+from assertions import same
 from fencepost_player import facts
 from fencepost_player.invariants import looks, markers
 from fencepost_player.invariants import transaction_calls as calls
@@ -25,7 +24,6 @@ from fencepost_player.kafka_files.transaction_log import Status
 from fencepost_player.search.known_bugs import SIGNATURES, KnownBugs
 from fencepost_player.search.searched_play import exception_of
 from fencepost_player.search.signature import OwnException
-from tap import same
 
 RECOVERY = looks.RecoveryEnded([])
 DECLARED = {name for each in SIGNATURES.values() for name in each.invariants}
@@ -71,7 +69,9 @@ def after(case, steps, **clients):
     return cause
 
 
-def check(bug):
+@pytest.mark.parametrize("bug", SIGNATURES)
+def test_signature(bug):
+    """A bug needs each step, and hides no other invariant, node, partition or time"""
     case, signature = CASES[bug], SIGNATURES[bug]
     cause = after(case, case.steps)
     same(cause(), bug)
@@ -87,14 +87,6 @@ def check(bug):
         same(after(case, [*case.steps, *case.cure])(), None)
     later = after(case, [*case.steps, RECOVERY, 600, *case.later])
     same(later(), bug if case.later else None)
-
-
-def case_of(bug):
-    def case():
-        check(bug)
-
-    case.__doc__ = f"{bug} needs each step, and hides no other invariant, node, partition or time"
-    return case
 
 
 def test_suite_agrees():
@@ -332,7 +324,3 @@ def test_exception_of_finding():
     ):
         same(exception_of(breach, new), name)
     same(exception_of(replace(breach, error=None), []), "")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main([*map(case_of, SIGNATURES), *tap.cases_of(globals())]))

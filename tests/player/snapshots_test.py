@@ -1,22 +1,19 @@
-#!/usr/bin/env python3
-"""Compares snapshots with the metadata log of a saved play, and checks the registrations. Speaks TAP."""
+"""Compares snapshots with the metadata log of a saved play, and checks the registrations."""
 
 import struct
-import sys
 import tempfile
 from contextlib import chdir
 
 from metadata_test import saved_log
 from saved_looks import KRAFT, broken, conditions, judge_after, judged, saved
 
-import tap
+from assertions import has, same
 from fencepost_player.cluster.settings import data_folder
 from fencepost_player.facts import FeatureChanged, IncarnationChanged
 from fencepost_player.inspection.snapshot_watch import SnapshotWatch
 from fencepost_player.invariants import looks, registrations, snapshots
 from fencepost_player.kafka_files.metadata_log import METADATA_LOG, MetadataDecoder
 from fencepost_player.kafka_files.record_batches import batches_of
-from tap import has, same
 
 ID, DIRECTORY = b"i" * 16, b"d" * 16
 
@@ -201,7 +198,3 @@ def test_real_registrations():
         {each.role for each in facts if isinstance(each, IncarnationChanged) and each.incarnation},
         {"broker", "controller"},
     )
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

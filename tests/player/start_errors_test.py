@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""A play that ends during its start quotes Kafka's exception, without Java. Speaks TAP."""
+"""A play that ends during its start quotes Kafka's exception, without Java."""
 
 import contextlib
 import dataclasses
@@ -8,20 +7,18 @@ import itertools
 import os
 import random
 import struct
-import sys
 import tempfile
 from pathlib import Path
 from unittest import mock
 
 from parts_test import SCRIPT, error_of
 
-import tap
+from assertions import has, same
 from fencepost_player.cluster.cluster import Cluster, hosts_of
 from fencepost_player.errors import ToolError
 from fencepost_player.kafka_files.logged_errors import cause_of_exit
 from fencepost_player.machines.real.network import addresses_of
 from fencepost_player.releases.distribution import Kafka
-from tap import has, same
 
 NOISE = """SLF4J: Class path contains multiple SLF4J bindings.
 SLF4J: Actual binding is of type [org.slf4j.impl.Reload4jLoggerFactory]
@@ -133,7 +130,3 @@ def test_refused_topic():
         cluster = cluster_on(machine)
         cluster.state = mock.Mock(controller="c1")
         has(str(error_of(cluster._create, SCRIPT.topics[0])), "topic t, with INVALID_CONFIG", message.decode())
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

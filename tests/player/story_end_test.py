@@ -1,24 +1,21 @@
-#!/usr/bin/env python3
-"""The end of a play whose user has chosen none, and what is still open then, on edited plays. Speaks TAP."""
+"""The end of a play whose user has chosen none, and what is still open then, on edited plays."""
 
 from __future__ import annotations
 
 import math
-import sys
 from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
 from saved_looks import KRAFT, ack, conditions, judge_after, last, p1, read, saved, state, written
 
-import tap
+from assertions import same
 from fencepost_player.facts import BecameLeader, Fact
 from fencepost_player.inspection.findings_file import ending_of
 from fencepost_player.inspection.story_end import FaultState, StoryEnd
 from fencepost_player.invariants import looks
 from fencepost_player.invariants.judge import Judge
 from fencepost_player.script import Script
-from tap import same
 
 SCRIPT = replace(saved(KRAFT)[0], until_ms=60_000, aftermath_ms=360_000)
 (PRODUCER,) = SCRIPT.producers
@@ -153,7 +150,3 @@ def test_script_of_recording() -> None:
     ended = writing().ending_at(90_000, {"p1": 361})
     same((ended.end, ended.has_open_end, ended.producers[0].highest_count), (93, False, 361))
     same((ended.scenario["until"], ended.scenario["clients"][0]["count"]), ("90000ms", 361))
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

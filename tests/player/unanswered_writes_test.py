@@ -1,14 +1,10 @@
-#!/usr/bin/env python3
-"""Tests how a program's writes with acks=0 are found in the logs. Speaks TAP."""
-
-import sys
+"""Tests how a program's writes with acks=0 are found in the logs."""
 
 from saved_looks import KRAFT, judge_after
 
-import tap
+from assertions import same
 from fencepost_player.application.client_records import NEVER_STORED, ClientRecords
 from fencepost_player.kafka_files.stored_records import Numbered, Record
-from tap import same
 
 OURS = "[10.0.0.1:9092, other:9092]"
 
@@ -104,7 +100,3 @@ def test_unseen():
     program.send(2, "missing")
     program.stored.logs["b1", "t-1"].start = 1
     same(program.never_stored(), ["missing"])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

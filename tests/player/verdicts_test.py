@@ -1,19 +1,13 @@
-#!/usr/bin/env python3
-"""The verdict that follows from the player's findings, with a fake player: `verdicts_test.py PROGRAM`. Speaks TAP."""
+"""The verdict that follows from the player's findings, with a fake player."""
 
 from __future__ import annotations
 
 import json
 import shlex
-import sys
-from pathlib import Path
 from typing import Any
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "cli"))
-
-import tap
+from assertions import has, same
 from on_kafka_test import NAME, PLACE, SUITE, played, ran, saved, saved_text, with_loss
-from tap import has, same
 
 STORY = json.loads((SUITE / f"{NAME}.json").read_text())
 LOSS = with_loss(3)
@@ -139,7 +133,3 @@ def test_short_pass() -> None:
     same((len((result.out + result.err).splitlines()), "Kafka 4.4.0" in result.out), (3, True))
     same(["not observed" in played(NAME, *options).text for options in ([], ["-v"])], [False, True])
     has(played(NAME, failure="it hangs", findings={"release": "4.4.7"}).text, "VACUOUS", "Kafka 4.4.7")
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

@@ -1,29 +1,23 @@
-#!/usr/bin/env python3
-"""The choice of a JDK, the cache and the options of the virtual clock, without Java. Speaks TAP."""
+"""The choice of a JDK, the cache and the options of the virtual clock, without Java."""
 
 import os
 import shutil
-import sys
 import tempfile
 import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from unittest import mock
 
-ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "kafka/player"), str(ROOT / "tests" / "cli")]
+from parts_test import error_of
 
-from parts_test import error_of  # noqa: E402
-
-import tap  # noqa: E402
-from fencepost_player.errors import RehearsalError  # noqa: E402
-from fencepost_player.machines.virtual.asm import asm_for  # noqa: E402
-from fencepost_player.machines.virtual.cache import cached, cached_parts, key_of  # noqa: E402
-from fencepost_player.machines.virtual.jdk import find_jdk  # noqa: E402
-from fencepost_player.machines.virtual.kept_disks import keep_disks  # noqa: E402
-from fencepost_player.machines.virtual.runtime import Runtime, archive_classes, program_for  # noqa: E402
-from fencepost_player.releases.log_levels import levels_with, parse_log_level  # noqa: E402
-from tap import has, same  # noqa: E402
+from assertions import has, same
+from fencepost_player.errors import RehearsalError
+from fencepost_player.machines.virtual.asm import asm_for
+from fencepost_player.machines.virtual.cache import cached, cached_parts, key_of
+from fencepost_player.machines.virtual.jdk import find_jdk
+from fencepost_player.machines.virtual.kept_disks import keep_disks
+from fencepost_player.machines.virtual.runtime import Runtime, archive_classes, program_for
+from fencepost_player.releases.log_levels import levels_with, parse_log_level
 
 
 def test_choice_of_jdk():
@@ -179,7 +173,3 @@ def test_kept_disks():
         assert copy.read_bytes() == index.read_bytes()
         assert copy.stat().st_blocks <= 2 * index.stat().st_blocks
         same(os.listdir(Path(name, "disks/b2")), [])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))

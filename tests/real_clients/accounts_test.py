@@ -1,25 +1,22 @@
-#!/usr/bin/env python3
-"""Compares the harms that `serve` reports with an outside account: `accounts_test.py PROGRAM CACHE [SEED [COUNT]]`.
+"""Compares the harms that `serve` reports with an outside account.
 
-Each seed from SEED on draws a writer and a fault. An exact harm must equal the account, and a lower bound must not
-exceed the account. SEED defaults to FENCEPOST_FIRST_SEED or 1. The fixed cases run too, unless COUNT is 1. Each case
-leaves its files in CACHE/sessions/NAME. The test speaks TAP, and its last line is `N passed, N failed`."""
+Each seed draws a writer and a fault. An exact harm must equal the account, and a lower bound must not
+exceed the account. The seeds begin at FENCEPOST_FIRST_SEED or 1. Each case leaves its files
+in real-clients/sessions/NAME of the build folder."""
 
 import os
 import random
 import shlex
-import sys
 from dataclasses import dataclass
 from functools import partial
-from pathlib import Path
 
+import pytest
 from account import read_account
-from cases import report, run_cases, run_serve
+from cases import CACHE, run_cases, run_serve, select
 from programs import install, java_command, python_command
 
-if not 3 <= len(sys.argv) <= 5:
-    sys.exit(__doc__)
-PROGRAM, CACHE = (Path(text).resolve() for text in sys.argv[1:3])
+from place import PROGRAM
+
 SEEDS = 24
 SESSIONS_AT_ONCE = 7  # a session mostly sleeps
 SESSION_SECONDS_MAX = 180
@@ -147,14 +144,22 @@ def fixed_cases():
     return {f"account-{name}": partial(compare, *row) for name, row in rows.items()}
 
 
-def main():
-    first = int(sys.argv[3] if len(sys.argv) > 3 else os.environ.get("FENCEPOST_FIRST_SEED") or 1)
-    count = int(sys.argv[4]) if len(sys.argv) > 4 else SEEDS
-    cases = {} if count == 1 else fixed_cases()
-    cases |= {f"account-seed-{seed}": partial(compare, draw_trial(seed), []) for seed in range(first, first + count)}
+def drawn_cases():
+    first = int(os.environ.get("FENCEPOST_FIRST_SEED") or 1)
+    return {f"account-seed-{seed}": partial(compare, draw_trial(seed), []) for seed in range(first, first + SEEDS)}
+
+
+CASES = fixed_cases() | drawn_cases()
+
+
+@pytest.fixture(scope="module")
+def failures(request):
     install(CACHE, ("java", "python"))
-    return report(len(cases), run_cases(CACHE, cases, SESSIONS_AT_ONCE))
+    return dict(run_cases(select(CASES, request), SESSIONS_AT_ONCE))
 
 
-if __name__ == "__main__":
-    sys.exit(main())
+@pytest.mark.parametrize("name", CASES)
+def test_case(name, failures):
+    """The case of this name passes"""
+    if failures[name]:
+        pytest.fail(failures[name], pytrace=False)

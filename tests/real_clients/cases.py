@@ -1,4 +1,4 @@
-"""Runs test cases in parallel, each in its own folder, and prints the results as TAP."""
+"""Runs test cases in parallel, each in its own folder. A session mostly sleeps, so threads suffice."""
 
 from __future__ import annotations
 
@@ -6,15 +6,17 @@ import json
 import shutil
 import signal
 import subprocess
-import sys
-import textwrap
 import traceback
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from fnmatch import fnmatch
 from pathlib import Path
 from typing import Any
 
+import pytest
+
+from place import BUILD
+
+CACHE = Path(BUILD, "real-clients")
 Cases = dict[str, Callable[[Path], None]]
 
 
@@ -35,19 +37,18 @@ def run_serve(words: Sequence[str | Path], folder: Path, seconds_max: int) -> tu
     return code, json.loads(text)
 
 
-def select(cases: Cases, patterns: list[str]) -> Cases:
-    """Returns the cases whose names contain a pattern, or all cases if there is no pattern."""
-    names = [name for name in cases if any(fnmatch(name, f"*{pattern}*") for pattern in patterns or [""])]
-    if not names:
-        sys.exit(f"no case matches; the cases are: {' '.join(cases)}")
-    return {name: cases[name] for name in names}
+def select(cases: Cases, request: pytest.FixtureRequest) -> Cases:
+    """Returns the cases of the requesting file that pytest has selected. Their parameter is called `name`."""
+    items = [item for item in request.session.items if isinstance(item, pytest.Function) and item.path == request.path]
+    names = {item.callspec.params["name"] for item in items}
+    return {name: case for name, case in cases.items() if name in names}
 
 
-def run_cases(cache: Path, cases: Cases, at_once: int) -> Iterator[tuple[str, str]]:
+def run_cases(cases: Cases, at_once: int) -> Iterator[tuple[str, str]]:
     """Yields each case's name and failure. The failure is empty if the case has passed."""
 
     def failure_of(name: str) -> str:
-        folder = cache / "sessions" / name
+        folder = CACHE / "sessions" / name
         shutil.rmtree(folder, ignore_errors=True)
         folder.mkdir(parents=True)
         try:
@@ -59,15 +60,3 @@ def run_cases(cache: Path, cases: Cases, at_once: int) -> Iterator[tuple[str, st
 
     with ThreadPoolExecutor(at_once) as pool:
         yield from zip(cases, pool.map(failure_of, cases), strict=False)
-
-
-def report(count: int, failures: Iterable[tuple[str, str]]) -> int:
-    """Prints the results as they arrive, and returns the test's exit code."""
-    print(f"1..{count}", flush=True)
-    failed = 0
-    for number, (name, failure) in enumerate(failures, 1):
-        failed += bool(failure)
-        print(f"{'not ok' if failure else 'ok'} {number} - {name}")
-        print(textwrap.indent(failure, "# "), end="", flush=True)
-    print(f"{count - failed} passed, {failed} failed")
-    return 1 if failed else 0

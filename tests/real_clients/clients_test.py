@@ -1,26 +1,21 @@
-#!/usr/bin/env python3
-"""Runs real clients, frameworks and tools against `fencepost serve`: `clients_test.py PROGRAM CACHE [PATTERN...]`.
+"""Runs real clients, frameworks and tools against `fencepost serve`.
 
-A pattern selects the cases whose names contain it, such as `crash`, `sarama` or `healthy-*-gzip`. Each case leaves its
-session and its logs in CACHE/sessions/NAME. The test speaks TAP, and its last line is `N passed, N failed`."""
+`-k crash` or `-k sarama` selects cases by name. Each case leaves its session and its logs
+in real-clients/sessions/NAME of the build folder."""
 
 import json
 import subprocess
 import sys
 from functools import partial
-from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parent.parent / "cli"))
-
-from cases import report, run_cases, run_serve, select
+import pytest
+from cases import CACHE, run_cases, run_serve, select
 from outcome import read_outcome
 from programs import CLIENTS, HERE, KAFKA_RELEASE, codecs_of, install, java_command
 
-from tap import has, same
+from assertions import has, same
+from place import PROGRAM
 
-if len(sys.argv) < 3:
-    sys.exit(__doc__)
-PROGRAM, CACHE = (Path(text).resolve() for text in sys.argv[1:3])
 SESSIONS_AT_ONCE = 7  # a session mostly sleeps
 SESSION_SECONDS_MAX = 180
 PYTHON = CACHE / "python/bin/python"
@@ -191,14 +186,20 @@ def all_cases():
 def failures_of(cases):
     for is_heavy in (False, True):
         group = {name: case for name, case in cases.items() if (name in heavy_cases()) == is_heavy}
-        yield from run_cases(CACHE, group, 2 if is_heavy else SESSIONS_AT_ONCE)
+        yield from run_cases(group, 2 if is_heavy else SESSIONS_AT_ONCE)
 
 
-def main():
-    cases = select(all_cases(), sys.argv[3:])
+CASES = all_cases()
+
+
+@pytest.fixture(scope="module")
+def failures(request):
     install(CACHE)
-    return report(len(cases), failures_of(cases))
+    return dict(failures_of(select(CASES, request)))
 
 
-if __name__ == "__main__":
-    sys.exit(main())
+@pytest.mark.parametrize("name", CASES)
+def test_case(name, failures):
+    """The case of this name passes"""
+    if failures[name]:
+        pytest.fail(failures[name], pytrace=False)

@@ -1,20 +1,17 @@
-#!/usr/bin/env python3
-"""Runs `serve --drill` on buggy and correct programs: `drill_test.py PROGRAM CACHE [PATTERN...]`.
+"""Runs `serve --drill` on buggy and correct programs.
 
-A pattern selects the cases whose names contain it, such as `good`, `latest-bad` or `streams`. Each case leaves its
-sessions and logs in CACHE/sessions/NAME. The test speaks TAP, and its last line is `N passed, N failed`."""
+`-k good` or `-k streams` selects cases by name. Each case leaves its sessions and logs
+in real-clients/sessions/NAME of the build folder."""
 
 import random
-import sys
 from functools import partial
-from pathlib import Path
 
-from cases import report, run_cases, run_serve, select
+import pytest
+from cases import CACHE, run_cases, run_serve, select
 from programs import install, java_command, python_command
 
-if len(sys.argv) < 3:
-    sys.exit(__doc__)
-PROGRAM, CACHE = (Path(text).resolve() for text in sys.argv[1:3])
+from place import PROGRAM
+
 DRILLS_AT_ONCE = 6  # a session mostly sleeps
 DRILL_SECONDS_MAX = 720
 FEED = ["--feed", "t"]
@@ -124,19 +121,29 @@ def failures_of(cases):
     """Runs Kafka Streams alone, because starting JVMs would delay the twins."""
     for is_streams in (False, True):
         group = {name: case for name, case in cases.items() if (case is streams) == is_streams}
-        yield from run_cases(CACHE, group, DRILLS_AT_ONCE)
+        yield from run_cases(group, DRILLS_AT_ONCE)
 
 
-def main():
+def all_cases():
     twins = {f"drill-{name}-{kind}": partial(twin, name, kind) for name in BUGS for kind in ("bad", "good")}
     twins |= {f"drill-{name}-bad": partial(one_row, name, "bad", row) for name, row in REPORTED.items()}
     twins |= {f"drill-{name}-good": partial(correct, name) for name in ("queue-full", "relay")}
     restarted = ("outage", "ok", "after exit code 1: the connection broke")
     twins |= {"drill-quits-good": partial(one_row, "quits", "good", restarted), "drill-slow-stop": slow_stop}
-    cases = select(twins | {"drill-unchecked": unchecked, "drill-streams": streams}, sys.argv[3:])
+    return twins | {"drill-unchecked": unchecked, "drill-streams": streams}
+
+
+CASES = all_cases()
+
+
+@pytest.fixture(scope="module")
+def failures(request):
     install(CACHE, ("frameworks", "python"))
-    return report(len(cases), failures_of(cases))
+    return dict(failures_of(select(CASES, request)))
 
 
-if __name__ == "__main__":
-    sys.exit(main())
+@pytest.mark.parametrize("name", CASES)
+def test_case(name, failures):
+    """The case of this name passes"""
+    if failures[name]:
+        pytest.fail(failures[name], pytrace=False)

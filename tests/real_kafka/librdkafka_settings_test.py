@@ -1,10 +1,10 @@
-#!/usr/bin/env python3
-"""Compares the reader of client settings with librdkafka's constructor. `librdkafka_settings_test.py PROGRAM`.
+"""Compares the reader of client settings with librdkafka's constructor.
 
-The test speaks TAP. It needs no broker, and pip fetches confluent-kafka into the cache of `rehearse`.
+The test needs no broker, and pip fetches confluent-kafka into the cache of `rehearse`.
 """
 
 import ctypes
+import functools
 import importlib
 import json
 import random
@@ -12,14 +12,11 @@ import re
 import sys
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
-sys.path[:0] = [str(ROOT / "tests" / "cli"), str(ROOT / "kafka/player")]
-tap = importlib.import_module("tap")
-PLACE = importlib.import_module("place").Place(sys.argv[1])
-sys.path.insert(0, str(importlib.import_module("fencepost_player.releases.distribution").confluent_kafka_folder()))
-KAFKA = importlib.import_module("confluent_kafka")
-LIBRARY = ctypes.CDLL(KAFKA.cimpl.__file__)
+from assertions import same
+from fencepost_player.releases.distribution import confluent_kafka_folder
+from place import Place
 
+PLACE = Place()
 LIMITS = (0, 1, 5, 10, 1000, 300_000, 900_000, 10**6, 3_600_000, 86_400_000, 10**8, 10**9)
 NUMBERS = sorted({str(limit + step) for limit in LIMITS for step in (-1, 0, 1)} | {"2147483647", "soon"})
 TRUTHS = ["true", "False", "TRUE", "t", "0", "1", "yes"]
@@ -36,6 +33,17 @@ WORDS = {
 }
 
 
+@functools.cache
+def kafka():
+    sys.path.insert(0, str(confluent_kafka_folder()))
+    return importlib.import_module("confluent_kafka")
+
+
+@functools.cache
+def library():
+    return ctypes.CDLL(kafka().cimpl.__file__)
+
+
 def keys_of(kind):
     rows = json.loads(PLACE.run("describe", "settings", "--format", "json").out)["settings"]
     keys = [row["name"] for row in rows if f"librdkafka {kind}" in json.dumps(row)]
@@ -47,10 +55,10 @@ def starts(kind, config):
     try:
         if kind == "producer":
             # Without any setting of a topic, librdkafka checks the topic's defaults only at the first record.
-            KAFKA.Producer({"log_level": 0, "compression.level": -1, **config})
+            kafka().Producer({"log_level": 0, "compression.level": -1, **config})
         else:
-            KAFKA.Consumer({"log_level": 0, "group.id": "g", **config}).close()
-    except KAFKA.KafkaException:
+            kafka().Consumer({"log_level": 0, "group.id": "g", **config}).close()
+    except kafka().KafkaException:
         return False
     return True
 
@@ -72,7 +80,7 @@ def test_single_values():
         for key in keys_of(kind)
         for value in WORDS.get(key, NUMBERS)
     ]
-    tap.same([case for case in cases if starts(*case) != is_accepted(*case)], [])
+    same([case for case in cases if starts(*case) != is_accepted(*case)], [])
 
 
 def test_combinations():
@@ -89,7 +97,7 @@ def test_combinations():
     }
     draw = random.Random(1)
     configs = [{key: draw.choice(related[key]) for key in draw.sample(list(related), 3)} for _ in range(300)]
-    tap.same([one for one in configs if starts("producer", one) != is_accepted("producer", one)], [])
+    same([one for one in configs if starts("producer", one) != is_accepted("producer", one)], [])
 
 
 def property_table():
@@ -97,7 +105,7 @@ def property_table():
     file, libc = PLACE.path("properties.md"), ctypes.CDLL(None)
     libc.fopen.restype = ctypes.c_void_p
     stream = ctypes.c_void_p(libc.fopen(str(file).encode(), b"w"))
-    LIBRARY.rd_kafka_conf_properties_show(stream)
+    library().rd_kafka_conf_properties_show(stream)
     libc.fclose(stream)
     for line in Path(file).read_text().splitlines():
         if "*Type:" in line and "dedicated API" not in line:
@@ -107,10 +115,10 @@ def property_table():
 
 def can_be_set(key, value):
     """No client is created, so no value is used as an address or a file."""
-    LIBRARY.rd_kafka_conf_new.restype = ctypes.c_void_p
-    config = ctypes.c_void_p(LIBRARY.rd_kafka_conf_new())
-    result = LIBRARY.rd_kafka_conf_set(config, key.encode(), value.encode(), None, ctypes.c_size_t(0))
-    LIBRARY.rd_kafka_conf_destroy(config)
+    library().rd_kafka_conf_new.restype = ctypes.c_void_p
+    config = ctypes.c_void_p(library().rd_kafka_conf_new())
+    result = library().rd_kafka_conf_set(config, key.encode(), value.encode(), None, ctypes.c_size_t(0))
+    library().rd_kafka_conf_destroy(config)
     return result == 0
 
 
@@ -132,7 +140,7 @@ def test_property_table():
             for name, value in ((name, value) for name in (key, f"topic.{key}") for value in samples_of(values)):
                 if can_be_set(name, value) != is_accepted(kind, {name: value}, refusal="does not start with"):
                     wrong.append((kind, name, value))
-    tap.same(wrong, [])
+    same(wrong, [])
 
 
 def test_combinations_without_effect():
@@ -168,8 +176,4 @@ def test_combinations_without_effect():
         for kind, related in (("producer", producer), ("consumer", consumer))
         for _ in range(300)
     ]
-    tap.same([case for case in cases if starts(*case) != is_accepted(*case)], [])
-
-
-if __name__ == "__main__":
-    sys.exit(tap.main(tap.cases_of(globals())))
+    same([case for case in cases if starts(*case) != is_accepted(*case)], [])

@@ -1,43 +1,49 @@
-#!/usr/bin/env python3
-"""Audits a real Kafka that this test starts on the loopback interface: `live_audit_test.py PROGRAM JARS [VERSION]`.
+"""Audits a real Kafka that this test starts on the loopback interface.
 
-The test needs Java 17 and Maven, and keeps the jars of each release below the folder JARS. It speaks TAP, and its last
-line is `N passed, N failed`."""
+The test needs Java 17 and Maven. It runs on two releases, because their tools differ."""
 
 import contextlib
 import functools
-import io
 import json
 import shlex
 import socket
 import subprocess
-import sys
 from pathlib import Path
 
-sys.path.append(str(Path(__file__).resolve().parent.parent / "cli"))
-
+import pytest
 import real_kafka
 from real_kafka import HIDDEN_SETTING, PASSWORDS
 
-import tap
-from place import Place
-from tap import has, same
+from assertions import has, same
+from place import BUILD, Place
 
-if len(sys.argv) not in (3, 4):
-    sys.exit(__doc__)
-PLACE = Place(sys.argv[1])
-VERSION = sys.argv[3] if len(sys.argv) == 4 else "3.9.1"
-JARS = Path(sys.argv[2], VERSION).resolve()
+PLACE = Place()
 WRONG_PASSWORD = "wrongHq57Lm2x"
 SECRETS = [*PASSWORDS.values(), HIDDEN_SETTING, WRONG_PASSWORD]
 OPTIONS = ["--pairs", "5", "--format", "json"]
 RUNNING = contextlib.ExitStack()
+NODES = []
 
 
-@functools.cache
+@pytest.fixture(scope="module", autouse=True, params=["3.9.1", "4.4.0"])
+def version(request):
+    """Starts each release in an empty folder."""
+    jars = Path(BUILD, "kafka-jars", request.param)
+    real_kafka.fetch(request.param, jars)
+    PLACE.clear()
+    live.cache_clear()
+    with RUNNING:
+        NODES[:] = [first_node(jars)]
+        yield request.param
+
+
 def kafka():
+    return NODES[0]
+
+
+def first_node(jars):
     """Starts the node. The user `auditor` gets only the ACLs that docs/reference/audit.md lists."""
-    node = RUNNING.enter_context(real_kafka.started(JARS, Path(PLACE.path("kafka"))))
+    node = RUNNING.enter_context(real_kafka.started(jars, Path(PLACE.path("kafka"))))
     topic = ["--topic", "orders", "--partitions", "2", "--replication-factor", "1", "--config", "retention.ms=86400000"]
     node.administer("kafka-topics", "--create", *topic)
     operations = ["--operation", "Describe", "--operation", "DescribeConfigs"]
@@ -94,10 +100,10 @@ def test_hidden_setting():
     same(*({line.partition("=")[0] for line in text.splitlines()} for text in (saved, printed)))
 
 
-def test_version_and_mode():
+def test_version_and_mode(version):
     """The audit finds the version and the mode, and assumes neither"""
     result = json_of(live())
-    same((result["kafka"], result["mode"]), (VERSION.rpartition(".")[0], "kraft"))
+    same((result["kafka"], result["mode"]), (version.rpartition(".")[0], "kraft"))
     assumptions = [json.dumps(each) for each in result["assumptions"]]
     same([each for each in assumptions if "--kafka-version" in each or "--mode" in each], [])
 
@@ -140,10 +146,11 @@ def test_unreachable():
         refused(audit("closed", config, f"127.0.0.1:{reserved.getsockname()[1]}"), "the cluster is unreachable")
 
 
-def test_fixes():
+def test_fixes(version):
     """The fix scripts work, leave only the operator's throttles, and a second audit no longer has their findings"""
+    jars = Path(BUILD, "kafka-jars", version)
     for number in (2, 3):
-        RUNNING.enter_context(real_kafka.started(JARS, Path(PLACE.path(f"kafka{number}")), number, kafka()))
+        RUNNING.enter_context(real_kafka.started(jars, Path(PLACE.path(f"kafka{number}")), number, kafka()))
     capped = ["--topic", "capped", "--replica-assignment", "2", "--config", "min.insync.replicas=2"]
     kafka().administer("kafka-topics", "--create", *capped)
     config = kafka().command_config("admin", PASSWORDS["admin"])
@@ -170,19 +177,3 @@ def test_fixes():
     same((topics.count("min.insync.replicas=2"), topics.count("throttled")), (2, 1))
     same(sorted(brokers.splitlines()), sorted(earlier.splitlines()))
     has(topics + brokers, rate, replicas + "0:1,1:1")
-
-
-def main():
-    real_kafka.fetch(VERSION, JARS)
-    with RUNNING:
-        kafka()
-        with contextlib.redirect_stdout(io.StringIO()) as report:
-            code = tap.main(tap.cases_of(globals()))
-    text = report.getvalue()
-    passed, failed = (sum(line.startswith(word) for line in text.splitlines()) for word in ("ok ", "not ok "))
-    print(f"{text}{passed} passed, {failed} failed")
-    return code
-
-
-if __name__ == "__main__":
-    sys.exit(main())

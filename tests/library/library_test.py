@@ -1,16 +1,9 @@
-#!/usr/bin/env python3
-"""Holds the scenarios of scenarios/library to what a library promises.
-
-  check_library.py PROGRAM NAME         one scenario: its words; its expectations with the seeds 1 to 3; and that
-                                        what tests/checks/library_awake.json plants or changes turns it red with each of them
-  check_library.py --long PROGRAM NAME  the same with the seeds 4 to 20
-  check_library.py --complete NAME...   the names are the folder's and the table's, and no title stands twice
-  check_library.py --self-test PROGRAM  plants an offence of each kind and fails unless it is found
+"""The scenarios of scenarios/library keep what a library promises.
 
 To add a scenario:
 1. Write the file in `scenarios/library/`, with a title, a story of two to eight short sentences, and expectations that
    hold for every seed. In `exposes`, list two to five invariants that the run exercises.
-2. Add its name to `tests/library/meson.build` and `reports/describe/library_chapters.cpp`.
+2. Add its name to `reports/describe/library_chapters.cpp`.
 3. In `tests/checks/library_awake.json`, name a defect, setting or version that makes the scenario fail.
 """
 
@@ -18,11 +11,15 @@ import json
 import pathlib
 import re
 import subprocess
-import sys
 import tempfile
 
+import pytest
+
+from assertions import has, same
+from place import PROGRAM
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-SEEDS = range(4, 21) if "--long" in sys.argv else range(1, 4)
+QUICK_SEEDS, LONG_SEEDS = range(1, 4), range(4, 21)
 PASSED, RED = 0, (10, 11)
 SENTENCES, WORDS, EXPOSES = (2, 8), (40, 90), (2, 5)
 LONGEST = 24  # words of one sentence: a story is read once, by people of many languages
@@ -54,13 +51,13 @@ def in_words(proof):
     return "the version " + proof["version"]
 
 
-def exit_codes_with(program, scenario, proof):
+def exit_codes_with(seeds, scenario, proof):
     with tempfile.TemporaryDirectory() as folder:
         path = pathlib.Path(folder, "scenario.json")
         if "version" in proof:
             scenario["cluster"]["version"] = proof["version"]
         path.write_text(json.dumps(scenario), encoding="utf-8")
-        return exit_codes(program, path, [] if "version" in proof else in_words(proof).split())
+        return exit_codes(seeds, path, [] if "version" in proof else in_words(proof).split())
 
 
 def check_words(scenario):
@@ -88,9 +85,9 @@ def first_imbalance(runs):
     return next(texts, None)
 
 
-def exit_codes(program, path, extra):
+def exit_codes(seeds, path, extra):
     """Of each seed; a string if the program did not get so far, or if the totals of a run do not balance."""
-    command = [program, "run", str(path), "--seeds", f"{SEEDS[0]}:{SEEDS[-1]}", "--format", "json"] + extra
+    command = [PROGRAM, "run", str(path), "--seeds", f"{seeds[0]}:{seeds[-1]}", "--format", "json"] + extra
     result = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False, timeout=280)
     try:
         runs = json.loads(result.stdout)["runs"]
@@ -100,42 +97,39 @@ def exit_codes(program, path, extra):
     if "--defect" not in extra and (imbalance := first_imbalance(runs)):
         return imbalance
     codes = [run["exit"] for run in runs]
-    return codes if len(codes) == len(SEEDS) else f"{len(codes)} runs instead of {len(SEEDS)}"
+    return codes if len(codes) == len(seeds) else f"{len(codes)} runs instead of {len(seeds)}"
 
 
-def seeds_where(codes, is_bad):
-    return ", ".join(f"{seed} ({code})" for seed, code in zip(SEEDS, codes) if is_bad(code))
+def seeds_where(seeds, codes, is_bad):
+    return ", ".join(f"{seed} ({code})" for seed, code in zip(seeds, codes) if is_bad(code))
 
 
-def check_scenario(program, library, name):
+def check_scenario(seeds, library, name):
     yield from check_words(library.read(name))
-    codes = exit_codes(program, library.path(name), [])
+    codes = exit_codes(seeds, library.path(name), [])
     if isinstance(codes, str):
         yield codes
         return
-    if bad := seeds_where(codes, lambda code: code != PASSED):
+    if bad := seeds_where(seeds, codes, lambda code: code != PASSED):
         yield f"it does not hold with every seed; seeds and exit codes: {bad}"
     proofs = library.awake.get(name, [])
     if not proofs:
         yield "nothing in tests/checks/library_awake.json turns it red"
     for proof in proofs:
-        codes = exit_codes_with(program, library.read(name), proof)
+        codes = exit_codes_with(seeds, library.read(name), proof)
         if isinstance(codes, str):
             yield f"{in_words(proof)}: {codes}"
-        elif asleep := seeds_where(codes, lambda code: code not in RED):
+        elif asleep := seeds_where(seeds, codes, lambda code: code not in RED):
             yield f"{in_words(proof)} does not turn it red; seeds and exit codes: {asleep}"
 
 
-def check_complete(library, listed):
-    for kind, names in (("tests/library/meson.build", listed), ("tests/checks/library_awake.json", list(library.awake))):
-        for name in library.names():
-            if name not in names:
-                yield f"{name} is missing in {kind}"
-        for name in names:
-            if name not in library.names():
-                yield f"{kind} names {name}, which is no file"
-    if listed != sorted(set(listed)):
-        yield "the list in tests/library/meson.build is not sorted"
+def check_complete(library):
+    for name in library.names():
+        if name not in library.awake:
+            yield f"{name} is missing in tests/checks/library_awake.json"
+    for name in library.awake:
+        if name not in library.names():
+            yield f"tests/checks/library_awake.json names {name}, which is no file"
     titles = {}
     for name in library.names():
         title = library.read(name).get("title")
@@ -144,24 +138,40 @@ def check_complete(library, listed):
         titles[title] = name
 
 
-def self_test(program):
-    source = Library(ROOT / "scenarios/library", ROOT / "tests/checks/library_awake.json")
-    name = "leader-crash"
-    proofs = source.awake[name]
+LIBRARY = Library(ROOT / "scenarios/library", ROOT / "tests/checks/library_awake.json")
 
-    def found(change, awake, listed):
+
+@pytest.mark.parametrize("name", LIBRARY.names())
+@pytest.mark.parametrize("seeds", [pytest.param(QUICK_SEEDS, id="quick"),
+                                   pytest.param(LONG_SEEDS, id="long", marks=pytest.mark.long)])
+def test_scenario(seeds, name):
+    """A scenario has its words, holds with each seed, and fails with what library_awake.json plants or changes"""
+    same(list(check_scenario(seeds, LIBRARY, name)), [])
+
+
+def test_complete():
+    """library_awake.json has exactly the scenarios of the folder, and no title appears twice"""
+    same(list(check_complete(LIBRARY)), [])
+
+
+def test_planted_offences():
+    """The checks find an offence of each kind"""
+    name = "leader-crash"
+    proofs = LIBRARY.awake[name]
+
+    def found(change, awake, files):
         with tempfile.TemporaryDirectory() as folder:
             scenarios = pathlib.Path(folder, "library")
             scenarios.mkdir()
             table = pathlib.Path(folder, "awake.json")
             table.write_text(json.dumps(awake), encoding="utf-8")
-            for copy in sorted({name, *listed} - {"absent"}):
-                scenario = source.read(name)
+            for copy in files:
+                scenario = LIBRARY.read(name)
                 scenario["title"] += " " + copy
                 change(scenario)
                 (scenarios / (copy + ".json")).write_text(json.dumps(scenario), encoding="utf-8")
             library = Library(scenarios, table)
-            return " | ".join([*check_scenario(program, library, name), *check_complete(library, listed)])
+            return " | ".join([*check_scenario(QUICK_SEEDS, library, name), *check_complete(library)])
 
     def nothing(_):
         pass
@@ -187,7 +197,6 @@ def self_test(program):
     good = {name: proofs}
     both = {name: proofs, "copy": proofs}
     plants = [
-        ("", nothing, good, [name]),
         ("does not hold with every seed", expects_too_much, good, [name]),
         ("does not turn it red", expects_too_little, good, [name]),
         ("no title", has_no_key("title"), good, [name]),
@@ -202,37 +211,9 @@ def self_test(program):
         ("has the title of", is_called("The same"), both, ["copy", name]),
         ("nothing in tests/checks/library_awake.json", nothing, {name: []}, [name]),
         ("missing in tests/checks/library_awake.json", nothing, {}, [name]),
-        ("missing in tests/library/meson.build", nothing, good, []),
-        ("which is no file", nothing, good, ["absent", name]),
-        ("not sorted", nothing, both, [name, "copy"]),
+        ("which is no file", nothing, both, [name]),
         ("exit code 64", nothing, {name: [{"defect": "no-such-defect"}]}, [name]),
     ]
-    failed = 0
-    for wanted, change, awake, listed in plants:
-        report = found(change, awake, listed)
-        if (wanted not in report) if wanted else report:
-            failed += 1
-            print(f"planted \"{wanted or 'nothing'}\", found: {report or 'nothing'}")
-    print(f"{len(plants) - failed} passed, {failed} failed")
-    return 1 if failed else 0
-
-
-def main():
-    arguments = [word for word in sys.argv[1:] if word != "--long"]
-    library = Library(ROOT / "scenarios/library", ROOT / "tests/checks/library_awake.json")
-    if arguments[:1] == ["--complete"]:
-        problems = list(check_complete(library, arguments[1:]))
-    elif arguments[:1] == ["--self-test"] and len(arguments) == 2:
-        return self_test(arguments[1])
-    elif len(arguments) == 2:
-        problems = [f"{arguments[1]}: {problem}" for problem in check_scenario(arguments[0], library, arguments[1])]
-    else:
-        print(__doc__, file=sys.stderr)
-        return 64
-    for problem in problems:
-        print(problem)
-    return 1 if problems else 0
-
-
-if __name__ == "__main__":
-    sys.exit(main())
+    same(found(nothing, good, [name]), "")
+    for wanted, change, awake, files in plants:
+        has(found(change, awake, files), wanted)
