@@ -1,6 +1,6 @@
 """Runs small Java programs on the virtual clock, without Kafka.
 
-JAVA_HOME chooses the JDK, and XDG_CACHE_HOME the folder for what is built."""
+JAVA_HOME chooses the JDK."""
 
 import collections
 import contextlib
