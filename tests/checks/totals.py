@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Prints `N passed, N failed` for the last `meson test` of each build folder given; 1 when anything failed
+"""Prints `N passed, N failed` for the logs of Meson and pytest in each build folder given; 1 when anything failed
 or nothing ran (which counts as one failure). Skipped tests are named only when there are any. Each failed
 case of a TAP test is printed first."""
 
@@ -9,6 +9,7 @@ import os
 import re
 import sys
 import xml.etree.ElementTree as ElementTree
+from pathlib import Path
 
 
 def totals(build):
@@ -16,10 +17,9 @@ def totals(build):
     logs = glob.glob(os.path.join(build, "meson-logs", "testlog*.junit.xml"))
     if not logs:
         return 0, 1, 0
-    newest = max(logs, key=os.path.getmtime)
     passed = failed = skipped = 0
     failed_names = set()
-    for suite in ElementTree.parse(newest).getroot().iter("testsuite"):
+    for suite in (suite for log in logs for suite in ElementTree.parse(log).getroot().iter("testsuite")):
         for case in suite.iter("testcase"):
             if case.find("failure") is not None or case.find("error") is not None:
                 failed += 1
@@ -29,8 +29,8 @@ def totals(build):
             else:
                 passed += 1
     # A program that dies between two cases, or that a checker stops after its last one, has no bad case.
-    with open(newest[:-len(".junit.xml")] + ".json", encoding="utf-8") as log:
-        for line in log:
+    for log in Path(build, "meson-logs").glob("testlog*.json"):
+        for line in log.read_bytes().splitlines():
             test = json.loads(line)
             if test["result"] in ("OK", "SKIP", "EXPECTEDFAIL"):
                 continue

@@ -1,5 +1,4 @@
-#!/usr/bin/env python3
-"""./fencepost never runs a program that is older than its sources. `wrapper_test.py PROGRAM`; speaks TAP.
+"""./fencepost never runs a program that is older than its sources.
 
 The script runs in a copy of the sources, with a stand-in for ninja that only notes that it was called.
 """
@@ -9,21 +8,21 @@ import os
 import re
 import shutil
 import subprocess
-import sys
 import time
 
-import tap
-from tap import has, same
+import pytest
 
+from assertions import has, same
 from place import ROOT, Place, source
 
-PLACE = Place(sys.argv[1])
+PLACE = Place()
 FOLDERS = ["cli", "kafka", "model", "playground", "reports", "scenarios", "sim", "tools"]
 READ_AT_RUN_TIME = ("kafka/jvm/", "kafka/junit/", "kafka/player/")
 READ_AT_RUN_TIME += ("scenarios/history/", "scenarios/lessons/", "scenarios/library/")
 
 
-def prepare():
+@pytest.fixture(scope="module", autouse=True)
+def _copy_of_sources():
     for folder in FOLDERS:
         shutil.copytree(os.path.join(ROOT, folder), PLACE.path(folder), ignore=shutil.ignore_patterns("node_modules"))
     for name in ("fencepost", "meson.build", "meson_options.txt"):
@@ -52,7 +51,7 @@ def builds_after_edit(name):
     return has_built
 
 
-@tap.long
+@pytest.mark.long
 def test_every_kind_of_source():
     """An edit of any kind of file in any source folder starts a build"""
     files = [name for folder in FOLDERS for name in glob.glob(f"{folder}/**/*.*", root_dir=PLACE.name, recursive=True)]
@@ -97,26 +96,3 @@ def test_one_build_at_a_time():
     was_locked = builds_after_edit("meson.build")
     PLACE.write("bin/ninja", ninja)
     same(was_locked, True)
-
-
-def test_homebrew():
-    """On macOS, the script names the missing Homebrew packages, which are those that the workflow installs"""
-    mac = Place(os.path.join(ROOT, "tests/install-packages"), env={})
-    os.symlink(shutil.which("bash"), mac.path("bash"))
-
-    def run_with(stand_ins):
-        for name, line in stand_ins.items():
-            os.chmod(mac.path(mac.write(name, f"#!/bin/sh\n{line}\n")), 0o755)
-        return mac.run("program", env={"PATH": mac.name, "BASH_COMPAT": "3.2"})
-
-    has(run_with({"uname": "echo Darwin"}).err, "xcode-select --install")
-    bare = run_with({"c++": 'read -r line; [ "$line" = "#include <version>" ] || [ "$CPATH" = /brew/include ]'})
-    same(bare.returncode, 69)
-    has(source(".github/workflows/tests.yml"), "run: " + bare.err.split('"')[1] + "\n")
-    ready = run_with({"brew": "echo /brew", "meson": "", "ninja": "", "pkg-config": ""})
-    same((ready.returncode, ready.err), (0, ""))
-
-
-if __name__ == "__main__":
-    prepare()
-    sys.exit(tap.main(tap.cases_of(globals())))
