@@ -1,6 +1,4 @@
-"""Holds the files that the self-test plants. In each text, OLD names an old file that has the mistake."""
-
-from __future__ import annotations
+"""Holds the files that lint_test.py plants. In each text, OLD names an old file that has the mistake."""
 
 from dataclasses import dataclass
 
@@ -121,26 +119,24 @@ USES_PYTHON = "from old import double\n\nprint(double(2))\n"
 DIVISION = "bugprone-integer-division"
 
 SAMPLES = (
+    Sample("clang-format", "model/{}.h", HEADER, (" / ", "/"), "clang-format-violations"),
     Sample("clang-tidy", "model/{}.h", HEADER, ("2.0", "2"), DIVISION, '#include "OLD"\n'),
     Sample("clang-tidy", "tests/{}_test.cpp", DOCTEST, ("2.0", "2"), DIVISION),
-    Sample("ruff check", "tools/{}.py", PYTHON, ("count: int", "count"), "ANN001"),
-    Sample("ruff check", "tools/{}-script", PYTHON, ("count * 2", "amount * 2"), "F821"),
-    Sample(
-        "ruff check", "tools/{}_test.py", "def test_sum(count):\n    assert count\n", ("t count", "t amount"), "F821"
-    ),
-    Sample("ruff format", "tools/{}.py", PYTHON, (" * ", "*"), "count*2"),
+    Sample("ruff", "tools/{}.py", PYTHON, ("count: int", "count"), "ANN001"),
+    Sample("ruff", "tools/{}-script", PYTHON, ("count * 2", "amount * 2"), "F821"),
+    Sample("ruff", "tools/{}_test.py", "def test_sum(count):\n    assert count\n", ("t count", "t amount"), "F821"),
+    Sample("ruff", "tools/{}.py", PYTHON, (" * ", "*"), "count*2"),
     Sample("mypy", "tools/{}.py", PYTHON, ("count: int", "count"), "no-untyped-def", USES_PYTHON),
     Sample("mypy", "tools/{}-script", PYTHON, ("count * 2", "str(count)"), "return-value"),
     Sample("shellcheck", "tools/{}.sh", SHELL, ('"$1"', "$1"), "SC2086", "#!/bin/sh\n. tools/OLD\n"),
     Sample("shellcheck", "tools/{}-script", SHELL, ('"$1"', "$1"), "SC2086"),
-    Sample("ESLint", "reports/page/src/{}.tsx", COMPONENT, ("number", "any"), "no-explicit-any", USES_COMPONENT),
-    Sample("ESLint", "tools/{}.mjs", SCRIPT, ("count * 2", "count * amount"), "no-undef"),
-    Sample("Stylelint", "tools/{}.css", "p {\n  color: red;\n}\n", ("color", "colour"), "property-no-unknown"),
+    Sample("eslint", "reports/page/src/{}.tsx", COMPONENT, ("number", "any"), "no-explicit-any", USES_COMPONENT),
+    Sample("eslint", "tools/{}.mjs", SCRIPT, ("count * 2", "count * amount"), "no-undef"),
+    Sample("stylelint", "tools/{}.css", "p {\n  color: red;\n}\n", ("color", "colour"), "property-no-unknown"),
     Sample("tsc", "reports/page/src/{}.tsx", COMPONENT, ("count + 1", "'1'"), "TS2345", USES_COMPONENT),
     Sample("tsc", "tools/{}.mjs", SCRIPT, ("{number} ", ""), "TS7006", USES_SCRIPT),
-    Sample("javac", "tools/{}/Names.java", JAVA, ("? text", "? (String) text"), "[cast]"),
     *(
-        Sample("Checkstyle", f"tools/{{}}/{check}/Names.java", JAVA, mistake, f"[{check}]")
+        Sample("checkstyle", f"tools/{{}}/{check}/Names.java", JAVA, mistake, f"[{check}]")
         for check, mistake in JAVA_MISTAKES.items()
     ),
 )
