@@ -1,5 +1,5 @@
-# Runs the tests on Linux. On macOS, it runs the library and compares the fingerprints with those from Linux.
-# A pull request must also pass what every commit gets in .ci/run, and the gate with its base as the baseline.
+# Runs .ci/run on Linux. On macOS, it runs the library and compares the fingerprints with those from Linux.
+# A pull request must also pass the gate with its base as the baseline.
 name: tests
 
 on:
@@ -21,7 +21,7 @@ jobs:
     container:
       image: debian:12
       options: --init # reaps the processes that tests leave without a parent
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - name: Install git
         run: |
@@ -29,37 +29,16 @@ jobs:
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v6
         with:
+          fetch-depth: 0 # clang-format reads the history
           persist-credentials: false
-      # GitHub sets CI=true, so a test whose tool is missing fails.
-      - run: tests/install-packages ci
-      - run: tests/run --all
+      - uses: ./.github/actions/toolchain
+      - run: .ci/run
       - run: tests/checks/fingerprints build/cli/fencepost >linux.txt
       - uses: actions/upload-artifact@v7
         with:
           name: fingerprints
           path: linux.txt
           if-no-files-found: error
-
-  every-commit:
-    if: github.event_name == 'pull_request'
-    runs-on: ubuntu-latest
-    container:
-      image: debian:12
-      options: --init
-    timeout-minutes: 90
-    env:
-      FENCEPOST_BASE: HEAD^1 # HEAD merges the pull request, and its first parent is the base
-    steps:
-      - name: Install git
-        run: |
-          apt-get update && apt-get install -y --no-install-recommends ca-certificates git
-          git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: actions/checkout@v6
-        with:
-          fetch-depth: 0 # the linters read the history
-          persist-credentials: false
-      - uses: ./.github/actions/toolchain
-      - run: .ci/run --no-turn
 
   gate:
     if: github.event_name == 'pull_request'
@@ -75,6 +54,7 @@ jobs:
         with:
           persist-credentials: false
           fetch-depth: 2 # HEAD merges the pull request, and its first parent is the base
+      - uses: ./.github/actions/toolchain
       - run: tests/gate HEAD^1
       - uses: actions/upload-artifact@v7
         if: always()
@@ -91,7 +71,8 @@ jobs:
       - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - run: brew install meson ninja pkgconf fmt nlohmann-json cli11 utf8cpp utf8proc libyaml asio lz4 snappy zstd
+      - run: brew install python@3.15
+      - run: brew install ninja pkgconf fmt nlohmann-json cli11 utf8cpp utf8proc libyaml asio lz4 snappy zstd
       - name: Build the program and run the library
         run: /bin/bash ./fencepost test scenarios/library --seeds 1:20
       - uses: actions/download-artifact@v8

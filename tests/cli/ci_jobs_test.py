@@ -191,9 +191,9 @@ def test_release_tag():
 
 
 def test_scheduled_checks():
-    """The scheduled workflow has a job for each slow check of .ci/run, and keeps a given seed"""
-    step = yaml.safe_load(source(".github", "workflows", "slow-checks.yml"))["jobs"]["plan"]["steps"][-1]
-    checks = set(re.findall(r"^if is_chosen ([\w-]+);", source(".ci", "run"), re.M)) - {"every-commit"}
+    """The scheduled workflow has a job for each long check of .ci/run, and keeps a given seed"""
+    step = yaml.safe_load(source(".github", "workflows", "long-checks.yml"))["jobs"]["plan"]["steps"][-1]
+    checks = re.findall(r"^check_([\w-]+)\(\)", source(".ci", "long-checks"), re.M)
     for seed in ["", "7"]:
         place = Place(PROGRAM)
         same(GitHub(ROOT, "").step(step["run"], "bash", {"SEED": seed, "GITHUB_OUTPUT": place.path("output")})[0], 0)

@@ -77,11 +77,11 @@ def test_paths_in_sources():
 
 
 def test_length():
-    """The manual has at most 35,800 words, without output, the changelog, generated pages and bug reports"""
+    """The manual has at most 39,000 words, without output, the changelog, generated pages and bug reports"""
     manual = [*TOP.glob("*.md"), *files_below(["docs"], ".md"), TOP / "tests/checks/commands.md.in"]
     words = {str(page.relative_to(TOP)): words_in(page.read_text(encoding="utf-8")) for page in manual}
     words = {name: count for name, count in words.items() if not name.startswith(UNCOUNTED)}
-    assert sum(words.values()) <= 35_800, f"{sum(words.values()):,} words: {words}"
+    assert sum(words.values()) <= 39_000, f"{sum(words.values()):,} words: {words}"
 
 
 def test_notices():

@@ -32,6 +32,15 @@ def test_kraft():
     same([row["what"] for row in recording["faults"] if "version" in row][-2:], ["start", "features"])
 
 
+def test_one_broker():
+    """A short upgrade restarts the controller and the broker with the new release, and loses no record"""
+    options = [*ONE_BROKER, "--rate", "2/s", "--until", "30s", "--expect", "records_failed == 0"]
+    recording = recorded(*options, "--fault", "upgrade cluster to 4.4 at 2s")
+    same(starts_in(recording), ["c1 4.4", "b1 4.4"])
+    same(recording["releases"]["b1"], ["3.9.1", "4.4.0"])
+    same([row["what"] for row in recording["faults"] if "version" in row][-1], "features")
+
+
 def test_levels():
     """An upgrade sets the default levels of its release, which in 4.0 has no eligible leader replicas"""
     code, output = printed("run", *ONE_BROKER, "--until", "5s", "--fault", "upgrade cluster to 4.0 at 1s")

@@ -115,7 +115,7 @@ test('nothing gives the answer away before the learner has answered', async ({ p
   await expect(sentence(page)).toContainText('no leader');
 });
 
-test('a learner predicts by mouse, sees the proof, changes acks and hands in a sheet', async ({ page }) => {
+test('a learner predicts by mouse, sees the proof, changes acks and hands in a sheet @short', async ({ page }) => {
   await open(page, '#lesson=110-acknowledged-and-lost');
   await curtain(page).getByRole('button', { name: 'acks' }).click();
   await expect(page.getByRole('dialog', { name: 'acks' })).toContainText('when a write counts as done');

@@ -47,7 +47,7 @@ test('a first visitor crashes the leader within three clicks', async ({ page }) 
   await expect(band(page)).toHaveAttribute('title', /^crash b2 \(leader of t-0\)/);
 });
 
-test('a clicked fault shows at once, and the saved scenario gives the same run', async ({ page }) => {
+test('a clicked fault shows at once, and the saved scenario gives the same run @short', async ({ page }) => {
   await open(page, '#library=zombie-leader');
   await press(page, 'j j');
   await node(page, 'b3').click();

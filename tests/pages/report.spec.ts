@@ -124,7 +124,7 @@ test('two runs with the same past have the same lanes under the curtain', async 
   expect(pictures[0].equals(pictures[1])).toBe(true);
 });
 
-test('a report opens on its result, and a failed run on its failure', async ({ page }) => {
+test('a report opens on its result, and a failed run on its failure @short', async ({ page }) => {
   const { url, data } = writeReport('zombie-leader');
   await page.goto(url);
   await expect(curtain(page)).toContainText('PASS WITH LOSS');
@@ -135,7 +135,7 @@ test('a report opens on its result, and a failed run on its failure', async ({ p
   await expect(curtain(page)).toContainText('controller-epoch-grows is broken');
 });
 
-test('"Why?" lists the causes, and a cause moves the cursor of both views', async ({ page }) => {
+test('"Why?" lists the causes, and a cause moves the cursor of both views @short', async ({ page }) => {
   const { url, data } = writeReport('zombie-leader');
   await page.goto(`${url}#m${momentOf(data, 'leader b3')}`);
   await button(page, 'Why?').click();

@@ -1,5 +1,5 @@
-# Runs each slow check of .ci/run as its own job, with fresh seeds. Each job prints the command that repeats it.
-name: slow checks
+# Runs each long check of .ci/run as its own job, with fresh seeds. Each job prints the command that repeats it.
+name: long checks
 
 on:
   schedule:
@@ -45,7 +45,7 @@ jobs:
       image: debian:12
       # --init reaps orphaned processes. A rehearsal needs namespaces, and debootstrap needs mounts.
       options: --init --privileged
-    timeout-minutes: 180
+    timeout-minutes: 300
     env:
       CHECK: ${{ matrix.check }}
       FENCEPOST_FIRST_SEED: ${{ needs.plan.outputs.seed }}
@@ -57,16 +57,8 @@ jobs:
         run: |
           apt-get update && apt-get install -y --no-install-recommends ca-certificates git
           git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      # The sanitizers of clang 14 crash at start-up with more random address bits.
-      - run: echo 28 >/proc/sys/vm/mmap_rnd_bits
       - uses: actions/checkout@v6
         with:
-          fetch-depth: 0 # the linters read the history
           persist-credentials: false
       - uses: ./.github/actions/toolchain
-      - run: tests/install-packages ci
-      - name: Build the program and the tests
-        run: |
-          tests/set-up-build build -Dtests=enabled -Dwerror=true
-          ninja -C build --quiet meson-test-prereq
       - run: .ci/run "$CHECK"
