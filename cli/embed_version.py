@@ -4,8 +4,6 @@
 Meson's vcs_tag() cannot leave the commit out, and would name the commit of any repository around an unpacked tree.
 """
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path
@@ -18,7 +16,7 @@ def commit_of(root: Path) -> str | None:
     command = ["git", "--git-dir", str(root / ".git"), "rev-parse", "--verify", "HEAD"]
     try:
         return subprocess.run(command, capture_output=True, text=True, check=True).stdout[:COMMIT_DIGITS]
-    except (OSError, subprocess.CalledProcessError):
+    except OSError, subprocess.CalledProcessError:
         return None
 
 

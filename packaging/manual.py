@@ -1,8 +1,6 @@
 #!/usr/bin/env python3
 """Prints the manual page, which is made of the program's help: `manual.py [EMULATOR] PROGRAM`."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """Builds BUILD/site and checks it: `generate.py BUILD`. The script `build` runs this in the generator's environment."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Finds broken links, anchors and pictures in built HTML, and anything that a page loads from another host."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator
 from html.parser import HTMLParser

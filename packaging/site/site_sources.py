@@ -3,8 +3,6 @@
 The site keeps the paths of the repository. A linked text file gets a page that shows it, and a linked folder gets a
 page that lists it, so the site never has to link to a copy of the repository."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections import deque

@@ -6,8 +6,6 @@ a time from any other machine ends with its own. A part is written as soon as it
 parts to continue after an interruption. `serving` needs kcat, `page` the tools of the browser tests, and `growth` 3 GB
 of memory. New alarms are saved in build/evidence."""
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

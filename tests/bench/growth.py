@@ -8,8 +8,6 @@ The baseline of a case is the same command on a smaller cluster. It runs before 
 load on the machine affects both. A ratio of 1 means that the cost grows in proportion to the partitions or events.
 """
 
-from __future__ import annotations
-
 import argparse
 import random
 from dataclasses import dataclass

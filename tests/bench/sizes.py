@@ -7,8 +7,6 @@
 Each run is a minute of a cluster in KRaft mode under load, in which one broker dies and comes back. One run at a time.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

@@ -2,8 +2,6 @@
 
 Each function returns one cell of that page's table."""
 
-from __future__ import annotations
-
 import json
 import re
 import statistics

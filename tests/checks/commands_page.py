@@ -5,8 +5,6 @@ The page's written part is commands.md.in. In that template, a line `@METHOD` st
 Parts returns. ACCEPT=1 rewrites the page.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -68,7 +68,7 @@ def masked(source: str) -> str:
     return code
 
 
-def operand(code: str, operator: "re.Match[str]", left: bool) -> tuple[int, int]:
+def operand(code: str, operator: re.Match[str], left: bool) -> tuple[int, int]:
     """The text on one side of && or ||, without the spaces around it."""
     depth = 0
     if left:

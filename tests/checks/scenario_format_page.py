@@ -5,8 +5,6 @@ The sources are the schema, the output of `describe`, and scenario_format.md.in.
 `@METHOD [ARGUMENT]` stands for the table that a method of Tables returns. ACCEPT=1 rewrites the page.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -12,8 +12,6 @@ A block needs Kafka or a real client if it has --on-kafka, `rehearse`, `serve` o
 <!-- slow -->. Such blocks run only in tests/real_kafka/manual_test.py, so no other block may depend on them.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

@@ -4,8 +4,6 @@
 PROGRAM must be built with ThreadSanitizer, which ends it at the first data race. The last line is `N passed, N failed`.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """`find` and `shrink` work on a small part of a large scenario."""
 
-from __future__ import annotations
-
 import glob
 import json
 import re

@@ -1,7 +1,5 @@
 """The rate of a play's default cluster, with a fake player."""
 
-from __future__ import annotations
-
 import json
 import shlex
 import shutil

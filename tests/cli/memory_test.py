@@ -1,7 +1,5 @@
 """Memory and output follow what is shown."""
 
-from __future__ import annotations
-
 import json
 import os
 from typing import Any

@@ -3,8 +3,6 @@
 No case measures a time. A case waits for a line during work that would take hours, or enlarges its work until a line
 appears."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import os

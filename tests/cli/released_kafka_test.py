@@ -34,7 +34,7 @@ def like(old, new):
     if isinstance(old, dict) and isinstance(new, dict):
         return {key: like(old[key], new[key]) for key in old.keys() & new.keys()}
     if isinstance(old, list) and isinstance(new, list):
-        return [*map(like, old, new), *new[len(old) :]]
+        return [*map(like, old, new, strict=False), *new[len(old) :]]
     return new
 
 

@@ -4,8 +4,6 @@ The published schema allows unknown members, and no validator reports a member t
 those two checks.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from typing import Any

@@ -6,8 +6,6 @@ result. The default recordings are twenty of tests/rehearsals, chosen by the has
 First run `ninja -C build tests/jvm/same_outcome`.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

@@ -9,8 +9,6 @@ FOLDER keeps the draw, and the plays of each round. A second call plays only wha
 can use another PROGRAM on the same defects. drawn_defects.md has the results.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

@@ -5,8 +5,6 @@ Each result other than a pass is a bug of Kafka or a mistake of a check, and nee
 and the logs of those plays. The exit code is 1 if there is such a result.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import random

@@ -6,8 +6,6 @@ the whole process tree, less those of a run that skips the tests. Both sides use
 Raft thread of three embedded nodes can die at the start, of "Received unexpected invalid request error".
 """
 
-from __future__ import annotations
-
 import os
 import re
 import resource

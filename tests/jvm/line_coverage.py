@@ -7,8 +7,6 @@ The command gets `--kafka-home FOLDER`, which has that release with a probe on e
 the folder. The gaps suggest the next workload. No search reads them: a few plays per minute are too few to steer by.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -4,8 +4,6 @@
 `planted_defects.py PROGRAM [DEFECT...]` exits with 1 unless the suite catches every defect.
 """
 
-from __future__ import annotations
-
 import signal
 import subprocess
 import sys

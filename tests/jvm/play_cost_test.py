@@ -1,7 +1,5 @@
 """A play costs only what it must."""
 
-from __future__ import annotations
-
 import json
 import os
 import shlex

@@ -1,7 +1,5 @@
 """The default verdict on Kafka's code is the safe one."""
 
-from __future__ import annotations
-
 import json
 import shlex
 import tempfile

@@ -7,8 +7,6 @@ the lines that each play runs. Each defect then gets the plays that run its line
 FOLDER keeps the plays of each round. A round with another name can use another PROGRAM. search_mix.md has the results.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

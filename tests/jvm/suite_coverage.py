@@ -5,8 +5,6 @@ A defect counts only if it breaks an expectation, or an invariant that a play of
 are listed in the order of what each adds, so the last ones are the first to replace.
 """
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

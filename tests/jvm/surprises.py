@@ -6,8 +6,6 @@ The script draws twenty scenarios for each play, runs them in the model, and pla
 agree than --at-least requires. A play that was refused or not played as written does not agree.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

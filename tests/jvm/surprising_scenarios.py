@@ -1,7 +1,5 @@
 """Draws scenarios that the virtual clock can play, and selects those in which the model does something unusual."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from typing import Any

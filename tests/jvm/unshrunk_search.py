@@ -1,7 +1,5 @@
 """Runs `find --on-kafka` without the shrinking, so that a finding stays as it was played."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Mapping, Sequence
 

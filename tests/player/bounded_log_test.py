@@ -1,7 +1,5 @@
 """A shortened log keeps what the checks need."""
 
-from __future__ import annotations
-
 import json
 import tarfile
 import tempfile

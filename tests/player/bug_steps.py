@@ -1,7 +1,5 @@
 """The steps of each documented bug, which follow the end of a saved play, and a breach that those steps cause."""
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from saved_looks import KRAFT, ZOOKEEPER, conditions, last, log, p1, saved, state

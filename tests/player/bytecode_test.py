@@ -1,7 +1,5 @@
 """The player keeps its bytecode in the cache."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import shutil

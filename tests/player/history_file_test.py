@@ -1,7 +1,5 @@
 """The harms that the ledger counts in saved and edited plays."""
 
-from __future__ import annotations
-
 import json
 import tempfile
 from collections.abc import Callable, Sequence

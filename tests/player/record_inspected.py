@@ -5,8 +5,6 @@ Run it after a change of the looks, the history or the findings. A play is a sce
 Kafka's suite.
 """
 
-from __future__ import annotations
-
 import io
 import subprocess
 import sys

@@ -3,15 +3,13 @@
 Each archive in inspected/ has five files from the folder of a play of that scenario, as record_inspected.py
 writes them. At the end of the two plays in which the leader fails over, b1 leads t-0, and the ISR is complete."""
 
-from __future__ import annotations
-
 import json
 import tarfile
 import tempfile
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from fencepost_player.application.cluster_defaults import with_topic_defaults
 from fencepost_player.facts import Fact, PartitionState
@@ -26,7 +24,6 @@ KRAFT, ZOOKEEPER, GROUP = "leader-fails-over", "zk-leader-fails-over", "group-ou
 HARMED = ("settings-permit-harms", "election-permits-harms")
 INSPECTED = Path(__file__).with_name("inspected")
 PLAYS = sorted(path.name.removesuffix(".tar.xz") for path in INSPECTED.glob("*.tar.xz"))
-Kind = TypeVar("Kind", bound=Fact)
 
 
 @cache
@@ -46,7 +43,7 @@ def saved_json(name: str, file: str) -> Any:
         return json.load(member)
 
 
-def last(name: str, kind: type[Kind], **members: Any) -> Kind:
+def last[Kind: Fact](name: str, kind: type[Kind], **members: Any) -> Kind:
     facts = (each for look in saved(name)[1] for each in look.facts)
     return [each for each in facts if isinstance(each, kind) and members.items() <= vars(each).items()][-1]
 

@@ -1,7 +1,5 @@
 """The end of a play whose user has chosen none, and what is still open then, on edited plays."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The facts of a producer with the transactional.id w, which follow the end of a saved play."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from saved_looks import KRAFT, log, p1, state

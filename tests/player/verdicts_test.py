@@ -1,7 +1,5 @@
 """The verdict that follows from the player's findings, with a fake player."""
 
-from __future__ import annotations
-
 import json
 import shlex
 from typing import Any

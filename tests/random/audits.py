@@ -6,8 +6,6 @@ come at any moment. Nothing may happen there that the audit's table denies. Each
 is then 1.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

@@ -9,8 +9,6 @@
 Each ends with 1 if a search does not end as it should.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

@@ -6,8 +6,6 @@ default must give the same verdict, and a worst case within 5 %. Each wrong answ
 exit code is then 1.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

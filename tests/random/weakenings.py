@@ -6,8 +6,6 @@ weakening it must fail, and the scenario of an avoidable finding must break its 
 is printed with its cluster, and the exit code is then 1.
 """
 
-from __future__ import annotations
-
 import argparse
 import copy
 import json

@@ -9,8 +9,6 @@ Times are in milliseconds. A session's folder has three files, with these lines:
 A value that the program sends again has a new timestamp, and is therefore a new record.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from pathlib import Path

@@ -11,8 +11,6 @@ whose folder exists is not repeated. Two outcomes agree in kind if they have the
   stalled     a record sent after the first 5 s waited more than 3 s for its answer
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os
@@ -34,7 +32,7 @@ def harms_in(log: Path) -> dict[str, float] | None:
     """Returns the amount of each harm that occurred, or None without a complete log."""
     try:
         found = read_outcome(log)
-    except (FileNotFoundError, ValueError):
+    except FileNotFoundError, ValueError:
         return None
     harms: dict[str, float] = {name: getattr(found, name) for name in ("lost", "failed", "duplicated", "reordered")}
     harms["stalled"] = found.longest_wait if found.longest_wait > STALL else 0

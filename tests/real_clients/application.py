@@ -9,8 +9,6 @@ the library's default. The program prints `ready`, and sends each line `KEY VALU
 prints `acknowledged KEY`, `failed KEY ERROR` and `read KEY VALUE HEADERS PARTITION`, and exits when its input ends.
 """
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import os

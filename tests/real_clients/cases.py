@@ -1,7 +1,5 @@
 """Runs test cases in parallel, each in its own folder. A session mostly sleeps, so threads suffice."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import signal

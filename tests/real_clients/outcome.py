@@ -5,8 +5,6 @@ group), stored (found by the final read of the whole topic) and changed. The det
 The event codec has the name of a stored batch's compression as its key, and the event end closes a complete log.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 from typing import NamedTuple

@@ -1,8 +1,6 @@
 #!/usr/bin/env python3
 """Builds the client programs in a folder: `programs.py CACHE`. `tests/install-packages clients` installs the tools."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import shutil

@@ -3,8 +3,6 @@
 Clients authenticate with SASL/PLAIN, and the node enforces ACLs. The jars come through Maven and have no scripts, so
 this module writes a launcher for each tool."""
 
-from __future__ import annotations
-
 import contextlib
 import ctypes
 import shlex

@@ -3,8 +3,6 @@
 Only the user's program does such things. No history has its requests, so the checks cannot ask it for a cause.
 """
 
-from __future__ import annotations
-
 from fencepost_player.facts import name_in_kafka
 from fencepost_player.kafka_files.offsets_topic import is_offsets_log
 from fencepost_player.script import Script

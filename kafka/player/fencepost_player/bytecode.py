@@ -4,8 +4,6 @@ Python's own `pycache_prefix` would move the standard library's bytecode too, tr
 on a damaged file. An entry here is used only if it is whole and was made from the very same source.
 """
 
-from __future__ import annotations
-
 import contextlib
 import importlib.util
 import marshal
@@ -53,7 +51,7 @@ def use_cache() -> None:
     place = importlib.util.source_hash(os.fsencode(f"{package} {sys.flags.optimize}")).hex()
     try:
         folder = cache_folder() / "bytecode" / f"{sys.implementation.cache_tag}-{place}"
-    except (UnavailableError, RuntimeError):  # the call that needs the cache explains that
+    except UnavailableError, RuntimeError:  # the call that needs the cache explains that
         return
 
     def finder_for(path: str) -> FileFinder:

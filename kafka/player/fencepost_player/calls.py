@@ -28,8 +28,6 @@ then also prints "programs", which changes with their classes. Four more options
 --outside-port PORT  lets the programs reach that port of the real machine's loopback address
 """
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import dataclasses

@@ -4,8 +4,6 @@ A fact becomes a row of a recording's "metadata_facts" or "node_facts". Its `kin
 therefore a part of that format. A number names a node by its node.id, and a text by its name in the scenario.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field

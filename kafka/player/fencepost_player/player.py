@@ -1,7 +1,5 @@
 """Plays the steps of a script on a cluster that has booted, and notes what was really done and when."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Tells the user on standard error what the rehearsal is doing."""
 
-from __future__ import annotations
-
 import math
 import os
 import sys

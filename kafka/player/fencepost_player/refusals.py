@@ -1,7 +1,5 @@
 """Says what in a script cannot be played, before anything starts."""
 
-from __future__ import annotations
-
 import difflib
 import os
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 The program has already validated the scenario, so this module does not check the values again.
 """
 
-from __future__ import annotations
-
 import json
 import math
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Finds the code that a play runs: the releases of Kafka, the user's changed classes, and the user's programs."""
 
-from __future__ import annotations
-
 import dataclasses
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

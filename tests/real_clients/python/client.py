@@ -1,7 +1,5 @@
 """The client program for confluent-kafka, kafka-python or kcat, as its argument says. See ../application.py."""
 
-from __future__ import annotations
-
 import os
 import queue
 import subprocess

@@ -12,8 +12,6 @@ hangs         hangs after 200 records, while its library fetches
 quits         exits with 0 at a connection error; its twin exits with 1, so that it is restarted
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import sys

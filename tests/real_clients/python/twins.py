@@ -3,8 +3,6 @@
 A writer sends 280 records to t-0 in 14 s, and exits. A reader copies the values of t to the file FENCEPOST_DIR/database
 until SIGTERM."""
 
-from __future__ import annotations
-
 import os
 import signal
 import sys

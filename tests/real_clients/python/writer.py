@@ -2,8 +2,6 @@
 
 ../account.py describes the files. ../java/Writer.java is the same program for the Java client."""
 
-from __future__ import annotations
-
 import heapq
 import os
 import sys

@@ -1,7 +1,5 @@
 """Splits the text of an @argfile into words, as the `java` launcher does."""
 
-from __future__ import annotations
-
 import re
 
 # A quotation ends with its line, unless a backslash continues it.

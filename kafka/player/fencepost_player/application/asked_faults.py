@@ -1,7 +1,5 @@
 """Injects the faults that the user's program asks for, and those that are drawn for it."""
 
-from __future__ import annotations
-
 import json
 import sys
 from collections.abc import Callable, Sequence

@@ -1,7 +1,5 @@
 """Reads a class path as the `java` launcher does. The JVM opens its entries by itself."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import re

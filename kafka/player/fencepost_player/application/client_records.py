@@ -3,8 +3,6 @@
 fencepost.hooks.ClientHooks describes the rows. Times are seconds from the scenario's 0.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from typing import NamedTuple

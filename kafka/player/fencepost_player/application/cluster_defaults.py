@@ -1,7 +1,5 @@
 """Prepares a script's cluster for the topics, groups and transactions that the model does not know."""
 
-from __future__ import annotations
-
 import dataclasses
 from collections.abc import Mapping
 

@@ -1,7 +1,5 @@
 """Reads a command line such as `java -cp app.jar com.acme.Orders {bootstrap}`. No shell runs it."""
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

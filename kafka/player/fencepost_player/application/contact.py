@@ -1,7 +1,5 @@
 """Makes sure that a test has met the cluster and its faults. A test that talks to another broker would pass anyway."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from fencepost_player.application.client_records import ClientRecords

@@ -1,7 +1,5 @@
 """Says what a program that does not end is waiting for, and whether --log has reached a program."""
 
-from __future__ import annotations
-
 import itertools
 import re
 from collections.abc import Iterator, Sequence

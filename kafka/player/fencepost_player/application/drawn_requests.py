@@ -8,8 +8,6 @@ A program's mistake mostly shows only if a client gives up, and at one kind of m
 the moments of that fault, because chance alone would leave some out. The other faults are shorter.
 """
 
-from __future__ import annotations
-
 import math
 import random
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Gives each of the user's processes its variables and folders. They lie in the working directory of the play."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Ends all faults in the middle of a play, and waits until the cluster and the program's clients have recovered."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable
 

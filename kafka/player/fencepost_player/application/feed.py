@@ -1,7 +1,5 @@
 """Writes the records of --feed from a host that no fault reaches, and finds them on the disks afterwards."""
 
-from __future__ import annotations
-
 import base64
 import math
 from collections import Counter

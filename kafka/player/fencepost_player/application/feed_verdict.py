@@ -1,7 +1,5 @@
 """Lets a fed service catch up, and says what the cluster shows of its result. The rules are those of `serve`."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator
 

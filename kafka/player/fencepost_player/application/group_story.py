@@ -1,7 +1,5 @@
 """Tells the rebalances and commits of the program's groups in the timeline."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from itertools import groupby

@@ -1,7 +1,5 @@
 """Follows the groups of the user's program on the disks of their coordinators."""
 
-from __future__ import annotations
-
 import struct
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field
@@ -77,7 +75,7 @@ class GroupWatch:
         for log in [] if self.is_unreadable else self._logs:
             try:
                 states = list(self._read(log, changed_paths))
-            except (struct.error, UnicodeDecodeError):
+            except struct.error, UnicodeDecodeError:
                 self.is_unreadable = True
                 return
             for name, state in states:

@@ -1,7 +1,5 @@
 """Names the hosts of the user's programs, and their logs. A play without a program has none of them."""
 
-from __future__ import annotations
-
 import re
 
 from fencepost_player.script import APPLICATION, SERVICE, Script

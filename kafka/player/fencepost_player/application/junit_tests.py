@@ -1,7 +1,5 @@
 """Gives each JUnit test of a play its time limit and its own share of the findings."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Iterator
 

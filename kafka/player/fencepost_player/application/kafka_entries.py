@@ -1,7 +1,5 @@
 """Finds the entries for which {kafka} stands in a class path: the clients and Kafka Streams of the tested code."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Finds the line of a program's output that best says why the program has failed, or why it does not end."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

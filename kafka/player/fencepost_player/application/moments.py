@@ -1,7 +1,5 @@
 """The instants of the user's program at which a fault can strike: just before or after a write or a commit."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Counts what the user's program has written."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from fencepost_player.kafka_files.offsets_topic import is_commit_marker

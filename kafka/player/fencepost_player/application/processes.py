@@ -1,7 +1,5 @@
 """Runs the instances of --client, and the program of --check. None shares a class with another process."""
 
-from __future__ import annotations
-
 import math
 import signal
 from collections.abc import Callable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Says what a user must know about the play of a program even if it passes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from fencepost_player.application.processes import StruckFault

@@ -1,7 +1,5 @@
 """Finds the classes of a command as `java` would, and describes its start on the virtual clock."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

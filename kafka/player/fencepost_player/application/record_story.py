@@ -1,7 +1,5 @@
 """Tells which records of the user's program were lost, given up, written twice or read again, and after which fault."""
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence

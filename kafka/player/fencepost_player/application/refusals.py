@@ -1,7 +1,5 @@
 """Says what in a script cannot be played with the user's program."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

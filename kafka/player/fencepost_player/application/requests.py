@@ -24,8 +24,6 @@ The answer is "done", "refused" or "timeout", followed by a space and a text. Th
 and times (kafka/script/requests.h), so they mean what they mean in `serve`.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Runs the services of a test. Each is a process on its own host, so a fault can kill it while the test goes on."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Sequence
 from dataclasses import replace

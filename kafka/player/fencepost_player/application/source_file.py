@@ -1,7 +1,5 @@
 """Compiles one source file as `java File.java` does, which runs the file's first class under any file name."""
 
-from __future__ import annotations
-
 import re
 import tempfile
 from collections.abc import Sequence

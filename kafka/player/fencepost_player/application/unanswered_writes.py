@@ -4,8 +4,6 @@ No answer gives their offsets, so each one is paired with a stored record of its
 the same timestamp are paired in the order of their sending. Times are seconds from the scenario's 0.
 """
 
-from __future__ import annotations
-
 import math
 from bisect import bisect_left, bisect_right, insort
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """Gathers what each look shows of the user's program."""
 
-from __future__ import annotations
-
 from fencepost_player.application.group_story import GroupStory
 from fencepost_player.application.groups import GroupWatch
 from fencepost_player.application.work import Work

@@ -1,7 +1,5 @@
 """Follows a fed service: when its feed begins, how far it has come, and whether each of its faults has met work."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable
 

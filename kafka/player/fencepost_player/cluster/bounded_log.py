@@ -4,8 +4,6 @@ The checks of a play read each line as it appears, and only lines that they have
 the logs again at the end, so the lines that it uses stay. If those do not fit, the play ends without a verdict.
 """
 
-from __future__ import annotations
-
 import io
 import re
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Boots the cluster of a script, up to the scenario's 0."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Callable, Mapping
 from functools import partial

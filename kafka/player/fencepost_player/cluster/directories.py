@@ -4,8 +4,6 @@ Kafka never uses a directory again that it has taken offline. A directory that h
 repaired only for the next process.
 """
 
-from __future__ import annotations
-
 import shutil
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Follows the files that the cluster writes, and keeps its State up to date."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Puts probes into the servers' classes, and remembers their numbers."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import cache
 from pathlib import Path

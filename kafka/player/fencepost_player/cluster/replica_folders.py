@@ -4,8 +4,6 @@ A replica has two folders between the two renames that end a move, and if the br
 directory had failed. Kafka then uses the newer folder. A folder that ends with -future is not yet the replica.
 """
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -4,8 +4,6 @@ Each method that injects a fault returns the servers whose process it has change
 servers come back when the fault ends.
 """
 
-from __future__ import annotations
-
 import shutil
 import signal
 from collections import Counter

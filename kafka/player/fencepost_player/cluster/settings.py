@@ -1,7 +1,5 @@
 """The configuration files of the servers. Paths in them are relative to the working directory."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 

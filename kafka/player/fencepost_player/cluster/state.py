@@ -1,7 +1,5 @@
 """The state of the running cluster, as its facts tell it. Targets by role and triggers are resolved against it."""
 
-from __future__ import annotations
-
 import math
 from dataclasses import dataclass, field
 from pathlib import Path

@@ -4,8 +4,6 @@ Kafka's storage tool takes seconds, which a step that replaces a disk cannot wai
 template for each kind of server before the boot, and each new disk is a copy of a template.
 """
 
-from __future__ import annotations
-
 import base64
 import re
 import shutil

@@ -5,8 +5,6 @@ milliseconds. An action returns Kafka's error code, where 0 means success. A ser
 The layouts are those of Kafka's protocol guide, in versions that Kafka 2.6 to 4.4 accept.
 """
 
-from __future__ import annotations
-
 import uuid
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing

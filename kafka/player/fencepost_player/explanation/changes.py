@@ -1,7 +1,5 @@
 """Describes the changes that the player has seen on the disks, in the metadata and at the clients."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Chooses the lines of Kafka's logs that concern a subject, and the exception to quote."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import takewhile

@@ -2,8 +2,6 @@
 
 Nothing here knows the schema of a request, so a later release needs no change."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping
@@ -104,7 +102,7 @@ def request_row(entry: Entry, server: str, hosts: Mapping[str, str], subject: Su
         logged = json.loads(entry.message.removeprefix(PREFIX))
         header, address = logged["requestHeader"], _CONNECTION.match(logged["connection"])
         api = header["requestApiKeyName"].title().replace("_", "")
-    except (ValueError, KeyError):
+    except ValueError, KeyError:
         return None
     sender = header.get("clientId", "")
     sender = sender if sender in subject.clients else hosts.get(address[1] if address else "", "admin")

@@ -1,7 +1,5 @@
 """The rows of a trace, and the choice among them."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Hashable, Iterable, Iterator
 from enum import IntEnum

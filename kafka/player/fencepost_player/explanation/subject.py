@@ -1,7 +1,5 @@
 """Decides which partitions, servers and clients a broken invariant concerns."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Makes the trace of a broken invariant. kafka/verdict/breach_trace.h describes the result."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

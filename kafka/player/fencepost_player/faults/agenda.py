@@ -1,7 +1,5 @@
 """What the handlers of faults share: the time, the actions that are due, and the notes of the play."""
 
-from __future__ import annotations
-
 import heapq
 import itertools
 import math

@@ -1,7 +1,5 @@
 """Keeps track of overlapping cuts. A direction stays cut until every cut that covers it has ended or is healed."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from fencepost_player.machines.real.network import Direction

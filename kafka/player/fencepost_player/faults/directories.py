@@ -1,7 +1,5 @@
 """Faults that fail or fill a broker's log directories while its process goes on."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from fencepost_player.cluster.cluster import Cluster

@@ -1,7 +1,5 @@
 """Faults that fail a server's disk, slow it down or make it hang."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from fencepost_player.cluster.cluster import Cluster

@@ -1,7 +1,5 @@
 """Faults that overlap on one node. The rules are those of the simulator (sim/kernel/holds.h)."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 KILLING = ("crash", "power_loss", "wipe")

@@ -1,7 +1,5 @@
 """Faults that cut, delay or reset the links between nodes."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import NamedTuple
 

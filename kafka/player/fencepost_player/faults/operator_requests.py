@@ -1,7 +1,5 @@
 """Sends the requests of an operator in the background, so that a slow answer delays no other step."""
 
-from __future__ import annotations
-
 import uuid
 from collections.abc import Callable
 from dataclasses import dataclass

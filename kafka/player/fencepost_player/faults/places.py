@@ -3,8 +3,6 @@
 The runtime stops a thread at its place. The thread goes on after the faults of that instant, unless one holds it.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict, deque
 from dataclasses import dataclass

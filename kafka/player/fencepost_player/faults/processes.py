@@ -1,7 +1,5 @@
 """Faults that end, start, pause or resume a process."""
 
-from __future__ import annotations
-
 import math
 from functools import partial
 

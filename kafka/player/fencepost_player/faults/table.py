@@ -4,8 +4,6 @@ To add a kind, write its handler, add its row here, and let scenarios/recording/
 recording.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 

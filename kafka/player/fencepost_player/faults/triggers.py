@@ -1,7 +1,5 @@
 """Decides when a step with "when" is due. The meaning of each word is that of sim/kernel/triggers.h."""
 
-from __future__ import annotations
-
 import math
 from dataclasses import dataclass
 

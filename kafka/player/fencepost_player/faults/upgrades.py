@@ -3,8 +3,6 @@
 A later upgrade waits for an earlier one. The order of the steps is that of Kafka's upgrade guide.
 """
 
-from __future__ import annotations
-
 import math
 from collections import deque
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Notes when each broker's log grows, so that the program can aim a race at a write of this play."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from fencepost_player.facts import Fact, Row

@@ -1,7 +1,5 @@
 """Reports the groups' commits as the brokers store them, and what the logs say about the commits of the program."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator

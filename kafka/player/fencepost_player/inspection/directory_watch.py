@@ -1,7 +1,5 @@
 """Reports where the replicas are, and which log directories are impaired or offline."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

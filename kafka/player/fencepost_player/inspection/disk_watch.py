@@ -1,7 +1,5 @@
 """Reports what has changed on the servers' disks. The virtual machine stands still during each look."""
 
-from __future__ import annotations
-
 import itertools
 import json
 import os

@@ -1,7 +1,5 @@
 """Writes the members of findings.json. kafka/verdict/kafka_findings.h describes them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import UTC, datetime
 

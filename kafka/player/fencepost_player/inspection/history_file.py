@@ -3,8 +3,6 @@
 This module counts nothing. It tells what the clients did, and what the judge knows about the logs.
 """
 
-from __future__ import annotations
-
 import math
 from collections import defaultdict
 from collections.abc import Iterable, Iterator

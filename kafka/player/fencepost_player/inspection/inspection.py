@@ -1,7 +1,5 @@
 """Watches a virtual play for `--on-kafka`: saves each look, has it judged, and waits for the recovery."""
 
-from __future__ import annotations
-
 import json
 import math
 from collections.abc import Callable, Iterator

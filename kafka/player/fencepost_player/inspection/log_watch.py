@@ -4,8 +4,6 @@ The checks depend on Kafka's wording only through this module, directory_watch.p
 a check needs to kafka_files/needed_lines.py.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import Path

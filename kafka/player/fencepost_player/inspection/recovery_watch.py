@@ -4,8 +4,6 @@ Its questions to the servers are a part of the play. Their times must therefore 
 step that is still to come. A saved scenario then repeats the search that drew its faults.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from fencepost_player.facts import Fact

@@ -1,7 +1,5 @@
 """Words the retry loops that the virtual runtime has slowed down (fencepost.network.RetryLoop)."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass

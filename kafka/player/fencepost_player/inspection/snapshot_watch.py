@@ -1,7 +1,5 @@
 """Compares each snapshot of the metadata log, on each server, with the replay of the committed log."""
 
-from __future__ import annotations
-
 import os
 import re
 import struct
@@ -109,7 +107,7 @@ class SnapshotWatch:
     def _compare(self, node: str, end: int, data: bytes) -> Fact:
         try:
             found = _entries_of(data)
-        except (KeyError, struct.error, UnicodeDecodeError, UnknownRecordError):
+        except KeyError, struct.error, UnicodeDecodeError, UnknownRecordError:
             return SnapshotCompared(node, end, is_readable=False)
         last = {each.change.subject: each for each in takewhile(lambda each: each.offset < end, self._changes)}
         wanted = {subject: each.change.members for subject, each in last.items()}

@@ -4,8 +4,6 @@ The story has ended when every fault that has an end has ended, every partition 
 waits. This module only reads what the judge knows, so it does not change the play. Times are seconds from 0.
 """
 
-from __future__ import annotations
-
 import math
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Asks the running servers what they know. The questions run in the background, so the looks go on meanwhile."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Callable
 from functools import partial

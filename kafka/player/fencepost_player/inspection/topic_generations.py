@@ -5,8 +5,6 @@ generation of "orders" as "orders#2". A broker may serve a deleted generation fo
 folder says which generation it means. A client's record belongs to the generation that has stored it.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Reports the states of the transactions, as the brokers store them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from fencepost_player.invariants.transaction_facts import TransactionStored

@@ -1,7 +1,5 @@
 """Awaits an upgrade at the end of a play, and says what stays undecided."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """Says which lasting fault stands in the way of each client of the scenario. obstacles.py describes the answers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from fencepost_player.invariants.consumers import commits_automatically

@@ -3,8 +3,6 @@
 Kafka does not name a transaction in a log: the next marker of a record's producer decides that record.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import dataclass, field

@@ -5,8 +5,6 @@ is matched with the earliest record that it can mean. A transaction's commit is 
 completed that transaction.
 """
 
-from __future__ import annotations
-
 import bisect
 from collections import defaultdict
 from collections.abc import Iterable

@@ -4,8 +4,6 @@ The promises are those of Kafka's design page on log compaction. Every replica i
 copies its leader's gaps. A follower that lags beyond delete.retention.ms can therefore miss a tombstone or a marker.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections import defaultdict
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Says what the consumers still have to do after the faults: settle their groups, read and commit."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 

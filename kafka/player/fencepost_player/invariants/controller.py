@@ -1,7 +1,5 @@
 """Checks the elections and the fencing of the controller in ZooKeeper mode, from ZooKeeper's transaction log."""
 
-from __future__ import annotations
-
 from fencepost_player.facts import BelievesController, ControllerElected, Fact, PartitionState
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.releases.distribution import numbers_of

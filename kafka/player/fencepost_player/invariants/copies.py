@@ -4,8 +4,6 @@ Each committed copy must be its input's first, and the previous input must have 
 the group without the copies, or of the copies without the group's, breaks one of these rules at the next rebalance.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from typing import NamedTuple

@@ -4,8 +4,6 @@ Each deadline is the sum of the timeouts that Kafka may have to wait for, one af
 Kafka's configuration reference.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Mapping, Sequence
 

@@ -8,8 +8,6 @@ A deposed coordinator stores records that are never committed. The record with t
 overrules them. A coordinator stores a completion only after its decision is committed and all markers are written.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator
 from dataclasses import dataclass, field

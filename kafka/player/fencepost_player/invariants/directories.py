@@ -1,7 +1,5 @@
 """Checks that only a failed log directory goes offline, that its partitions leave it, and that moves end."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The facts about the brokers' log directories, which count from 1. A partition has its name in Kafka."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from fencepost_player.facts import NodeFact

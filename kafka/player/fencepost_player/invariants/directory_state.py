@@ -1,7 +1,5 @@
 """Knows the directory of each replica, and what the faults of directories permit. Directories count from 1."""
 
-from __future__ import annotations
-
 import math
 from collections import defaultdict
 

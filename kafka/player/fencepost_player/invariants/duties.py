@@ -1,7 +1,5 @@
 """A duty is something that a running node or client has to achieve after the faults."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Collects the result of each invariant."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 

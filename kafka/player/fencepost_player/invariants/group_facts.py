@@ -1,7 +1,5 @@
 """The facts about the commits of the groups."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from fencepost_player.facts import NodeFact

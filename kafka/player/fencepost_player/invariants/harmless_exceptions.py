@@ -1,7 +1,5 @@
 """The exceptions that look like programming errors, but that Kafka throws or tolerates on purpose."""
 
-from __future__ import annotations
-
 # The reason, by the exception and its first frame in Kafka. Each reason comes from Kafka's source.
 HARMLESS: dict[tuple[str, str], str] = {
     ("NullPointerException", "kafka.network.Acceptor.$anonfun$closeAll"): (

@@ -3,8 +3,6 @@
 The program's ledger counts those records (inspection/history_file.py).
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterator
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Chooses what a breach quotes from its node's log, and the moment at which to begin reading that log."""
 
-from __future__ import annotations
-
 import math
 import re
 

@@ -3,12 +3,9 @@
 Times are wall-clock seconds. A call is done if Kafka has confirmed it, and refused if it certainly had no effect.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from dataclasses import dataclass, field, replace
 from enum import Enum
-from typing import Generic, TypeVar
 
 from fencepost_player.facts import Fact, PartitionState, Row, TopicDeleted
 from fencepost_player.invariants import looks
@@ -28,8 +25,6 @@ UNKNOWN_ANSWERS = {
     "UNKNOWN_SERVER_ERROR",
 }
 
-Subject = TypeVar("Subject")
-
 
 class Outcome(Enum):
     DONE = "done"
@@ -38,7 +33,7 @@ class Outcome(Enum):
 
 
 @dataclass(frozen=True)
-class Call(Generic[Subject]):
+class Call[Subject]:
     subject: Subject
     outcome: Outcome
     t: float  # of the answer, or of the request while there is none

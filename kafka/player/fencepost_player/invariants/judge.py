@@ -1,7 +1,5 @@
 """Passes each look to all checks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from itertools import chain
 

@@ -1,7 +1,5 @@
 """Checks the committed leaders and registrations, and the roles that the brokers take."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable
 from itertools import islice

@@ -1,7 +1,5 @@
 """What the checks know of the errors in Kafka's logs. inspection/log_watch.py alone reads the wording."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import StrEnum
 

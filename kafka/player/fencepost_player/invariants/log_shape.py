@@ -1,7 +1,5 @@
 """Checks the order within each log, and that the logs of one partition match."""
 
-from __future__ import annotations
-
 from fencepost_player.facts import Fact
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.looks import LogChanged

@@ -3,8 +3,6 @@
 The rules of retention are those of UnifiedLog.deleteOldSegments. Every replica applies them by itself.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The facts that only an inspection collects. A look has a time, and the facts that are new since the previous look."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from dataclasses import dataclass, field

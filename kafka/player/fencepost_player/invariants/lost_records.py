@@ -5,8 +5,6 @@ partition has abandoned them. So it has the records that the winner of an unclea
 its content, so the permission covers a retry of it too. quorum.py treats the metadata log of a wiped voter.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable
 from dataclasses import dataclass, field

@@ -4,8 +4,6 @@ A marker ends all records that its producer has written to the partition since i
 partition's present leader counts, because a deposed leader can take records while it misses the markers.
 """
 
-from __future__ import annotations
-
 import bisect
 from collections import defaultdict
 from collections.abc import Iterator

@@ -4,8 +4,6 @@ Each answer names that fault, as in "the cut of b4", and is empty if there is no
 so a fault of one direction counts for both. A process that is down or paused has no obstacle, because it has no duty.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import combinations
 

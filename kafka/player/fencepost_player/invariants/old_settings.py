@@ -1,7 +1,5 @@
 """Ends the permission to act on a replaced setting, as soon as the broker must know its successor."""
 
-from __future__ import annotations
-
 import math
 
 from fencepost_player import facts

@@ -1,7 +1,5 @@
 """Takes over the results of an upgrade and of the user's program."""
 
-from __future__ import annotations
-
 from fencepost_player.facts import Fact
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.looks import ApplicationEnded, UpgradeEnded

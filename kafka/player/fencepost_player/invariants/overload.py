@@ -4,8 +4,6 @@ Kafka admits a follower whose fetch has reached the high watermark (Partition.is
 throughput. With a small replica.fetch.max.bytes, for example, a follower gets one batch for each round trip.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from fencepost_player.facts import Fact

@@ -3,8 +3,6 @@
 A permission has a cause, covers named records or servers, and lasts for a period. Times are wall-clock seconds.
 """
 
-from __future__ import annotations
-
 import math
 from collections import defaultdict
 from collections.abc import Hashable, Iterator

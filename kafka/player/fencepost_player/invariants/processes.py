@@ -1,7 +1,5 @@
 """Checks that no server and no client gives up or logs a programming error, unless Kafka intends that."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from fencepost_player.facts import Fact, Started

@@ -1,7 +1,5 @@
 """Checks what Kafka promises the scenario's producers, and says what they still have to achieve after the faults."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

@@ -6,8 +6,6 @@ is the coordinator's answer to OffsetFetch, so a seek or a reset cannot break a 
 these answers, and the player asks once more at the end of the play.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Checks the elections and the log of the KRaft quorum, from each member's quorum-state file and metadata log."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 
 from fencepost_player.facts import Fact

@@ -1,7 +1,5 @@
 """Checks that a consumer gets the committed record of each offset, once and in order, until its position is reset."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 

@@ -4,8 +4,6 @@ A record is known to be committed once it or a later one was acknowledged with a
 watermark that its leader wrote to disk.
 """
 
-from __future__ import annotations
-
 from collections import ChainMap
 from collections.abc import Collection, Iterator
 from typing import NamedTuple

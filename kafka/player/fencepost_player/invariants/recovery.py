@@ -1,7 +1,5 @@
 """Says what the running servers still have to store after the faults: a controller, registrations, leaders and ISRs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

@@ -3,8 +3,6 @@
 Each process draws its own incarnation id. An id that was committed before a process started belongs to an earlier one.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 

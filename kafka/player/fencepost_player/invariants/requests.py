@@ -3,8 +3,6 @@
 Requests overlap, and a later one may undo an earlier one. An effect must therefore show at some time after its request.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from dataclasses import dataclass
 

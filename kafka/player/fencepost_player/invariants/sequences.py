@@ -3,8 +3,6 @@
 These are all that the checks know about the writes of the user's program. The fencing of epochs covers every producer.
 """
 
-from __future__ import annotations
-
 from fencepost_player.invariants.findings import Findings
 from fencepost_player.invariants.history import History, words_for
 from fencepost_player.invariants.lost_records import why_forgotten

@@ -1,7 +1,5 @@
 """The committed settings of topics and brokers, and the replaced values on which a broker may still act."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Mapping
 

@@ -3,8 +3,6 @@
 A server writes its snapshots from the image on which it acts, and loads the newest one at its next start (KIP-630).
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """What the disks hold and which processes run, at the current look."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping

@@ -3,8 +3,6 @@
 Each check applies only while nothing else can have delayed the leader. An early timeout is not noticed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

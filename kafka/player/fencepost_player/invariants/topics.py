@@ -3,8 +3,6 @@
 The history lacks the requests of the user's program, so such a program may delete or change any topic.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 
 from fencepost_player import facts

@@ -1,7 +1,5 @@
 """The facts of the scenario's transactional producers and copiers."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from fencepost_player.facts import NodeFact

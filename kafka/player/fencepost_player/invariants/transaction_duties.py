@@ -1,7 +1,5 @@
 """Checks that a transactional producer fails only for a documented reason, and commits again after the faults."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The facts about the transaction coordinators."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from enum import StrEnum
 

@@ -1,7 +1,5 @@
 """Finds the other records of a key or of a transaction, as one replica of a compacted partition knows them."""
 
-from __future__ import annotations
-
 import bisect
 from collections import defaultdict
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """Compares what the running servers answer, and which replicas they keep, with the committed metadata."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

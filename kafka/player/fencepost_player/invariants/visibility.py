@@ -1,7 +1,5 @@
 """Says which records of a log a consumer rightly passes over."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Mapping
 

@@ -1,7 +1,5 @@
 """Says which harm acks=0, acks=1 and enable.idempotence=false permit. Each needs an event that concerns the record."""
 
-from __future__ import annotations
-
 import math
 
 from fencepost_player import facts

@@ -1,7 +1,5 @@
 """Reads the primitive types of Kafka's and ZooKeeper's binary formats."""
 
-from __future__ import annotations
-
 import struct
 
 

@@ -4,8 +4,6 @@ The JVM of a play cannot do this: real processes have none, and loading a codec 
 files, which would change the play.
 """
 
-from __future__ import annotations
-
 import contextlib
 import os
 import struct

@@ -1,7 +1,5 @@
 """Reads who is a member of each group, and what each member has been assigned, from the records of the offsets log."""
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field

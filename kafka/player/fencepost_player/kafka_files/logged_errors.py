@@ -1,7 +1,5 @@
 """Finds the errors and exceptions in the output of a Java process."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Reads the lines in which a broker advances the start of a log. Its disk shows only the deletion of whole segments."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass

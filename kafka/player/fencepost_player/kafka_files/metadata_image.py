@@ -4,8 +4,6 @@ The layouts are those of the schemas in Kafka's metadata module, and the rules t
 PartitionRegistration. The image has no ACLs, quotas, credentials or tokens.
 """
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Callable, Mapping
 from enum import IntEnum

@@ -1,7 +1,5 @@
 """Turns the metadata log of KRaft into facts. The control records have the layouts of Kafka's schemas."""
 
-from __future__ import annotations
-
 import errno
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace

@@ -4,8 +4,6 @@ A line's words are constants of the class that logs it, so a missing line shows 
 a search to recognise a known bug is not listed, because the search then reports that bug.
 """
 
-from __future__ import annotations
-
 import functools
 import re
 import zipfile

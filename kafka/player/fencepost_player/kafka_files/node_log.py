@@ -4,8 +4,6 @@ Kafka's log lines change between releases. Each rule therefore has a short marke
 has the marker but does not match the pattern is an error. needed_lines.py notices a marker that has gone.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass

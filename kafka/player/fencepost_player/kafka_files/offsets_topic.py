@@ -1,7 +1,5 @@
 """Says where Kafka stores a group and its commits, and reads those records. The group coordinator has the schemas."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from fencepost_player.kafka_files.binary import Reader

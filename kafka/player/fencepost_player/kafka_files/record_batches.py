@@ -3,8 +3,6 @@
 Only a reader of the records of a log that may be compressed needs codecs. The metadata log never is.
 """
 
-from __future__ import annotations
-
 import contextlib
 import struct
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Follows the segments in the folder of a log, at a cost that does not grow with the log."""
 
-from __future__ import annotations
-
 import itertools
 import os
 from collections.abc import Sequence

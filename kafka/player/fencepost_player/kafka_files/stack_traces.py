@@ -1,7 +1,5 @@
 """Finds the exceptions that mean a programming error in the output of a Java process, whatever its log's layout."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import dropwhile, takewhile

@@ -1,7 +1,5 @@
 """The records of a log, as the invariants know them."""
 
-from __future__ import annotations
-
 import zlib
 from collections.abc import Sequence
 from typing import NamedTuple

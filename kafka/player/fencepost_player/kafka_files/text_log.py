@@ -1,7 +1,5 @@
 """Reads text files that another process appends to, and the lines that log4j.properties formats."""
 
-from __future__ import annotations
-
 import os
 import re
 from datetime import UTC, datetime

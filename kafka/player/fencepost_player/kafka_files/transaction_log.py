@@ -1,7 +1,5 @@
 """Says where Kafka stores the state of a transactional.id, and reads those records."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Turns ZooKeeper's transaction log into facts. The format is that of ZooKeeper's FileTxnLog and zookeeper.jute."""
 
-from __future__ import annotations
-
 import json
 import re
 import struct

@@ -4,8 +4,6 @@ real/machine.py provides them with Linux, and virtual/machine.py with one JVM. O
 lie in the working directory. Times are Unix times or durations, in seconds.
 """
 
-from __future__ import annotations
-
 import random
 import signal
 from abc import ABC, abstractmethod

@@ -1,7 +1,5 @@
 """What a rehearsal needs from this machine: a few programs, and the permission to create namespaces."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Finds delays that no fault explains. They mean that the machine was too busy to play the scenario."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Any
 

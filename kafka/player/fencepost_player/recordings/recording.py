@@ -1,7 +1,5 @@
 """Makes a recording from the files that a play has left. docs/evidence/validation.md describes the format."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """The folder in which Fencepost keeps what it has fetched or built."""
 
-from __future__ import annotations
-
 import contextlib
 import errno
 import json
@@ -75,7 +73,7 @@ def damage_of(entry: Path) -> str:
     try:
         rows = json.loads(listing_of(entry).read_bytes())
         files = [(name, size, time, checksum) for name, (size, time, checksum) in rows.items()]
-    except (OSError, ValueError, TypeError, AttributeError):
+    except OSError, ValueError, TypeError, AttributeError:
         return "its list of files is unreadable"
     for name, size, time, checksum in files:
         path = os.path.join(entry, name)

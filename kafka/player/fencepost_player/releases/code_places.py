@@ -1,7 +1,5 @@
 """Finds the methods of a release that a place names."""
 
-from __future__ import annotations
-
 import difflib
 import os
 import re

@@ -1,7 +1,5 @@
 """Fetches the jars of a Kafka release through Maven, and keeps them in the cache."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import re
@@ -85,7 +83,7 @@ def _damage_of_jars(folder: Path, needed: Sequence[str] = _OF_SERVERS) -> str:
         try:
             with zipfile.ZipFile(jar) as opened:
                 is_whole = opened.testzip() is None
-        except (zipfile.BadZipFile, zlib.error, EOFError, OSError):
+        except zipfile.BadZipFile, zlib.error, EOFError, OSError:
             is_whole = False
         if not is_whole:
             return f"{jar.name} is damaged"

@@ -1,7 +1,5 @@
 """Finds the jars and the release in the folder of --kafka-home: a download, a vendor's build or a source tree."""
 
-from __future__ import annotations
-
 import contextlib
 import re
 import zipfile

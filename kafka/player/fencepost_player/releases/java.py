@@ -1,7 +1,5 @@
 """The command line of a Java process, and Java's format for settings."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Mapping, Sequence
 from pathlib import Path

@@ -4,8 +4,6 @@ The player reads the logs, so the option only ever adds lines. DEBUG and TRACE l
 the same file, but do not make the player look at the cluster, which could move a fault.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Finds out which of Kafka's classes the folders and jars of --classpath replace."""
 
-from __future__ import annotations
-
 import hashlib
 import sys
 import zipfile

@@ -1,7 +1,5 @@
 """Reads from Kafka's classes which release they belong to, because a vendor may number its jars differently."""
 
-from __future__ import annotations
-
 import contextlib
 import re
 import struct

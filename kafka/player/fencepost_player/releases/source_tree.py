@@ -1,7 +1,5 @@
 """Finds the jars that Gradle has built in Kafka's source tree. Gradle leaves the jars of earlier builds there too."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """Draws the faults of a play with the user's program. None of them permits Kafka to lose a record with acks=all."""
 
-from __future__ import annotations
-
 import random
 
 from fencepost_player import facts

@@ -1,7 +1,5 @@
 """The signatures of the documented bugs of the KRaft controller, and of the brokers that read its log."""
 
-from __future__ import annotations
-
 import math
 
 from fencepost_player import facts

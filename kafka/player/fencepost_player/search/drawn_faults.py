@@ -3,8 +3,6 @@
 Every list that a draw chooses from has a fixed order, because the order of a set differs between Python processes.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Mapping
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Draws the operator's changes of topics, settings and log directories. No rule here may aim at a known bug."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Mapping
 

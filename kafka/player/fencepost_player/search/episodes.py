@@ -4,8 +4,6 @@ This module affects the play only by adding steps for a later, whole millisecond
 just stopped. It must not even make the player look, or the saved scenario would not repeat the play.
 """
 
-from __future__ import annotations
-
 import math
 import random
 from dataclasses import replace

@@ -4,8 +4,6 @@ A broker reads the state of producers, transactions and groups from its log when
 there shows only when that broker leads, and a client retries or reads. Independent faults rarely give that order.
 """
 
-from __future__ import annotations
-
 import random
 
 from fencepost_player.cluster.cluster import Cluster

@@ -1,7 +1,5 @@
 """The signatures of the documented bugs of consumer groups."""
 
-from __future__ import annotations
-
 import math
 import re
 from collections import defaultdict

@@ -7,8 +7,6 @@ where and while those steps have left a taint (signature.py). It must hide neith
 (tests/player/signatures_test.py) nor a planted defect with the same symptom (tests/jvm/known_bugs_test.py).
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Mapping
 

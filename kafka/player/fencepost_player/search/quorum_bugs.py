@@ -1,7 +1,5 @@
 """The signatures of the documented bugs of the KRaft quorum."""
 
-from __future__ import annotations
-
 import math
 import re
 from collections import defaultdict

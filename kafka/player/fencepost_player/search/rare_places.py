@@ -4,8 +4,6 @@ The candidates are the methods in which a server has logged or changed its disk.
 changes the play until a thread stops at a place, and the search saves a fault for each stop.
 """
 
-from __future__ import annotations
-
 import random
 import re
 from collections import Counter

@@ -1,7 +1,5 @@
 """The signatures of the documented bugs after which a replica lacks a committed record, or has one twice."""
 
-from __future__ import annotations
-
 import math
 from collections import defaultdict
 

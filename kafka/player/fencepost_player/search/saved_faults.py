@@ -1,7 +1,5 @@
 """Writes what a play has drawn as the parts of a scenario. The program must turn each back into the same step."""
 
-from __future__ import annotations
-
 import json
 
 from fencepost_player.facts import Row

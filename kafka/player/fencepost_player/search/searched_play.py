@@ -1,7 +1,5 @@
 """Conducts one play of a search, and makes the result that kafka/search/searched_play.cpp reads."""
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import Callable

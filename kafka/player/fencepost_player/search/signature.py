@@ -3,8 +3,6 @@
 A taint lasts from the bug's last step until its cure, and at most until the cluster next recovers. A bug whose flawed
 state outlasts a recovery renews its taints."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from typing import ClassVar, NamedTuple
 

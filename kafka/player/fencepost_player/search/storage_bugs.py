@@ -1,7 +1,5 @@
 """The signatures of the documented bugs of log directories."""
 
-from __future__ import annotations
-
 import re
 
 from fencepost_player import facts

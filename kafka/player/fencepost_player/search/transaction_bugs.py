@@ -1,7 +1,5 @@
 """The signatures of the documented bugs of transactions. Each concerns one producer, and some of its records."""
 
-from __future__ import annotations
-
 import math
 from collections import defaultdict
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """The signatures of the documented bugs of ZooKeeper mode."""
 
-from __future__ import annotations
-
 from fencepost_player import facts
 from fencepost_player.invariants import looks, recovery, views
 from fencepost_player.invariants.findings import Breach

@@ -1,7 +1,5 @@
 """Runs the user's own application, which `rehearse --client` names, on a host of the cluster's network."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import signal

@@ -16,8 +16,6 @@ fatal EXCEPTION MESSAGE                       Kafka's client can do no more work
 died TEXT                                     the client could not be made
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass

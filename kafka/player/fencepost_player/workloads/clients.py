@@ -1,7 +1,5 @@
 """Runs the clients. Those that no fault separates share one host and one process."""
 
-from __future__ import annotations
-
 import json
 import signal
 import sys

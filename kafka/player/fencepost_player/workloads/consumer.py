@@ -1,7 +1,5 @@
 """A consumer: it reads one topic, with assigned partitions or as a member of a group."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass

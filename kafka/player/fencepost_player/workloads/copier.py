@@ -1,7 +1,5 @@
 """A copier: a member of a group that writes one record for each that it reads, in transactions."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import ClassVar

@@ -3,8 +3,6 @@
 sim/replay/recording.h defines the results. The harms of `--on-kafka` come from inspection/history_file.py instead.
 """
 
-from __future__ import annotations
-
 import itertools
 from bisect import bisect_left
 from collections import Counter, defaultdict

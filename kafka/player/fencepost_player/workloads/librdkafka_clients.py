@@ -3,8 +3,6 @@
 PACKAGES is the folder that has confluent-kafka. NAME.json has the settings and the task of a client.
 """
 
-from __future__ import annotations
-
 import importlib
 import json
 import logging
@@ -55,7 +53,7 @@ class _Client:
         def poll(seconds: float) -> None:
             try:
                 producer.poll(seconds)
-            except (self._kafka.KafkaException, SystemError):
+            except self._kafka.KafkaException, SystemError:
                 logging.exception("fatal error")  # each later record reports it
 
         for i in range(task["count"]):

@@ -1,7 +1,5 @@
 """A producer: it sends numbered records at a fixed rate."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, ClassVar

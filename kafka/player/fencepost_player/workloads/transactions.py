@@ -1,7 +1,5 @@
 """What the transactional producer and the copier share: the lines of Transactions.java."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from fencepost_player.facts import Fact

@@ -1,7 +1,5 @@
 """What the player needs from a kind of client. clients.py lists the kinds, and each has one module."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import ClassVar, Protocol

@@ -1,7 +1,5 @@
 """Holds packets back. Not every kernel has netem, so the router sends them through a TUN device and a queue."""
 
-from __future__ import annotations
-
 import fcntl
 import heapq
 import itertools

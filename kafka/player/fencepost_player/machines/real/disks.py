@@ -1,7 +1,5 @@
 """File systems that can lose power or fail: ext4 on a loop device, one for each server. Mounting them needs root."""
 
-from __future__ import annotations
-
 import contextlib
 import fcntl
 import os

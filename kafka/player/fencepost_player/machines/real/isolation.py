@@ -5,8 +5,6 @@ process ends for any reason, Linux kills every Kafka process and removes the lin
 The inner process ends as soon as the outer one is gone, and the outer one as soon as its parent is gone.
 """
 
-from __future__ import annotations
-
 import contextlib
 import ctypes
 import os

@@ -1,7 +1,5 @@
 """Runs the cluster as real processes in real time. Create the machine only inside the namespaces of isolation.py."""
 
-from __future__ import annotations
-
 import random
 import socket
 import subprocess

@@ -4,8 +4,6 @@ This process runs in the router's namespace, so it reaches every host that has p
 a routing rule that drops packets silently. Both ends therefore see what TCP sees in a real partition.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from ipaddress import IPv4Network
 from pathlib import Path

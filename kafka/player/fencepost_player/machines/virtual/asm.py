@@ -1,7 +1,5 @@
 """Provides ASM, the library with which the launcher rewrites classes."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Folders that are built once and then shared, even by plays that run at the same time. A damaged one is rebuilt."""
 
-from __future__ import annotations
-
 import contextlib
 import fcntl
 import hashlib

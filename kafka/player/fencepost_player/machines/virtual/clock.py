@@ -1,7 +1,5 @@
 """The virtual time, as the player sees it. Time passes only while the player's main thread waits."""
 
-from __future__ import annotations
-
 import math
 import threading
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The JVM of one play, and the exchange of commands with it. fencepost.driver.Commands lists the commands."""
 
-from __future__ import annotations
-
 import contextlib
 import itertools
 import re

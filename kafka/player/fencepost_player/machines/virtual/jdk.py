@@ -1,7 +1,5 @@
 """Finds a JDK whose classes the virtual runtime can rewrite."""
 
-from __future__ import annotations
-
 import contextlib
 import glob
 import os

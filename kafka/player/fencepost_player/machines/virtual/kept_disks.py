@@ -1,7 +1,5 @@
 """Copies the servers' data out of a play's working directory, for `--keep-disks`."""
 
-from __future__ import annotations
-
 import errno
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Prepares, starts and ends the JVM of a play."""
 
-from __future__ import annotations
-
 import contextlib
 import functools
 import os

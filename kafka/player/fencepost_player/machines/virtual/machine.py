@@ -1,7 +1,5 @@
 """Provides the player's machine through the commands of the JVM."""
 
-from __future__ import annotations
-
 import math
 import random
 import signal

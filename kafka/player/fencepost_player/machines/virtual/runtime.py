@@ -3,8 +3,6 @@
 The results derive from the user's JDK and Kafka, so they exist only in the user's cache.
 """
 
-from __future__ import annotations
-
 import contextlib
 import os
 import re
