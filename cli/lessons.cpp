@@ -6,6 +6,7 @@
 #include "cli/paths.h"
 #include "cli/scenario_file.h"
 #include "cli/targets.h"
+#include "model/base/stable_sort.h"
 #include "reports/text/words.h"
 #include "scenarios/json/file_kind.h"
 #include "scenarios/json/source.h"
@@ -111,7 +112,7 @@ std::string scenario_text(const LoadedSheet& loaded, const scenarios::JudgedRun&
 std::vector<std::string> lesson_files() {
   const std::string folder = lessons_folder();
   std::vector<std::string> files = folder.empty() ? std::vector<std::string>() : find_scenarios({folder}).files;
-  std::ranges::stable_sort(files, {}, [](const std::string& file) { return scenarios::lesson_id(name_of(file)); });
+  model::stable_sort(files, {}, [](const std::string& file) { return scenarios::lesson_id(name_of(file)); });
   return files;
 }
 
@@ -138,7 +139,7 @@ std::vector<std::string> own_lesson_files(const std::vector<std::string>& paths,
       std::erase_if(found, [](const std::string& file) { return !is_lesson_file(file); });
       if (found.empty()) wrong = "the folder " + path + " has no lesson";
     }
-    std::ranges::stable_sort(found, {}, [](const std::string& file) { return scenarios::lesson_id(name_of(file)); });
+    model::stable_sort(found, {}, [](const std::string& file) { return scenarios::lesson_id(name_of(file)); });
     for (const std::string& file : found) {
       const auto same =
           std::ranges::find_if(files, [&](const std::string& one) { return name_of(one) == name_of(file); });

@@ -86,6 +86,7 @@ with_rules = files(
 )
 model_sources = with_rules + files(
   'base/ensure.cpp',
+  'base/stable_sort.cpp',
   'broker/fetch_session.cpp',
   'broker/metadata_service.cpp',
   'broker/quota.cpp',
@@ -156,7 +157,7 @@ model_lib = static_library(
   include_directories: root,
   implicit_include_directories: false,
   # Smaller groups: these files change most often.
-  override_options: ['unity_size=16'],
+  override_options: ['unity_size=25'],
   dependencies: fmt_dep,
 )
 model_dep = declare_dependency(

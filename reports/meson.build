@@ -156,6 +156,7 @@ reports_lib = static_library(
   include_directories: root,
   implicit_include_directories: false,
   override_options: not_hot,
+  cpp_args: fewer_passes,
   dependencies: [sim_dep, utf8proc_dep, utfcpp_dep],
 )
 reports_dep = declare_dependency(

@@ -116,6 +116,7 @@ scenarios_lib = static_library(
   include_directories: root,
   implicit_include_directories: false,
   override_options: not_hot,
+  cpp_args: fewer_passes,
   dependencies: [sim_dep, json_dep, utfcpp_dep],
 )
 scenarios_dep = declare_dependency(

@@ -131,6 +131,7 @@ sim_impact_lib = static_library(
   include_directories: root,
   implicit_include_directories: false,
   override_options: not_hot,
+  cpp_args: fewer_passes,
   dependencies: sim_kernel_dep,
 )
 sim_lib = static_library(
@@ -140,6 +141,7 @@ sim_lib = static_library(
   include_directories: root,
   implicit_include_directories: false,
   override_options: not_hot,
+  cpp_args: fewer_passes,
   dependencies: [sim_kernel_dep, threads_dep],
 )
 sim_dep = declare_dependency(

@@ -6,6 +6,7 @@
 #include <array>
 #include <utility>
 
+#include "model/base/stable_sort.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
 
@@ -61,7 +62,7 @@ std::string short_help(const CommandHelp& help, const Options& options) {
   constexpr auto kEveryday =
       std::to_array<std::string_view>({"--fault", "--set", "--expect", "--quiet,-q", "--from", "--on-kafka"});
   std::vector<Option> ranked = options.all;
-  std::ranges::stable_sort(ranked, {}, [&](const Option& option) {
+  model::stable_sort(ranked, {}, [&](const Option& option) {
     if (!option.names.starts_with('-')) return 0;
     const bool is_shown =
         option.names == "--quiet,-q" || std::string_view(help.text).find(option.names + " ") != std::string_view::npos;

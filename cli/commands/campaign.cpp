@@ -14,6 +14,7 @@
 #include "cli/own_files.h"
 #include "cli/progress.h"
 #include "cli/scenario_file.h"
+#include "model/base/stable_sort.h"
 #include "reports/run/check_words.h"
 #include "reports/search/coverage.h"
 #include "reports/search/search_report.h"
@@ -99,7 +100,7 @@ bool try_large_scenario(const SmallSearch& small, const Campaign& campaign, cons
 bool take_small_hits(std::vector<sim::Hit> hits, const SmallSearch& small, const Campaign& campaign, bool finds_all,
                      const std::string& folder, sim::SearchRecord& record) {
   constexpr int kTriesOfCause = 3;
-  std::stable_sort(hits.begin(), hits.end(), [](const sim::Hit& a, const sim::Hit& b) { return a.faults < b.faults; });
+  model::stable_sort(hits, [](const sim::Hit& a, const sim::Hit& b) { return a.faults < b.faults; });
   std::map<std::string, int> tries;
   std::map<std::string, std::int64_t> unconfirmed;
   for (const sim::Hit& hit : hits) {

@@ -11,6 +11,7 @@
 #include "cli/output.h"
 #include "cli/paths.h"
 #include "cli/scenario_file.h"
+#include "model/base/stable_sort.h"
 #include "reports/lesson/lesson_page.h"
 #include "scenarios/lab/answer.h"
 
@@ -41,7 +42,7 @@ int list_lessons(const LabArguments& arguments) {
     lessons.push_back({number_of(*lesson, file), lesson->id(), lesson->name, lesson->plan.title, lesson->minutes,
                        lesson->is_topic(), lesson->extends, lesson->plan.mode, lesson->plan.version});
   }
-  std::ranges::stable_sort(lessons, {}, &reports::ListedLesson::number);
+  model::stable_sort(lessons, {}, &reports::ListedLesson::number);
   const std::string text = arguments.format == Format::json
                                ? reports::json_of_lessons(lessons)
                                : reports::text_of_lessons(lessons) + "begin: " + shell_word(arguments.run.program) +

@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "model/base/stable_sort.h"
 #include "sim/replay/replay.h"
 #include "sim/run/impact/episodes.h"
 #include "sim/run/reachability.h"
@@ -124,7 +125,7 @@ class RecordedEpisodes {
 
   void add_waits(model::NodeId client, model::TopicId topic, std::vector<LatePeriod> periods) {
     using enum EpisodeKind;
-    std::ranges::stable_sort(periods, {}, &LatePeriod::from);
+    model::stable_sort(periods, {}, &LatePeriod::from);
     for (auto next = periods.begin(); next != periods.end();) {
       LatePeriod whole = *next;
       Partitions partitions;

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "kafka/recording/shown.h"
+#include "model/base/stable_sort.h"
 #include "model/text.h"
 
 namespace sim {
@@ -27,7 +28,7 @@ bool has_field(const ShownFact& fact, std::string_view name, std::string_view va
   return found != nullptr && *found == value;
 }
 
-void sort_by_time(StateValues& values) { std::ranges::stable_sort(values, {}, &StateValue::from); }
+void sort_by_time(StateValues& values) { model::stable_sort(values, {}, &StateValue::from); }
 
 StateValues partition_values(const Condition& condition, const Recording& recording) {
   const model::ClusterConfig& config = recording.setup.config;

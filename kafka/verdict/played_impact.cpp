@@ -5,6 +5,7 @@
 
 #include "kafka/history/played_ledger.h"
 #include "kafka/recording/recorded_episodes.h"
+#include "model/base/stable_sort.h"
 #include "scenarios/on_kafka/clients.h"
 #include "scenarios/plan/kafka_acts.h"
 #include "scenarios/plan/kafka_clients.h"
@@ -59,7 +60,7 @@ std::vector<sim::FaultPeriod> played_fault_periods(const sim::Plan& plan, const 
     if (is_disturbance(fault.kind))
       periods.push_back({from, fault.lasts ? from + std::max(*fault.lasts, sim::kLate) : sim::kNoEnd});
   }
-  std::ranges::stable_sort(periods, {}, &sim::FaultPeriod::from);
+  model::stable_sort(periods, {}, &sim::FaultPeriod::from);
   return periods;
 }
 
@@ -79,7 +80,7 @@ void add_outages(const sim::Plan& plan, const std::vector<sim::Episode>& outages
     const bool lacks_topic = kind != no_controller && plan.config.partitions.empty();
     impact.harms[harm] = lacks_topic ? sim::Measure{0, Doubt::no_topic} : sim::lasting_if(times.count(), lasts);
   }
-  std::ranges::stable_sort(impact.episodes, {}, &sim::Episode::from);
+  model::stable_sort(impact.episodes, {}, &sim::Episode::from);
 }
 
 std::vector<sim::HarmedRecords> harmed_records_in(const sim::Evidence& evidence, const model::ClusterConfig& config) {

@@ -381,11 +381,9 @@ void create_roots(ZnodeTree& tree) {
       ++node.stat.children;
       ++node.stat.cversion;
     }
-    Znode made;
-    made.path = path;
     const auto at =
         std::find_if(tree.nodes.begin(), tree.nodes.end(), [&](const Znode& node) { return path < node.path; });
-    tree.nodes.insert(at, std::move(made));
+    tree.nodes.emplace(at)->path = path;
   }
 }
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "model/base/stable_sort.h"
 #include "reports/describe/library_chapters.h"
 #include "reports/text/colour.h"
 #include "reports/text/escape.h"
@@ -112,8 +113,7 @@ std::string text_of_list(const std::vector<ListedScenario>& scenarios, std::size
   // A long name stands on a line of its own instead of leaving no room for the titles.
   const std::size_t indent = std::min<std::size_t>(width + 2, 34);
   std::vector<ListedScenario> ordered = scenarios;
-  std::ranges::stable_sort(ordered, {},
-                           [](const ListedScenario& scenario) { return place_in_library(scenario).number; });
+  model::stable_sort(ordered, {}, [](const ListedScenario& scenario) { return place_in_library(scenario).number; });
   std::string out;
   const LibraryChapter* chapter = nullptr;
   for (const ListedScenario& scenario : ordered) {

@@ -6,6 +6,7 @@
 #include <map>
 #include <utility>
 
+#include "model/base/stable_sort.h"
 #include "reports/text/escape.h"
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"
@@ -36,7 +37,7 @@ Tallies tallies_of(const std::vector<GradedSheet>& sheets) {
 
 std::vector<std::pair<std::string, std::size_t>> by_frequency(const std::map<std::string, std::size_t>& answers) {
   std::vector<std::pair<std::string, std::size_t>> sorted(answers.begin(), answers.end());
-  std::stable_sort(sorted.begin(), sorted.end(), [](const auto& a, const auto& b) { return a.second > b.second; });
+  model::stable_sort(sorted, [](const auto& a, const auto& b) { return a.second > b.second; });
   return sorted;
 }
 

@@ -8,6 +8,7 @@
 #include <set>
 #include <tuple>
 
+#include "model/base/stable_sort.h"
 #include "reports/run/harm_table.h"
 #include "reports/run/harm_totals.h"
 #include "reports/run/log_words.h"
@@ -150,7 +151,7 @@ std::vector<std::vector<const Episode*>> repeated_harms(const std::vector<Episod
   std::vector<const Episode*> sorted;
   sorted.reserve(episodes.size());
   for (const Episode& episode : episodes) sorted.push_back(&episode);
-  std::ranges::stable_sort(sorted, [](const Episode* a, const Episode* b) { return sim::is_worse(*a, *b); });
+  model::stable_sort(sorted, [](const Episode* a, const Episode* b) { return sim::is_worse(*a, *b); });
   std::vector<std::vector<const Episode*>> groups;
   std::map<EpisodeKind, std::vector<std::size_t>> places;
   for (const Episode* episode : sorted) {

@@ -8,6 +8,7 @@
 #include <set>
 #include <tuple>
 
+#include "model/base/stable_sort.h"
 #include "model/rules/gaps.h"
 #include "reports/text/words.h"
 #include "sim/run/impact/mechanisms.h"
@@ -158,7 +159,7 @@ std::vector<std::string> phase_lines(const sim::Plan& plan, const sim::Episode& 
   std::vector<Wait> waits = waits_of(plan, episode.phases);
   if (waits.size() == 1 && waits.front().phases.front().kind == sim::PhaseKind::other) return lines;
   // A moment of one wait often precedes another wait, which is the real beginning.
-  std::ranges::stable_sort(waits, {}, [](const Wait& wait) {
+  model::stable_sort(waits, {}, [](const Wait& wait) {
     const auto is_real = [&](const sim::Phase& one) { return (one.until - one.from) * 10 >= wait.length; };
     const auto first = std::ranges::find_if(wait.phases, is_real);
     return first == wait.phases.end() ? wait.phases.front().from : first->from;

@@ -8,6 +8,7 @@
 #include <tuple>
 #include <utility>
 
+#include "model/base/stable_sort.h"
 #include "model/data/sizes.h"
 #include "model/invariants/invariant.h"
 #include "reports/scene/move_words.h"
@@ -439,8 +440,8 @@ std::vector<Moment> choose_moments(const sim::Plan& plan, const sim::CausalRun& 
     const std::size_t steps = steps_until(run, at);
     moments.push_back({.at = at, .steps = steps, .shown_steps = steps});
   }
-  std::stable_sort(moments.begin(), moments.end(),
-                   [](const Moment& a, const Moment& b) { return std::tie(a.at, a.steps) < std::tie(b.at, b.steps); });
+  model::stable_sort(
+      moments, [](const Moment& a, const Moment& b) { return std::tie(a.at, a.steps) < std::tie(b.at, b.steps); });
   std::size_t shown = 0, board = first_board;
   for (Moment& moment : moments) {
     if (moment.line) board = moment.board;

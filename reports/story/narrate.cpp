@@ -1,7 +1,6 @@
 #include "reports/story/narrate.h"
 
-#include <algorithm>
-
+#include "model/base/stable_sort.h"
 #include "reports/story/narrator.h"
 #include "reports/story/waits.h"
 #include "sim/run/impact/episodes.h"
@@ -48,7 +47,7 @@ std::vector<Line> narrate(const sim::Plan& plan, const sim::Outcome& outcome, Te
   narrator.boot_ends();
   std::vector<Line> lines = narrator.lines(telling);
   for (Line& line : lines_of_waits(plan.config, outcome)) lines.push_back(std::move(line));
-  std::stable_sort(lines.begin(), lines.end(), [](const Line& a, const Line& b) { return a.at < b.at; });
+  model::stable_sort(lines, [](const Line& a, const Line& b) { return a.at < b.at; });
   return lines;
 }
 

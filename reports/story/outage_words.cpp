@@ -7,6 +7,7 @@
 #include <map>
 #include <utility>
 
+#include "model/base/stable_sort.h"
 #include "model/data/sizes.h"
 #include "model/text.h"
 #include "reports/story/fault_words.h"
@@ -80,7 +81,7 @@ std::vector<std::string> moving_texts(const std::vector<sim::MovingPartition>& m
 
 // "b1 has 1.2 GB left to copy, b2 300 MB"
 std::string behind_text(std::vector<sim::BrokerBehind> behind, const model::ClusterConfig& config) {
-  std::stable_sort(behind.begin(), behind.end(), [](const auto& a, const auto& b) { return a.bytes > b.bytes; });
+  model::stable_sort(behind, [](const auto& a, const auto& b) { return a.bytes > b.bytes; });
   std::string text =
       fmt::format("{} has {} left to copy", config.name_of(behind[0].broker), model::bytes_text(behind[0].bytes));
   for (std::size_t i = 1; i < std::min(behind.size(), kNamed); ++i) {

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <map>
 
+#include "model/base/stable_sort.h"
 #include "reports/story/fault_words.h"
 #include "reports/story/waits.h"
 #include "reports/text/words.h"
@@ -86,7 +87,7 @@ std::vector<Line> timeline_of(const sim::Plan& plan, const sim::Outcome& outcome
   add_refreshes(plan.config, outcome.impact, lines);
   const Telling telling = lists_all || plan.config.has_application() ? Telling::in_short : Telling::without_routine;
   std::ranges::move(narrate(plan, outcome, telling), std::back_inserter(lines));
-  std::ranges::stable_sort(lines, {}, &Line::at);
+  model::stable_sort(lines, {}, &Line::at);
   return lines;
 }
 

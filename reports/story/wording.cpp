@@ -4,6 +4,7 @@
 #include <array>
 
 #include "model/base/ensure.h"
+#include "model/base/stable_sort.h"
 #include "reports/text/words.h"
 
 namespace reports {
@@ -26,7 +27,7 @@ std::string name_within(const std::string& name, std::size_t length) {
 
 std::string names_within(const std::set<std::string>& names, std::size_t length) {
   std::vector<std::string> sorted(names.begin(), names.end());
-  std::ranges::stable_sort(sorted, {}, &std::string::size);  // b2 comes before b10
+  model::stable_sort(sorted, {}, &std::string::size);  // b2 comes before b10
   for (std::string& name : sorted) name = name_within(name, length);
   return listed(sorted);
 }

@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "model/base/stable_sort.h"
 #include "reports/run/impact_json.h"
 #include "reports/run/impact_words.h"
 #include "reports/run/limits.h"
@@ -41,7 +42,7 @@ class EpisodeHistory {
       moral = "A broker serves nobody during log recovery, and starts again if it is killed meanwhile.";
     lines = lines_of_episode(plan, outcome, episode, partition_, until_);
     for (const auto& [at, sentence] : steps_) lines.push_back({at, "", sentence, ""});
-    std::ranges::stable_sort(lines, {}, &Line::at);
+    model::stable_sort(lines, {}, &Line::at);
     if (lines.empty()) heading.clear();
   }
 

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/base/stable_sort.h"
 #include "scenarios/json/json_value.h"
 
 namespace scenarios {
@@ -254,7 +255,7 @@ void Problems::keep_one_plain_error() {
 void Problems::sort() {
   // The error that there are more errors stays last.
   std::stable_sort(errors_.begin(), is_full_ ? errors_.end() - 1 : errors_.end(), is_before);
-  std::stable_sort(warnings_.begin(), warnings_.end(), is_before);
+  model::stable_sort(warnings_, is_before);
 }
 
 }  // namespace scenarios

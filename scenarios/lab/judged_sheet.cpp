@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "model/base/stable_sort.h"
 #include "scenarios/lab/answer.h"
 
 namespace scenarios {
@@ -89,7 +90,7 @@ Checked checked_of(const Judgement& judgement, std::vector<Member> first, std::s
     checked.last.push_back(answer);
     if (find_answer(checked.first, answer.key) == nullptr) checked.first.push_back(std::move(answer));
   }
-  std::ranges::stable_sort(checked.first, {}, &Member::key);
+  model::stable_sort(checked.first, {}, &Member::key);
   return checked;
 }
 

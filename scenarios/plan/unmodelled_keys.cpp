@@ -58,7 +58,7 @@ constexpr std::size_t kFamiliesOfTopics = 1, kFamiliesOfClients = 3;
 
 std::vector<std::string_view> all_broker_keys() {
   std::vector<std::string_view> keys(std::begin(kBrokerKeys), std::end(kBrokerKeys));
-  keys.insert(keys.end(), kMoreBrokerKeys.begin(), kMoreBrokerKeys.end());
+  keys.append_range(kMoreBrokerKeys);
   std::sort(keys.begin(), keys.end());
   return keys;
 }

@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "model/base/stable_sort.h"
 #include "model/rules/rules.h"
 #include "scenarios/json/decode.h"
 #include "scenarios/json/file_kind.h"
@@ -25,7 +26,7 @@
 namespace scenarios {
 namespace {
 
-constexpr auto kKeys = std::to_array<std::string_view>({
+constexpr auto kRecordingKeys = std::to_array<std::string_view>({
     "name",          "recorded_from",  "version",    "mode",      "brokers",   "controllers", "zookeeper_tick_ms",
     "broker_config", "per_broker",     "topics",     "producers", "consumers", "faults",      "end",
     "environment",   "metadata_facts", "node_facts", "clients",   "readers",   "final_logs",  "$schema",
@@ -283,7 +284,7 @@ void add_process_events(const std::vector<sim::Fault>& faults, std::vector<sim::
       for (const sim::Target& target : fault.who) events.push_back({sim::millis_of(fault.at), target.node, kind});
     }
   }
-  std::ranges::stable_sort(events, {}, &sim::ServerEvent::t);
+  model::stable_sort(events, {}, &sim::ServerEvent::t);
 }
 
 void read_supported(const Value& json, const std::string& asked_version, bool is_for_kafka, sim::Recording& recording,
@@ -338,7 +339,8 @@ Result<sim::Recording> read_recording(std::string_view name, std::string_view te
       version = model::text_of(*nearest);
     recording.not_supported = refusal_of(*json, version, reader);
     using Keys = std::span<const std::string_view>;
-    check_keys(*json, json->find("scenario") != nullptr ? Keys(kRehearsalKeys) : Keys(kKeys), "a recording", problems);
+    check_keys(*json, json->find("scenario") != nullptr ? Keys(kRehearsalKeys) : Keys(kRecordingKeys), "a recording",
+               problems);
     if (recording.not_supported.empty()) read_supported(*json, version, is_for_kafka, recording, problems);
   }
   return problems.finish(std::move(recording));

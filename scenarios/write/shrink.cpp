@@ -5,6 +5,7 @@
 #include <functional>
 #include <utility>
 
+#include "model/base/stable_sort.h"
 #include "scenarios/json/quantities.h"
 #include "scenarios/write/cuts.h"
 #include "scenarios/write/small_cluster.h"
@@ -269,7 +270,7 @@ class Shrinker {
 
   void sort_faults() {
     attempt(Change::of_faults, [](Value& scenario) {
-      std::stable_sort(faults_in(scenario).begin(), faults_in(scenario).end(), [](const Value& a, const Value& b) {
+      model::stable_sort(faults_in(scenario), [](const Value& a, const Value& b) {
         return time_in(a, "at").value_or(INT64_MAX) < time_in(b, "at").value_or(INT64_MAX);
       });
     });

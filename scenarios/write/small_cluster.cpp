@@ -9,6 +9,7 @@
 #include <tuple>
 #include <utility>
 
+#include "model/base/stable_sort.h"
 #include "scenarios/json/json_edits.h"
 #include "scenarios/write/partition_classes.h"
 #include "scenarios/write/writer.h"
@@ -238,7 +239,7 @@ class PartChooser {
   void keep_one_of_each_kind() {
     std::vector<std::vector<Use>> kinds;
     for (auto& [kind, uses] : std::exchange(uses_, {})) kinds.push_back(std::move(uses));
-    std::stable_sort(kinds.begin(), kinds.end(), [](const auto& a, const auto& b) { return a.size() < b.size(); });
+    model::stable_sort(kinds, [](const auto& a, const auto& b) { return a.size() < b.size(); });
     for (const std::vector<Use>& uses : kinds) {
       const Use best = *std::ranges::max_element(uses, {}, [&](const Use& use) { return worth_of(use); });
       keep_partition(best.partition);

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "model/base/ensure.h"
+#include "model/base/stable_sort.h"
 #include "sim/replay/readers.h"
 
 namespace sim {
@@ -248,8 +249,7 @@ void compare_ends(Bench& bench) {
 }
 
 void sum_up(const Reference& reference, Judgement& judgement) {
-  std::stable_sort(judgement.misses.begin(), judgement.misses.end(),
-                   [](const Miss& a, const Miss& b) { return a.t < b.t; });
+  model::stable_sort(judgement.misses, [](const Miss& a, const Miss& b) { return a.t < b.t; });
   judgement.prefix = reference.story.size();
   for (const Miss& miss : judgement.misses) {
     if (is_story(miss.kind)) {

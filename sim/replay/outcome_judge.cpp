@@ -5,6 +5,7 @@
 #include <string>
 #include <utility>
 
+#include "model/base/stable_sort.h"
 #include "sim/replay/client_judge.h"
 
 namespace sim {
@@ -174,7 +175,7 @@ OutcomeComparison OutcomeJudge::compare(const ObservedOutcome& recorded, const O
     if (auto difference = compare_group(group, recorded, simulated)) result.differences.push_back(*difference);
   }
   if (auto difference = compare_controllers(recorded, simulated)) result.differences.push_back(*difference);
-  std::ranges::stable_sort(result.differences, {}, &OutcomeDifference::t);
+  model::stable_sort(result.differences, {}, &OutcomeDifference::t);
   return result;
 }
 

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "model/base/stable_sort.h"
 #include "model/rules/defect.h"
 #include "sim/kernel/dice.h"
 #include "sim/kernel/world.h"
@@ -321,7 +322,7 @@ void add_faults(const RecordingSetup& setup, Plan& plan) {
     fault.text = "create topic " + setup.config.topics[model::index(creation.topic)].name;
     plan.faults.push_back(std::move(fault));
   }
-  std::stable_sort(plan.faults.begin(), plan.faults.end(), [](const Fault& a, const Fault& b) { return a.at < b.at; });
+  model::stable_sort(plan.faults, [](const Fault& a, const Fault& b) { return a.at < b.at; });
 }
 
 // ZooKeeper runs before the first broker does.

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "model/base/stable_sort.h"
 #include "sim/kernel/number_words.h"
 #include "sim/kernel/session.h"
 #include "sim/run/application_checks.h"
@@ -195,7 +196,7 @@ void add_session_checks(const Plan& plan, Outcome& outcome) {
   add_simulator_limits(session, checks);
   add_untested(plan, outcome, checks);
   std::ranges::move(application_checks(plan, outcome), std::back_inserter(checks));
-  std::ranges::stable_sort(checks, {}, &Check::subject);
+  model::stable_sort(checks, {}, &Check::subject);
   if (is_model_wrong) return;
   // A late, exhausted or interrupted simulator can make a command or an expectation fail, but it cannot invent a loss.
   const bool is_distorted =

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "model/base/stable_sort.h"
 #include "sim/run/budget.h"
 #include "sim/run/experiment/paired.h"
 #include "sim/run/impact/episodes.h"
@@ -261,7 +262,7 @@ void prove_causes(const Plan& plan, Outcome& outcome) {
   }
   // Without a fault, a real application would have sent other requests.
   if (unproven.empty() || plan.config.has_application()) return;
-  std::ranges::stable_sort(unproven, [](const Episode* a, const Episode* b) { return is_worse(*a, *b); });
+  model::stable_sort(unproven, [](const Episode* a, const Episode* b) { return is_worse(*a, *b); });
   CauseProver prover(plan, outcome);
   for (Episode* episode : unproven) prover.prove(*episode);
   outcome.has_skipped_proofs |= prover.has_skipped();
@@ -286,7 +287,7 @@ void prove_timeouts(const Plan& plan, ApplySetting apply, std::span<Episode> epi
       trial->until = std::max(trial->until, episode.until + kLate);
     }
   }
-  std::ranges::stable_sort(trials, std::greater(), &Trial::longest);
+  model::stable_sort(trials, std::greater(), &Trial::longest);
   Budget budget(Work::proof, plan, cost_of(plan, outcome));
   for (const Trial& trial : trials) {
     if (!budget.allows(cost_until(std::min(trial.until, plan.until), plan, outcome))) {

@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "model/base/stable_sort.h"
 #include "model/invariants/invariant.h"
 #include "sim/kernel/world.h"
 
@@ -266,8 +267,7 @@ void condense(Explanation& explanation, const CausalRun& run) {
     }
   }
   fold(explanation, run);
-  std::stable_sort(story.links.begin(), story.links.end(),
-                   [&](const Link& a, const Link& b) { return run.order(a.to) < run.order(b.to); });
+  model::stable_sort(story.links, [&](const Link& a, const Link& b) { return run.order(a.to) < run.order(b.to); });
 }
 
 }  // namespace

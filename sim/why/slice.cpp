@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "model/base/stable_sort.h"
 #include "sim/why/hindrance.h"
 
 namespace sim {
@@ -68,8 +69,7 @@ class Slicer {
     }
     const auto earlier = [&](Cause a, Cause b) { return run_.order(a) < run_.order(b); };
     std::sort(slice_.steps.begin(), slice_.steps.end(), earlier);
-    std::stable_sort(slice_.links.begin(), slice_.links.end(),
-                     [&](const Link& a, const Link& b) { return earlier(a.to, b.to); });
+    model::stable_sort(slice_.links, [&](const Link& a, const Link& b) { return earlier(a.to, b.to); });
     return std::exchange(slice_, {});
   }
 

@@ -4,6 +4,7 @@
 #include <iterator>
 
 #include "model/base/small_vec.h"
+#include "model/base/stable_sort.h"
 #include "tools/cluster_files/compose_stacks.h"
 #include "tools/cluster_files/deployments/deployment_draft.h"
 #include "tools/cluster_files/deployments/strimzi.h"
@@ -261,7 +262,7 @@ FolderClusters separate_clusters(std::vector<ClusterFile> files) {
     claim.is_export = claim.identity.nodes == ClusterIdentity::Nodes::none && !is_deployment(file.text);
   }
   claim_stacks(std::move(stacks), claims, found);
-  std::ranges::stable_sort(claims, std::greater(), [](const ClusterClaim& one) { return one.identity.nodes; });
+  model::stable_sort(claims, std::greater(), [](const ClusterClaim& one) { return one.identity.nodes; });
   std::vector<ClaimedCluster> clusters;
   for (const ClusterClaim& claim : claims) {
     const bool is_fragment = claim.identity.nodes == ClusterIdentity::Nodes::some &&

@@ -6,6 +6,7 @@
 #include <map>
 #include <set>
 
+#include "model/base/stable_sort.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/plan/fault_windows.h"
 #include "scenarios/plan/rolling_restart.h"
@@ -105,7 +106,7 @@ std::vector<TimedEntry> timed_entries(const Symptom& symptom, std::initializer_l
         entries.push_back({i, verb, targets, window->first});
     }
   }
-  std::ranges::stable_sort(entries, {}, &TimedEntry::at);
+  model::stable_sort(entries, {}, &TimedEntry::at);
   return entries;
 }
 

@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "model/base/stable_sort.h"
 #include "model/rules/changes.h"
 #include "reports/run/other_episodes.h"
 #include "sim/run/experiment/paired.h"
@@ -72,7 +73,7 @@ class RemedySearch {
     for (const auto propose : {client_proposals, design_proposals, action_proposals, recovery_proposals,
                                flapping_proposals, trouble_proposals, timeout_proposals, upgrade_proposals})
       std::ranges::move(propose(symptom_), std::back_inserter(singles));
-    std::ranges::stable_sort(singles, {}, place_in_catalogue);
+    model::stable_sort(singles, {}, place_in_catalogue);
     try_once(singles);
     try_with_rebootstrap();
     try_quorum_timeouts();
@@ -314,7 +315,7 @@ class RemedySearch {
     const Candidate& best = *all.front();
     const std::int64_t left = total_of(best.runs);
     if (left == 0 || (is_time() && left * 100 <= total_of(before(1)) * kEqualPercent)) return;
-    std::ranges::stable_sort(all, std::greater(), [&](const Candidate* one) {
+    model::stable_sort(all, std::greater(), [&](const Candidate* one) {
       if (one->is_promising() || one->proposal.kind == Kind::design) return model::Duration{INT64_MAX};
       return time_governed_by(one->proposal, best.variant->summary.worst);
     });
@@ -474,7 +475,7 @@ Advice find_remedies(const Symptom& symptom, const AdviceRequest& request) {
     best.insert(best.begin() + static_cast<std::ptrdiff_t>(std::min(best.size(), kMostRecommended - 1)), more.begin(),
                 more.end());
   }
-  std::ranges::stable_sort(best, {}, &Candidate::is_trade_off);
+  model::stable_sort(best, {}, &Candidate::is_trade_off);
   for (std::size_t i = 0; i < std::min(best.size(), kMostRecommended); ++i) best[i]->is_recommended = true;
   for (RemedySearch& search : searches) {
     if (request.confirms_all) search.confirm_rest();

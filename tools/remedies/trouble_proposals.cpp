@@ -8,6 +8,7 @@
 #include <tuple>
 #include <utility>
 
+#include "model/base/stable_sort.h"
 #include "scenarios/plan/spoken.h"
 #include "sim/kernel/number_words.h"
 #include "sim/run/impact/episodes.h"
@@ -95,8 +96,8 @@ std::vector<Trouble> troubles_of(const Symptom& symptom) {
   add_slow_hardware(symptom.plan, troubles);
   // Nobody takes a server out for a shorter time.
   std::erase_if(troubles, [](const Trouble& one) { return one.lasts && *one.lasts < kUsualReaction; });
-  std::ranges::stable_sort(troubles, std::greater(),
-                           [](const Trouble& one) { return one.lasts.value_or(model::Duration{INT64_MAX}); });
+  model::stable_sort(troubles, std::greater(),
+                     [](const Trouble& one) { return one.lasts.value_or(model::Duration{INT64_MAX}); });
   troubles.resize(std::min(troubles.size(), kMostTroubles));
   return troubles;
 }

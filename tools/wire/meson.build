@@ -30,6 +30,7 @@ wire_lib = static_library(
   include_directories: root,
   implicit_include_directories: false,
   override_options: not_hot,
+  cpp_args: fewer_passes,
   dependencies: [protocol_dep, scenarios_dep, utfcpp_dep],
 )
 wire_dep = declare_dependency(link_with: wire_lib, dependencies: [protocol_dep, scenarios_dep])

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "model/base/stable_sort.h"
 #include "sim/kernel/harm_measures.h"
 
 namespace sim {
@@ -151,7 +152,7 @@ class Sampler {
     for (const Start& start : plan_.starts) {
       if (config_.is_producer(start.node) || config_.is_consumer(start.node)) clients.push_back(start);
     }
-    std::ranges::stable_sort(clients, {}, [&](const Start& start) {
+    model::stable_sort(clients, {}, [&](const Start& start) {
       return config_.is_producer(start.node) ? config_.producer(start.node).interval : model::Duration{};
     });
     for (const Start& start : clients) {

@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "model/base/stable_sort.h"
 #include "model/rules/rules.h"
 #include "sim/run/impact/diagnosis.h"
 #include "sim/run/impact/node_logs.h"
@@ -34,11 +35,10 @@ void continue_phases(std::vector<Phase>& phases, const std::vector<Phase>& more)
 // Partitions wait for different things at once, and hold each other up on a shared connection. At each time a known
 // obstacle counts before an unknown one, and then the longer wait counts.
 std::vector<Phase> overlaid(std::vector<std::vector<Phase>> waits) {
-  std::ranges::stable_sort(waits, {},
-                           [](const std::vector<Phase>& wait) { return wait.front().from - wait.back().until; });
+  model::stable_sort(waits, {}, [](const std::vector<Phase>& wait) { return wait.front().from - wait.back().until; });
   std::vector<Phase> ranked;
   for (const std::vector<Phase>& wait : waits) ranked.insert(ranked.end(), wait.begin(), wait.end());
-  std::ranges::stable_sort(ranked, {}, [](const Phase& phase) { return std::max(phase.kind, PhaseKind::fault_end); });
+  model::stable_sort(ranked, {}, [](const Phase& phase) { return std::max(phase.kind, PhaseKind::fault_end); });
   std::map<Time, Phase> by_end;
   for (const Phase& phase : ranked) {
     for (Phase part = phase; part.from < phase.until;) {
@@ -349,7 +349,7 @@ std::vector<Episode> joined_episodes(std::vector<Episode> episodes, const std::v
     for (const std::int32_t fault : episode.faults) times.insert(faults[static_cast<std::size_t>(fault)].applied.at);
     return times;
   };
-  std::ranges::stable_sort(episodes, {}, &Episode::from);
+  model::stable_sort(episodes, {}, &Episode::from);
   std::vector<Episode> joined;
   std::vector<Time> first_ends;
   for (Episode& next : episodes) {

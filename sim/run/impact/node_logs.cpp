@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "model/base/stable_sort.h"
 #include "sim/run/impact/impairment_index.h"
 
 namespace sim {
@@ -75,7 +76,7 @@ std::vector<ServerWait> server_waits_of(const Plan& plan, const Evidence& eviden
   std::vector<ServerWait> waits;
   for (std::size_t i = 1; i <= plan.config.brokers.size(); ++i)
     add_server_waits(plan, evidence.of(model::node_id(i)), model::node_id(i), spans, waits);
-  std::ranges::stable_sort(waits, {}, &ServerWait::from);
+  model::stable_sort(waits, {}, &ServerWait::from);
   return waits;
 }
 
@@ -115,7 +116,7 @@ std::vector<EpisodeError> errors_of(const model::ClusterConfig& config, const Ev
       add({name_of_failure(next->second, library), raised}, 1);
   }
   std::vector<EpisodeError> errors(seen.begin(), seen.end());
-  std::ranges::stable_sort(errors, {}, [&](const EpisodeError& error) { return -counts.at(error.name); });
+  model::stable_sort(errors, {}, [&](const EpisodeError& error) { return -counts.at(error.name); });
   return errors;
 }
 

@@ -134,7 +134,7 @@ std::optional<Phase> Diagnosis::behind_returning_follower(const Moment& now) con
 
 std::optional<Phase> Diagnosis::while_saturated(const Moment& now) const {
   std::vector<model::NodeId> machines{server_of(now), now.harmed.node};
-  if (needs_isr(now.harmed)) machines.insert(machines.end(), now.status.isr.begin(), now.status.isr.end());
+  if (needs_isr(now.harmed)) machines.append_range(now.status.isr);
   for (const model::NodeId machine : machines) {
     const std::vector<Saturation>& all = evidence_.of(machine).saturations;
     const auto found = std::ranges::upper_bound(all, now.at, {}, &Saturation::until);

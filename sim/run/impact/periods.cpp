@@ -5,6 +5,8 @@
 #include <map>
 #include <tuple>
 
+#include "model/base/stable_sort.h"
+
 namespace sim {
 namespace {
 
@@ -13,7 +15,7 @@ using PeriodGroup = std::vector<Harmed>;
 model::Duration length_of_group(std::span<const Harmed> group) { return end_of_group(group) - group.front().from; }
 
 std::vector<PeriodGroup> overlapping(PeriodGroup all) {
-  std::ranges::stable_sort(all, {}, [](const Harmed& one) { return std::tuple(one.kind, one.node, one.from); });
+  model::stable_sort(all, {}, [](const Harmed& one) { return std::tuple(one.kind, one.node, one.from); });
   std::vector<PeriodGroup> groups;
   Time until;
   for (const Harmed& next : all) {

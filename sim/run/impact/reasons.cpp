@@ -3,6 +3,7 @@
 #include <map>
 #include <tuple>
 
+#include "model/base/stable_sort.h"
 #include "model/rules/gaps.h"
 #include "sim/run/impact/diagnosis.h"
 
@@ -211,8 +212,8 @@ std::vector<EpisodeReason> Diagnosis::reasons_of(const Episode& episode) const {
   std::vector<model::PartitionId> partitions = episode.worst_hit.empty() ? episode.partitions : episode.worst_hit;
   // Commits always need the minimum, whereas a topic may have no producer with acks=all.
   if (episode.kind == EpisodeKind::below_min_isr)
-    std::ranges::stable_sort(
-        partitions, {}, [&](model::PartitionId one) { return config_.topic_of(one).name != model::kOffsetsTopic; });
+    model::stable_sort(partitions, {},
+                       [&](model::PartitionId one) { return config_.topic_of(one).name != model::kOffsetsTopic; });
   for (const model::PartitionId partition : partitions) {
     if (has_broker) add_placement(episode, partition, middle, reasons);
     if (has_broker) add_last_replica(episode, partition, reasons);

@@ -5,6 +5,7 @@
 #include <set>
 #include <tuple>
 
+#include "model/base/stable_sort.h"
 #include "tools/audit/findings/evidence.h"
 #include "tools/audit/search/loss_causes.h"
 
@@ -160,7 +161,7 @@ std::vector<ChosenAttempt> witnesses_in(const AuditCase& one, const sim::Risk& r
            witness.attempt->loss_causes.contains(sim::RiskCause::unclean_election);
   };
   if (!std::all_of(witnesses.begin(), witnesses.end(), is_mixed)) std::erase_if(witnesses, is_mixed);
-  std::stable_sort(witnesses.begin(), witnesses.end(), [](const ChosenAttempt& a, const ChosenAttempt& b) {
+  model::stable_sort(witnesses, [](const ChosenAttempt& a, const ChosenAttempt& b) {
     return sim::is_likelier(a.of->probe.plan, *a.attempt, b.of->probe.plan, *b.attempt);
   });
   return witnesses;
@@ -193,7 +194,7 @@ void name_topics(const Group& group, const AuditInput& input, sim::AuditFinding&
     finding.partitions += count;
     finding.is_of_whole_topics = finding.is_of_whole_topics && count == size;
   }
-  std::ranges::stable_sort(finding.topics, {}, [&](const std::string& topic) { return role_of(topic, input); });
+  model::stable_sort(finding.topics, {}, [&](const std::string& topic) { return role_of(topic, input); });
   finding.role = role_of(finding.topics.front(), input);
 }
 
@@ -360,7 +361,7 @@ std::vector<FoundRisk> findings_in(const AuditCases& cases, const AuditInput& in
     return std::tuple(risk.failures > 0, risk.effect, risk.failures, found.finding.role,
                       !found.finding.assumption.empty());
   };
-  std::stable_sort(all.begin(), all.end(), [&](const FoundRisk& a, const FoundRisk& b) { return order(a) < order(b); });
+  model::stable_sort(all, [&](const FoundRisk& a, const FoundRisk& b) { return order(a) < order(b); });
   return all;
 }
 

@@ -1,7 +1,6 @@
 #include <fmt/format.h>
 
-#include <algorithm>
-
+#include "model/base/stable_sort.h"
 #include "scenarios/write/finding_limits.h"
 #include "scenarios/write/writer.h"
 #include "sim/kernel/boot.h"
@@ -33,8 +32,7 @@ struct Loss {
 Loss worst_loss_of(const TriedProbe& one, Harm harm, model::Duration repair) {
   std::vector<sim::Attempt> attempts = one.attempts;
   std::erase_if(attempts, [&](const sim::Attempt& attempt) { return attempt.damage[harm].amount.value == 0; });
-  std::stable_sort(attempts.begin(), attempts.end(),
-                   [&](const sim::Attempt& a, const sim::Attempt& b) { return sim::is_worse(harm, a, b); });
+  model::stable_sort(attempts, [&](const sim::Attempt& a, const sim::Attempt& b) { return sim::is_worse(harm, a, b); });
   const std::string expectations =
       fmt::format(R"([{{"{}": "record_lost", "producer": "p1"}}, {{"fact": "record_lost", "producer": "p2"}}])",
                   harm == Harm::records_lost ? "fact" : "never");

@@ -10,6 +10,7 @@
 #include <tuple>
 #include <utility>
 
+#include "model/base/stable_sort.h"
 #include "reports/text/words.h"
 #include "tools/audit/report/finding_words.h"
 #include "tools/audit/report/fix_commands.h"
@@ -108,7 +109,7 @@ std::vector<Entry> entries_of(const sim::Audit& audit, sim::AuditRule rule, bool
   for (const sim::AuditFinding& finding : audit.findings) {
     if ((finding.is_inherent && !sim::breaks(finding, rule)) == are_limits) entries.push_back({&finding});
   }
-  std::ranges::stable_sort(entries, {}, [&](const Entry& entry) {
+  model::stable_sort(entries, {}, [&](const Entry& entry) {
     const sim::AuditFinding& finding = *entry.finding;
     // A guess about the user's topics is not more important than a fact about their offsets.
     const sim::TopicRole role = finding.role == sim::TopicRole::made_up ? sim::TopicRole::offsets : finding.role;

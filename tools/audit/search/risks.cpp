@@ -5,6 +5,7 @@
 #include <set>
 #include <tuple>
 
+#include "model/base/stable_sort.h"
 #include "model/rules/rules.h"
 #include "tools/audit/search/loss_causes.h"
 
@@ -141,8 +142,8 @@ Witnesses risks_in(const Plan& probe, const std::vector<Attempt>& attempts, mode
   for (auto& [risk, indexes] : all) {
     const auto covers = [&, &risk = risk](const auto& other) { return is_covered_by(risk, other.first); };
     if (std::any_of(all.begin(), all.end(), covers)) continue;
-    std::stable_sort(indexes.begin(), indexes.end(),
-                     [&](std::size_t a, std::size_t b) { return is_likelier(probe, attempts[a], probe, attempts[b]); });
+    model::stable_sort(
+        indexes, [&](std::size_t a, std::size_t b) { return is_likelier(probe, attempts[a], probe, attempts[b]); });
     kept.emplace(risk, indexes);
   }
   return kept;

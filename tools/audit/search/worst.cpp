@@ -9,6 +9,7 @@
 #include <tuple>
 #include <utility>
 
+#include "model/base/stable_sort.h"
 #include "sim/run/threads.h"
 #include "sim/search/draw.h"
 #include "sim/search/goal.h"
@@ -206,8 +207,7 @@ void sort_by_danger(std::vector<Weakened>& all) {
     const std::size_t copies = one.state.leader == model::kNoNode ? model::kReplicasMax : one.state.isr.size();
     danger[one.attempt] = {!is_new, one.lacks_controller ? 1 : copies};
   }
-  std::stable_sort(all.begin(), all.end(),
-                   [&](const Weakened& a, const Weakened& b) { return danger[a.attempt] < danger[b.attempt]; });
+  model::stable_sort(all, [&](const Weakened& a, const Weakened& b) { return danger[a.attempt] < danger[b.attempt]; });
 }
 
 // What destroys the remaining copies comes first, then what keeps their leader away.
@@ -223,8 +223,7 @@ std::vector<const Failure*> seconds_for(const Weakened& first, const std::vector
     return std::tuple(!is_grave, !hits(*failure, first.state.leader), kind == FaultKind::cut, spared, !destroys,
                       failure->fault.one_way);
   };
-  std::stable_sort(seconds.begin(), seconds.end(),
-                   [&](const Failure* a, const Failure* b) { return mildness(a) < mildness(b); });
+  model::stable_sort(seconds, [&](const Failure* a, const Failure* b) { return mildness(a) < mildness(b); });
   return seconds;
 }
 
@@ -262,7 +261,7 @@ std::vector<Attempt> pairs_after(const std::vector<Attempt>& singles, std::vecto
       if (!options.is_brief) pairs.push_back({2 * cost, firsts[i].attempt, second, first.fault.at + model::seconds(1)});
     }
   }
-  std::stable_sort(pairs.begin(), pairs.end(), [](const Pair& a, const Pair& b) { return a.cost < b.cost; });
+  model::stable_sort(pairs, [](const Pair& a, const Pair& b) { return a.cost < b.cost; });
   std::vector<Attempt> attempts;
   for (std::size_t i = 0; i < std::min(pairs.size(), options.pairs); ++i) {
     Attempt& attempt = attempts.emplace_back(singles[pairs[i].first]);
@@ -281,8 +280,8 @@ void add_second_looks(const Plan& probe, std::vector<Attempt>& attempts, const W
   std::uint64_t seed = probe.seed + kFailureMoments.size();
   for (const Round round : {Round{6, 2}, Round{2, 8}}) {
     std::vector<Attempt> longest = attempts;
-    std::stable_sort(longest.begin(), longest.end(),
-                     [](const Attempt& a, const Attempt& b) { return is_worse(Harm::writes_refused, a, b); });
+    model::stable_sort(longest,
+                       [](const Attempt& a, const Attempt& b) { return is_worse(Harm::writes_refused, a, b); });
     if (longest.front().damage[Harm::writes_refused].until_repair) return;  // nothing is worse
     const std::size_t known = attempts.size();
     std::set<std::string> chosen;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/base/small_vec.h"
+#include "model/base/stable_sort.h"
 #include "scenarios/json/text_parts.h"
 #include "tools/cluster_files/deployments/deployment_sources.h"
 #include "tools/cluster_files/deployments/strimzi_zones.h"
@@ -209,7 +210,7 @@ class StrimziReader {
       pools.push_back(read_pool(kafka, "spec kafka", "kafka"));
     }
     // Kubernetes lists resources by name, and the operator numbers the nodes in that order.
-    std::stable_sort(pools.begin(), pools.end(), [](const NodePool& a, const NodePool& b) { return a.name < b.name; });
+    model::stable_sort(pools, [](const NodePool& a, const NodePool& b) { return a.name < b.name; });
     return pools;
   }
 

@@ -4,6 +4,7 @@
 #include <set>
 #include <string_view>
 
+#include "model/base/stable_sort.h"
 #include "model/ids.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/plan/key_tables.h"
@@ -105,8 +106,7 @@ class Chooser {
     constexpr std::size_t kIsrsInAllMax = 20'000;
     const std::size_t room = std::min(kMembersMax, kIsrsInAllMax - std::min(isrs_, kIsrsInAllMax - 1));
     if (topic.isr.size() > room) {
-      std::stable_sort(topic.isr.begin(), topic.isr.end(),
-                       [](const auto& a, const auto& b) { return a.second.size() < b.second.size(); });
+      model::stable_sort(topic.isr, [](const auto& a, const auto& b) { return a.second.size() < b.second.size(); });
       healed_ += topic.isr.size() - room;
       topic.isr.resize(room);
       std::sort(topic.isr.begin(), topic.isr.end());

@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "model/base/stable_sort.h"
 #include "model/rules/changes.h"
 #include "scenarios/plan/release.h"
 #include "scenarios/plan/settings.h"
@@ -56,7 +57,7 @@ class ReleaseDecider {
     check_modes();
     for (const NodeFile& node : nodes_) add_process_clues(node, input_);
     // The result must not depend on the order of the files. Among clues of equal weight, "off" is the safer one.
-    std::stable_sort(input_.clues.begin(), input_.clues.end(), [](const ReleaseClue& a, const ReleaseClue& b) {
+    model::stable_sort(input_.clues, [](const ReleaseClue& a, const ReleaseClue& b) {
       const auto order = [](const ReleaseClue& clue) {
         return std::tuple(clue.weight, clue.weight == ReleaseClue::Weight::required && clue.is_kraft != true,
                           clue.has_eligible_leader_replicas == true, std::string_view(clue.place.file->name));

@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "model/base/stable_sort.h"
 #include "tools/cluster_files/merging/cluster_topics.h"
 #include "tools/cluster_files/merging/disagreements.h"
 #include "tools/cluster_files/merging/unmodelled_settings.h"
@@ -186,8 +187,7 @@ class ProcessMerger {
       }
     }
     for (const StatedSetting& setting : input_.cluster_defaults) all.push_back(&setting);
-    std::stable_sort(all.begin(), all.end(),
-                     [](const StatedSetting* a, const StatedSetting* b) { return a->origin < b->origin; });
+    model::stable_sort(all, [](const StatedSetting* a, const StatedSetting* b) { return a->origin < b->origin; });
     std::vector<StatedSetting> merged;
     std::map<std::string, std::size_t> places;
     for (const StatedSetting* setting : all) {
@@ -210,7 +210,7 @@ class ProcessMerger {
 
   NodeFile node_of(std::int32_t id, IdentifiedParts& parts) {
     // The result must not depend on the order of the files. The last part wins.
-    std::stable_sort(parts.begin(), parts.end(), [](const IdentifiedPart* a, const IdentifiedPart* b) {
+    model::stable_sort(parts, [](const IdentifiedPart* a, const IdentifiedPart* b) {
       return std::tie(a->part->origin, a->part->logged_at, a->node.place.file->name) <
              std::tie(b->part->origin, b->part->logged_at, b->node.place.file->name);
     });

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "model/base/lower_case.h"
+#include "model/base/stable_sort.h"
 #include "scenarios/plan/key_tables.h"
 #include "tools/cluster_files/merging/cluster_topics.h"
 #include "tools/cluster_files/readers/tool_output.h"
@@ -26,7 +27,7 @@ class TopicMerger {
     const auto order = [&](const TopicList* list) {
       return std::tuple(list->source, list->file != input_.topics_option, std::string_view(list->file->name));
     };
-    std::stable_sort(lists.begin(), lists.end(), [&](const auto* a, const auto* b) { return order(a) < order(b); });
+    model::stable_sort(lists, [&](const auto* a, const auto* b) { return order(a) < order(b); });
     const Reading* reassignment = nullptr;
     for (const TopicList* list : lists) {
       const std::size_t before = moved_;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "model/base/small_vec.h"
+#include "model/base/stable_sort.h"
 #include "model/client/libraries.h"
 #include "model/rules/rules.h"
 #include "scenarios/json/lookalikes.h"
@@ -70,8 +71,8 @@ class ClientReader {
       if (client_key_in(setting.property.key).only.value_or(role) == role) settings_.push_back(&setting);
     }
     // A key with a prefix outranks the same key without one, so it comes later.
-    std::ranges::stable_sort(settings_, {},
-                             [](const StatedSetting* one) { return client_key_in(one->property.key).prefix.size(); });
+    model::stable_sort(settings_, {},
+                       [](const StatedSetting* one) { return client_key_in(one->property.key).prefix.size(); });
     const auto keys_of = [&](Library library) {
       return std::ranges::count_if(settings_, [&](const StatedSetting* one) {
         return library_of_key(client_key_in(one->property.key)) == library;

@@ -5,6 +5,7 @@
 #include <map>
 #include <string_view>
 
+#include "model/base/stable_sort.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/suggest.h"
 #include "scenarios/json/text_parts.h"
@@ -420,8 +421,8 @@ class Reader {
 
   // A scenario lists a topic's partitions from 0 on: none may be missing.
   void finish(DescribedTopic& topic) {
-    std::stable_sort(topic.partitions.begin(), topic.partitions.end(),
-                     [](const DescribedPartition& a, const DescribedPartition& b) { return a.number < b.number; });
+    model::stable_sort(topic.partitions,
+                       [](const DescribedPartition& a, const DescribedPartition& b) { return a.number < b.number; });
     for (std::size_t i = 0; i < topic.partitions.size(); ++i) {
       const DescribedPartition& partition = topic.partitions[i];
       if (partition.number == static_cast<std::int32_t>(i)) continue;

@@ -5,6 +5,7 @@
 #include <functional>
 
 #include "kafka/recording/recorded_episodes.h"
+#include "model/base/stable_sort.h"
 #include "model/data/sizes.h"
 #include "sim/replay/replay.h"
 #include "sim/replay/scripted_faults.h"
@@ -104,7 +105,7 @@ Forecast forecast_of(const Plan& plan) {
     forecast.bytes += producer.count * model::record_bytes(setup.config, producer) *
                       std::ssize(setup.config.topics[model::index(producer.topic)].assignment.front());
   }
-  std::ranges::stable_sort(forecast.likely, std::ranges::greater{}, &Forecast::Likely::seeds);
+  model::stable_sort(forecast.likely, std::ranges::greater{}, &Forecast::Likely::seeds);
   for (const RehearsedHarm harm : {RehearsedHarm::loss, RehearsedHarm::skipping, RehearsedHarm::duplication,
                                    RehearsedHarm::rereading, RehearsedHarm::reordering, RehearsedHarm::stall}) {
     forecast.seeds_harmed =

@@ -18,6 +18,7 @@ protocol_lib = static_library(
   include_directories: root,
   implicit_include_directories: false,
   override_options: not_hot,
+  cpp_args: fewer_passes,
   dependencies: [model_dep, compression_deps],
 )
 protocol_dep = declare_dependency(link_with: protocol_lib, dependencies: model_dep)
