@@ -94,7 +94,7 @@ def test_stale():
 
 def test_renewal():
     """The gate tries other seeds for a stale finding, and counts one that no seed renews"""
-    place, defect = small_installation(PLACE.program), "follower-resets-consumer"
+    place, defect = small_installation(), "follower-resets-consumer"
     finding = json.loads(source(f"scenarios/findings/{defect}.json"))
     del finding["faults"]
     place.write("scenarios/findings/b.json", json.dumps(finding))
@@ -141,7 +141,7 @@ def test_late_breach():
 
 def test_endless_scenario():
     """The gate ends a stored scenario that has too many events"""
-    place = small_installation(PLACE.program)
+    place = small_installation()
     place.write("scenarios/history/a.json", PLACE.read(scenario([], "3600s", rate="200/s")))
     ended = place.run("test", "--protocol")
     same(ended.returncode, 11)

@@ -79,7 +79,7 @@ def test_own_clock():
 
 def test_gate():
     """The gate checks the timeouts, and its command repeats the failure"""
-    place = small_installation(PLACE.program)
+    place = small_installation()
     ended = place.run("test", "--protocol", "--defect", "quorum-fetch-late")
     same(ended.returncode, 10)
     saved = re.search(r"again: \S+ run (\S+)", ended.out)[1]
