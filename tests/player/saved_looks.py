@@ -6,6 +6,7 @@ writes them. At the end of the two plays in which the leader fails over, b1 lead
 import json
 import tarfile
 import tempfile
+from copy import deepcopy
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
@@ -24,6 +25,7 @@ KRAFT, ZOOKEEPER, GROUP = "leader-fails-over", "zk-leader-fails-over", "group-ou
 HARMED = ("settings-permit-harms", "election-permits-harms")
 INSPECTED = Path(__file__).with_name("inspected")
 PLAYS = sorted(path.name.removesuffix(".tar.xz") for path in INSPECTED.glob("*.tar.xz"))
+_JUDGES: dict[tuple[str, str], Judge] = {}
 
 
 @cache
@@ -48,14 +50,26 @@ def last[Kind: Fact](name: str, kind: type[Kind], **members: Any) -> Kind:
     return [each for each in facts if isinstance(each, kind) and members.items() <= vars(each).items()][-1]
 
 
+def _replayed(name: str, script: Script, without: Fact | None) -> Judge:
+    judge = Judge(script)
+    for look in saved(name)[1][:-1]:
+        judge.look(looks.Look(look.t, [each for each in look.facts if each is not without]))
+    return judge
+
+
 def judge_after(
     name: str, *edits: Fact | list[Fact] | int, without: Fact | None = None, script: Script | None = None
 ) -> Judge:
     """Each edit is a look, or a number of seconds that pass. The play has not ended yet."""
-    judge, (*earlier, end) = Judge(script or saved(name)[0]), saved(name)[1]
-    for look in earlier:
-        judge.look(looks.Look(look.t, [each for each in look.facts if each is not without]))
-    now = end.t
+    script = script or saved(name)[0]
+    # A copy takes a quarter of the time of a replay. Tests patch the checks of the other plays, so those are replayed.
+    if without is None and name in (KRAFT, ZOOKEEPER, GROUP):
+        if (key := (name, repr(script))) not in _JUDGES:
+            _JUDGES[key] = _replayed(name, deepcopy(script), None)
+        judge = deepcopy(_JUDGES[key])
+    else:
+        judge = _replayed(name, script, without)
+    now = saved(name)[1][-1].t
     for edit in edits:
         now += edit if isinstance(edit, int) else 0
         judge.look(looks.Look(now, [] if isinstance(edit, int) else edit if isinstance(edit, list) else [edit]))
