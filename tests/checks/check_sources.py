@@ -27,7 +27,7 @@ SKIP = re.compile(r"^(\.git|build[^/]*|\.cache|subprojects)(/|$)|(^|/)(__pycache
 # Written in two halves, so that this file does not find itself.
 LEFTOVERS = re.compile(r"\b(" + "|".join(a + b for a, b in [("TO", "DO"), ("FIX", "ME"), ("XX", "X"), ("HA", "CK")]) +
                        r")\b")
-MACHINE_PATHS = re.compile(r"(?<![\w.])/(" + "|".join(["wo" + "rk", "ho" + "me", "ro" + "ot", "tm" + "p"]) + r")/")
+MACHINE_PATHS = re.compile(r"/(?<![\w.]/)(" + "|".join(["wo" + "rk", "ho" + "me", "ro" + "ot", "tm" + "p"]) + r")/")
 
 SIMULATING = ("model/", "sim/", "tools/audit/search/", "tools/rehearse/compare/", "kafka/recording/")
 
@@ -54,13 +54,14 @@ VERSION_LOOKUP = re.compile(r"\bfind_profile\s*\(|\bprofiles\s*\(\s*\)")
 
 
 def blank(text):
-    return "".join(c if c == "\n" else " " for c in text)
+    return "\n".join(" " * len(line) for line in text.split("\n"))
 
 
 RAW_STRING = re.compile(r'R"([^()\\\s]{0,16})\(.*?\)\1"', re.S)
 TOKEN = re.compile(r'//[^\n]*|/\*.*?\*/|"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\\n])+\'', re.S)
 
 
+@functools.lru_cache(maxsize=2)
 def strip(code, keep_strings=False):
     """Comments and literals become blanks; lines stay where they are."""
     code = re.sub(r"(?<=\d)'(?=\d)", " ", code)  # 15'000
@@ -76,15 +77,10 @@ def functions(code):
     """(first line, last line) of every function body, found by counting braces."""
     code = re.sub(r"(?m)^[ \t]*#(?:.*\\\n)*.*$", lambda m: blank(m.group(0)), strip(code))
     scopes = []  # of each open brace: "scope", "function" or "other"
-    start, header_line, line = 0, None, 1
-    for i, c in enumerate(code):
-        if c == "\n":
-            line += 1
-            continue
-        if header_line is None and not c.isspace():
-            header_line = line
+    line = 1
+    for header, c in re.findall(r"([^{};]*)([{};]|\Z)", code):
+        line += header.count("\n")
         if c == "{":
-            header = code[start:i]
             inside = any(s[0] != "scope" for s in scopes)
             if inside:
                 kind = "other"
@@ -94,14 +90,12 @@ def functions(code):
                 kind = "function"
             else:
                 kind = "other"
-            scopes.append((kind, header_line or line))
+            scopes.append((kind, line - header.lstrip().count("\n")))
         elif c == "}":
             if scopes:
                 kind, first = scopes.pop()
                 if kind == "function":
                     yield first, line
-        if c in "{};":
-            start, header_line = i + 1, None
 
 
 def files(root):
@@ -130,6 +124,7 @@ def lines_of(path, text):
         yield 1, "carriage returns"
     if is_code and len(lines) - 1 > MAX_FILE_LINES:
         yield MAX_FILE_LINES + 1, f"{len(lines) - 1} lines; at most {MAX_FILE_LINES}"
+    present = [row for row in [(LEFTOVERS, "a leftover"), (MACHINE_PATHS, "a path of one machine")] if row[0].search(text)]
     for number, line in enumerate(lines, 1):
         if is_code and len(line) > MAX_COLUMNS:
             yield number, f"{len(line)} columns; at most {MAX_COLUMNS}"
@@ -137,7 +132,7 @@ def lines_of(path, text):
             yield number, "a tab"
         if line != line.rstrip():
             yield number, "blanks at the end of the line"
-        for pattern, what in [(LEFTOVERS, "a leftover"), (MACHINE_PATHS, "a path of one machine")]:
+        for pattern, what in present:
             match = pattern.search(line)
             if match and not (pattern is MACHINE_PATHS and line.startswith("#!")):
                 yield number, f"{what}: {match.group(0)}"
