@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Fails unless the schema that editors use and the loader agree: every scenario that loads is valid by the schema,
 and every file of tests/scenarios/bad is invalid by it, but for the kinds of error below, which no schema can see.
-With --self-test: takes parts out of the schema and fails unless that is noticed."""
+With --self-test: takes parts out of the schema and fails unless that is noticed.
+With --quick: takes every sixth scenario that loads."""
 
 import copy
 import json
@@ -120,8 +121,9 @@ def main():
     if "--self-test" in sys.argv[1:]:
         problems, fine = self_test(schema), "every damaged schema is noticed"
     else:
-        problems = list(problems_of(schema, GOOD, BAD))
-        fine = f"{len(GOOD)} good and {len(BAD)} bad files: the schema and the loader agree"
+        good = GOOD[::6] if "--quick" in sys.argv[1:] else GOOD
+        problems = list(problems_of(schema, good, BAD))
+        fine = f"{len(good)} good and {len(BAD)} bad files: the schema and the loader agree"
     print("\n".join(problems) or fine)
     sys.exit(1 if problems else 0)
 

@@ -3,7 +3,8 @@
 by every program given (builds of other compilers and build types). What they print, their exit codes and
 their traces must be equal. The last line is `N passed, N failed`; a case is one scenario with one seed.
 
-usage: determinism.py [--seeds N] PROGRAM...
+usage: determinism.py [--seeds N] [--every N] PROGRAM...
+--every N takes only every Nth scenario.
 """
 
 import concurrent.futures
@@ -66,12 +67,16 @@ def main():
     if arguments[:1] == ["--seeds"]:
         seeds = int(arguments[1])
         arguments = arguments[2:]
+    step = 1
+    if arguments[:1] == ["--every"]:
+        step = int(arguments[1])
+        arguments = arguments[2:]
     if not arguments:
         print(__doc__, file=sys.stderr)
         return 64
     root = os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
     programs = [os.path.abspath(program) for program in arguments]
-    scenarios = sorted(glob.glob(os.path.join(root, "scenarios", "library", "*.json")))
+    scenarios = sorted(glob.glob(os.path.join(root, "scenarios", "library", "*.json")))[::step]
     cases = [(scenario, seed) for scenario in scenarios for seed in range(1, seeds + 1)]
 
     passed = failed = 0

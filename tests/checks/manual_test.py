@@ -9,6 +9,13 @@ from transcripts import check_page, pages_with_commands, problems_of
 from assertions import same
 from place import PROGRAM
 
+# These pages run audits, searches or experiments at their full size.
+LONG_PAGES = {
+    "README.md",
+    "docs/tutorial.md",
+    *(f"docs/guide/{name}.md" for name in ("audit", "ci", "search", "what-if")),
+}
+
 
 def test_scenario_format_page():
     """The scenario format has its page"""
@@ -32,7 +39,13 @@ def test_noticing():
         same(len(list(problems_of(f"```console\n{text}```\n", Path(PROGRAM), has_slow=False))), count)
 
 
-@pytest.mark.parametrize("page", pages_with_commands(has_slow=False))
+@pytest.mark.parametrize(
+    "page",
+    [
+        pytest.param(page, marks=pytest.mark.long) if page in LONG_PAGES else page
+        for page in pages_with_commands(has_slow=False)
+    ],
+)
 def test_transcripts(page):
     """The page shows real output"""
     check_page(page, Path(PROGRAM), has_slow=False)

@@ -9,6 +9,7 @@ def test_layers():
     passes("checks/check_layers.py")
 
 
+@pytest.mark.long
 def test_planted_includes():
     """The check of the layers refuses planted includes"""
     passes("checks/check_layers.py", "--self-test")
@@ -30,11 +31,15 @@ def test_exempt_mutations():
     passes("mutations", "--draw", "0", "--seed", "1", "--list")
 
 
-def test_schema():
+@pytest.mark.parametrize(
+    "options", [pytest.param(["--quick"], id="quick"), pytest.param([], id="all", marks=pytest.mark.long)]
+)
+def test_schema(options):
     """The schema agrees with the loader"""
-    passes("checks/check_schema.py")
+    passes("checks/check_schema.py", *options)
 
 
+@pytest.mark.long
 def test_damaged_schema():
     """A schema that disagrees with the loader is noticed"""
     passes("checks/check_schema.py", "--self-test")

@@ -19,7 +19,7 @@ from assertions import has, same
 from place import PROGRAM
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-QUICK_SEEDS, LONG_SEEDS = range(1, 4), range(4, 21)
+QUICK_SEEDS, LONG_SEEDS = range(1, 2), range(2, 21)
 PASSED, RED = 0, (10, 11)
 SENTENCES, WORDS, EXPOSES = (2, 8), (40, 90), (2, 5)
 LONGEST = 24  # words of one sentence: a story is read once, by people of many languages
@@ -154,6 +154,7 @@ def test_complete():
     same(list(check_complete(LIBRARY)), [])
 
 
+@pytest.mark.long
 def test_planted_offences():
     """The checks find an offence of each kind"""
     name = "leader-crash"
