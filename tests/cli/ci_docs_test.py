@@ -84,6 +84,7 @@ def test_github():
     has(out, f"::error file=scenarios/red.json,line={line},col=5,title=")
 
 
+@pytest.mark.long
 def test_gitlab():
     """The pipeline of GitLab includes the template, and is green or red as the scenarios are"""
     pipeline = blocks("yaml")[1]
@@ -120,6 +121,7 @@ def test_upgrade():
     has(compared.stdout, "A uses the rules of 3.9 and B the rules of 4.0")
 
 
+@pytest.mark.long
 def test_elections():
     """The gate of a release is red with a defect that only a saved finding shows"""
     place = Place(PROGRAM)
@@ -128,6 +130,7 @@ def test_elections():
     has(place.read("junit.xml"), "leader-complete")
 
 
+@pytest.mark.long
 def test_own_build():
     """A recording of a real cluster is reproduced, and refuted once a leader comes four seconds later than it did"""
     place = Place(PROGRAM)

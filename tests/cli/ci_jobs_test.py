@@ -36,7 +36,8 @@ def version_line():
 
 @functools.cache
 def published():
-    return Release(PROGRAM)
+    """ci_docs_test.py runs the jobs with a whole release."""
+    return Release(PROGRAM, is_whole=False)
 
 
 def checkout(name):
@@ -113,6 +114,7 @@ def test_quoted_inputs():
             same(code, wanted)
 
 
+@pytest.mark.long
 def test_quoted_audit():
     """The audit takes quoted words, and a topic's glob never names a file"""
     place = Place(PROGRAM)
@@ -124,6 +126,7 @@ def test_quoted_audit():
     same(GitHub(place.name, "file://" + published().root).uses({**inputs, "tolerate": "0"})[0], 0)
 
 
+@pytest.mark.long
 def test_gitlab_audit():
     """The template's audit fails on avoidable harm, alone and beside scenarios that pass"""
     place = checkout("green")

@@ -4,9 +4,11 @@ the services do, in a folder that is the checkout. What a job uses and this does
 import hashlib
 import os
 import re
+import shlex
 import subprocess
 import tarfile
 import tempfile
+from pathlib import Path
 
 import yaml
 from place import ROOT, source
@@ -28,9 +30,11 @@ def sha256(path):
 
 
 class Release:
-    """A folder with a release, as it is published: where the action looks for it, with its checksums."""
+    """A folder with a release, as it is published: where the action looks for it, with its checksums.
 
-    def __init__(self, program):
+    A release that is not whole has one scenario and a script that starts the program, so a job unpacks it at once."""
+
+    def __init__(self, program, is_whole=True):
         self.folder = tempfile.TemporaryDirectory()
         self.root = self.folder.name
         place = os.path.join(self.root, "owner", "fencepost", "releases", "download", "v" + VERSION)
@@ -38,8 +42,16 @@ class Release:
         self.path = os.path.join(place, TARBALL)
         with tarfile.open(self.path, "w:gz", compresslevel=1) as archive:
             top = TARBALL.removesuffix(".tar.gz")
-            archive.add(program, top + "/bin/fencepost")
-            archive.add(os.path.join(ROOT, "scenarios"), top + "/share/fencepost/scenarios")
+            if is_whole:
+                archive.add(program, top + "/bin/fencepost")
+                archive.add(os.path.join(ROOT, "scenarios"), top + "/share/fencepost/scenarios")
+            else:
+                script = Path(self.root, "script")
+                script.write_text(f'#!/bin/sh\nexec {shlex.quote(program)} "$@"\n', encoding="utf-8")
+                script.chmod(0o755)
+                archive.add(script, top + "/bin/fencepost")
+                one = "scenarios/library/leader-crash.json"
+                archive.add(os.path.join(ROOT, one), f"{top}/share/fencepost/{one}")
         self.url = "file://" + self.path
         self.sha256 = sha256(self.path)
         with open(os.path.join(place, "SHA256SUMS"), "w", encoding="utf-8") as file:
