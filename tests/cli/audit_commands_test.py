@@ -77,6 +77,7 @@ def test_assumed_default():
         check_withheld(of_last_member(*files, TEXTBOOK), "each broker's min.insync.replicas")
 
 
+@pytest.mark.long
 def test_running_reassignment():
     """Replicas that are still being added do not count as copies"""
     adding = write_topics(PLACE, "adding.txt", {"t": ("", ["1,2,3/1"])}, "\tAdding Replicas: 2,3")

@@ -30,10 +30,25 @@ def audited():
     return audit(PLACE, *CLUSTER)
 
 
+@functools.cache
+def small_audit():
+    topics = write_topics(PLACE, "small.txt", {name: TOPICS[name] for name in ("-single", "strict")})
+    return audit(PLACE, *NODES, "--topics", topics, "--out", "small audit")
+
+
 def with_topics(topics, *arguments):
     return audit(PLACE, *NODES, "--topics", write_topics(PLACE, "other.txt", topics), *arguments)
 
 
+def test_one_failure():
+    """One failure loses the records of a single replica, and stops the writes that need every replica"""
+    same(harms(small_audit(), 1), {("loss", 1, "-single"), ("no_leader", 1, "-single"), ("no_writes", 1, "strict")})
+    same(small_audit()["findings"][0]["harm"], "loss")
+    has(found(small_audit(), "needs all 3 replicas")["fix"], TWO)
+    has(found(small_audit(), "DATA LOSS after one failure")["fix"], "--entity-name=-single")
+
+
+@pytest.mark.long
 def test_findings():
     """Each weakness is a finding with its own cause, losses come first, and one failure does not harm a good topic"""
     same(
@@ -51,7 +66,7 @@ def test_findings():
 
 def test_finding_in_scenario():
     """A scenario carries its finding, and a later audit saves it beside a scenario that the user has changed"""
-    path = found(audited(), "DATA LOSS after one failure")["scenario"]
+    path = found(small_audit(), "DATA LOSS after one failure")["scenario"]
     has(json.loads(PLACE.read(path))["finding"]["title"], "DATA LOSS after one failure")
     arguments = ["leader-crash", "--pairs", "1", "--repair", "2m", "--out", "renewed"]
     path = audit(PLACE, *arguments)["findings"][0]["scenario"]
@@ -64,7 +79,7 @@ def test_finding_in_scenario():
 
 def test_largest_loss():
     """A loss is told as a time of writes, which does not depend on the age of the topic in the search"""
-    loss = found(audited(), "DATA LOSS after one failure")
+    loss = found(small_audit(), "DATA LOSS after one failure")
     seconds = re.fullmatch(
         r"A power loss takes up to (\d+) s of writes; a lost disk the whole log.", loss["largest_loss"]
     )
@@ -72,9 +87,10 @@ def test_largest_loss():
     same((loss["likeliest"], loss["machines"]), ("b2 loses power", 1))
 
 
-def test_scenarios():
+@pytest.mark.parametrize("result", [small_audit, pytest.param(audited, marks=pytest.mark.long)])
+def test_scenarios(result):
     """The scenario of each finding shows its harm in one of its topics"""
-    for finding in audited()["findings"]:
+    for finding in result()["findings"]:
         run = json.loads(PLACE.run("run", finding["scenario"], "--format", "json").out)
         (topic,) = json.loads(PLACE.read(finding["scenario"]))["cluster"]["topics"]
         shown = run["producers"][0]["lost"] > 0
@@ -108,6 +124,7 @@ def test_fixes():
     same(causes, {"The last member of an ISR loses records and leads again, so its followers delete their copies"})
 
 
+@pytest.mark.long
 def test_advice():
     """Both usual settings are advised although some loss survives each, and a fix names its cost"""
     has(

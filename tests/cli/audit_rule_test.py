@@ -51,6 +51,7 @@ def test_tutorial():
         same((changes, ended.returncode, blamed_keys(json.loads(ended.out))), (changes, 10 if keys else 0, keys))
 
 
+@pytest.mark.long
 def test_three_failures():
     """A weak setting that two failures do not expose has a scenario, which passes once the setting is sound"""
     result = audit(PLACE, cluster(minimum=1, controllers=["b1", "b2", "b3"]), *QUICKEST)
@@ -65,6 +66,11 @@ def test_machines():
     alone = cluster([1], 1, brokers=1, controllers=["b1"])
     same(exits(alone), [0, 10])
     has(PLACE.run("audit", alone, *QUICKEST).out, "One failure can lose", "no setting avoids", "--tolerate 1 would")
+
+
+@pytest.mark.long
+def test_two_machines():
+    """With a second broker, a single replica or a minimum of 1 is avoidable, but a stop of writes is not"""
     same(exits(cluster([1], 1, brokers=2), rules=[()]), [10])
     same(exits(cluster([1, 2], 1, brokers=2)), [10, 0])
     same(exits(cluster([1, 2], 2, brokers=2)), [0, 10])
@@ -112,14 +118,17 @@ def test_timeouts():
     same(found(result, "while one broker is down")["fix"], "Kafka's default for broker.session.timeout.ms.")
 
 
-def test_ephemeral():
+@pytest.mark.parametrize(
+    "members",
+    [
+        pytest.param({"controllers": 1, "ephemeral": ["c1"]}, id="controller"),
+        pytest.param({"ephemeral": ["b1", "b2", "b3"]}, id="brokers", marks=pytest.mark.long),
+        pytest.param({"ephemeral": ["c1", "c2", "c3"]}, id="quorum", marks=pytest.mark.long),
+    ],
+)
+def test_ephemeral(members):
     """Ephemeral storage is avoidable on brokers, on a quorum and on a single controller"""
-    for members in (
-        {"ephemeral": ["b1", "b2", "b3"]},
-        {"ephemeral": ["c1", "c2", "c3"]},
-        {"controllers": 1, "ephemeral": ["c1"]},
-    ):
-        same((members, exits(cluster(**members), rules=[()])), (members, [10]))
+    same(exits(cluster(**members), rules=[()]), [10])
 
 
 def test_unread_input():
@@ -145,17 +154,19 @@ def test_unknown_release():
     same((ended.returncode, "ZooKeeper mode" in ended.out), (10, False))
 
 
+@pytest.mark.long
 def test_volumes():
     """A log directory outside the data volume prevents a pass, and one without any volume is an assumption"""
     sound = PLACE.read(compose())
     misplaced = PLACE.write("compose.yaml", sound.replace("DIRS: /var/lib/kafka/data", "DIRS: /srv/logs"))
-    ended = PLACE.run("audit", "--from", misplaced, "--pairs", "1")
+    ended = PLACE.run("audit", "--from", misplaced, "--pairs", "1", "--repair", "1m")
     same((ended.returncode, "outside its data volume" in " ".join(ended.out.split())), (12, True))
     bare = PLACE.write("compose.yaml", sound.replace(":/var/lib/kafka/data", ":/etc/kafka/secrets"))
-    ended = PLACE.run("audit", "--from", bare, "--pairs", "1")
+    ended = PLACE.run("audit", "--from", bare, "--pairs", "1", "--repair", "1m")
     same((ended.returncode, "on no volume" in " ".join(ended.out.split())), (0, True))
 
 
+@pytest.mark.long
 def test_first_screen():
     """The user's topics come first, one cause has one block, and assumptions follow the findings"""
     topics = {

@@ -43,6 +43,7 @@ def cluster(*topics):
     return PLACE.write("s.json", json.dumps({"cluster": made}))
 
 
+@pytest.mark.long
 def test_losses():
     """One copy is lost by one failure, a lax or lopsided topic by two, and topics that fare alike share a row"""
     loses = {
@@ -57,6 +58,7 @@ def test_losses():
     has(audited()["answer"], "acks=all, in single. Two failures can also lose them in lax and lopsided.")
 
 
+@pytest.mark.long
 def test_outages():
     """Times that wait for the repair say so, and a rack names the partitions that refuse writes"""
     same(kinds_by_topic()["single"]["one_failure"]["until_repair"], ["writes_refused_us", "leaderless_us"])
@@ -65,6 +67,7 @@ def test_outages():
     same(7_000_000 < kinds_by_topic()["lax"]["one_failure"]["leaderless_us"] < 15_000_000, True)
 
 
+@pytest.mark.long
 def test_scenarios():
     """Each figure is what `run` says of its scenario, and a cell without a finding has none"""
     for kind in audited()["kinds"]:

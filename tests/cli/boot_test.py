@@ -4,6 +4,8 @@ import json
 import re
 from typing import Any
 
+import pytest
+
 from asking import ask, ask_json
 from assertions import has, same
 from place import Place
@@ -85,6 +87,7 @@ def test_deliberate_absences() -> None:
     ask(PLACE, f"test {scenario({}, faults=[{'at': '-5s', 'crash': 'b1'}])}")
 
 
+@pytest.mark.long
 def test_audit() -> None:
     """A slow election hides no finding of the audit"""
     PLACE.write(

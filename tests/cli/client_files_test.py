@@ -8,6 +8,8 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 from asking import ask, ask_json
 from assertions import has, same
 from place import ROOT, Place
@@ -114,7 +116,7 @@ def test_several_topics() -> None:
 
 
 def test_release() -> None:
-    """A producer without acks has the default of its release, in a run and in an audit, whose patch sets acks"""
+    """A producer without acks has the default of its release"""
     silent = PLACE.write("silent.properties", "linger.ms=5\n")
     question = "--rate 10/s --seed 1 --fault 'cut b1 from brokers,zookeeper at 10s for 60s'"
     for versions, code in (("3.9", 0), ("2.8", FAILED), ("3.9 --client-version 2.8", FAILED)):
@@ -122,6 +124,12 @@ def test_release() -> None:
         ask(PLACE, line, code)
     ask(PLACE, line.replace("3.9 --client-version 2.8", "2.8 --client-version 3.9"))
     ask(PLACE, line.replace(silent, PLACE.write("idempotent.properties", "enable.idempotence=true\n")))
+
+
+@pytest.mark.long
+def test_audit_of_release() -> None:
+    """An audit's patch sets acks for a producer that has the default of an old release"""
+    silent = PLACE.write("silent.properties", "linger.ms=5\n")
     files = f"{silent} {PLACE.write('one.properties', 'acks=1')} {PLACE.write('own.properties', 'producer.retries=9')}"
     audit = f"audit --from cluster {files} --kafka-version 3.9 --client-version 2.8 --pairs 1 --tolerate 1 -o audited"
     ask(PLACE, audit, FOUND)
@@ -254,7 +262,8 @@ def client_settings() -> Iterable[tuple[str, str, str, str]]:
             yield "librdkafka" if found[1] else "java", found[2], row["name"], found[3]
 
 
-def test_drawn_settings() -> None:
+@pytest.mark.parametrize("step", [6, pytest.param(1, marks=pytest.mark.long)])
+def test_drawn_settings(step: int) -> None:
     """One setting in one client's file gives the run of --set, or the output names it as unused"""
     dice = random.Random(2)
     starts = {"producer": ALL + "compression.type=none\n", "consumer": ALL + "group.id=g\n"}
@@ -262,7 +271,7 @@ def test_drawn_settings() -> None:
     question = f"{faults} --until 45s --expect 'records_skipped <= 1000000'"
     usual: dict[tuple[str, str], tuple[str, int]] = {}
     changed = []
-    for library, role, key, default in client_settings():
+    for library, role, key, default in list(client_settings())[::step]:
         value, version = drawn_value(key, default, dice), dice.choice(["2.6", "3.9", "4.0"])
         option = f"--client-version {version}" if library == "java" else ""
         texts = {name: text + ("" if option else "socket.keepalive.enable=true\n") for name, text in starts.items()}
@@ -284,4 +293,4 @@ def test_drawn_settings() -> None:
             changed += [case] if written != usual[library, option] else []
     # Most settings matter in this run, so the comparison above is not vacuous.
     same(len({case[0:3:2] for case in changed}), 4)
-    assert len(changed) >= 40, len(changed)
+    assert len(changed) >= 40 // step, len(changed)

@@ -4,6 +4,8 @@ import json
 import os
 from collections.abc import Mapping
 
+import pytest
+
 from asking import ask, ask_json
 from assertions import has, same
 from audited import audit, write_topics
@@ -64,14 +66,24 @@ def logged(settings: Settings) -> str:
     return f"[2026-01-01] INFO KafkaConfig values:\n{lines} (kafka.server.KafkaConfig)\n"
 
 
-def test_half_finished_scale_out() -> None:
-    """The shortest list of voters is simulated, and neither a test nor an audit passes, also from a saved scenario"""
+def half_finished_scale_out() -> tuple[str, str]:
+    """Returns the folder, and the words that name its disagreement."""
     nodes = servers("combined")
     nodes |= {n: {**nodes[1], "node.id": str(n), VOTERS: voters(1, 2, 3, 4, 5)} for n in (4, 5)}
-    folder = write_properties(PLACE, nodes)
-    lines = "1.properties:3 and 4.properties:3 disagree about the voters"
+    return write_properties(PLACE, nodes), "1.properties:3 and 4.properties:3 disagree about the voters"
+
+
+def test_half_finished_scale_out() -> None:
+    """The shortest list of voters is simulated, and a test does not pass"""
+    folder, lines = half_finished_scale_out()
     limit = "--fault 'crash b1 b2 for 60s' --expect 'no_controller <= 15s'"
     has(ask(PLACE, f"run --from {folder} --kafka-version 3.7 --rate 1/s {limit}", 11), lines)
+
+
+@pytest.mark.long
+def test_audit_of_scale_out() -> None:
+    """An audit does not pass while the voters disagree, also from a saved scenario"""
+    folder, lines = half_finished_scale_out()
     ask(PLACE, f"new scale-out --from {folder} --kafka-version 3.9")
     for result in (audit(PLACE, *GATE, "--from", folder), audit(PLACE, *GATE, "scale-out.json")):
         same(result["exit"], 12)

@@ -8,7 +8,8 @@ from typing import Any
 
 import on_kafka_test
 from assertions import has, same
-from place import ROOT, Place
+from audited import write_nodes, write_topics
+from place import Place
 
 SECRET = "hunter2"
 JAAS = f'sasl.jaas.config=org.example.Login required username="a" password="{SECRET}";'
@@ -52,8 +53,21 @@ def test_every_command() -> None:
 
 def test_audit_and_session() -> None:
     """Neither an audit's findings nor a session has the value"""
-    compose = str(Path(ROOT, "examples", "payments", "compose.yaml"))
-    has(" ".join(without_leak("audit", "--from", compose, "--pairs", "1", "-v", "--set", JAAS).files), "lost-payments")
+    place = Place()
+    nodes = write_nodes(place, "nodes", [""], "default.replication.factor=1\n", controllers=(1,))
+    topics = write_topics(place, "topics.txt", {"payments": ("", ["1"])})
+    given = [
+        "--from",
+        place.path(nodes),
+        place.path(topics),
+        "--kafka-version",
+        "3.9",
+        "--pairs",
+        "1",
+        "--repair",
+        "1m",
+    ]
+    has(" ".join(without_leak("audit", *given, "-v", "--set", JAAS).files), "lost-payments")
     has(without_leak("serve", "--set", JAAS, "--", "true").files["session.json"], "sasl.jaas.config")
     has(" ".join(without_leak("serve", "--set", JAAS, "--drill", "--format", "junit", "--", "true").files), "healthy")
     refusal = Place().run("serve", "--", "sh", "-c", 'echo "$@"', "sh", "--set", JAAS)
