@@ -85,6 +85,7 @@ def test_other_goal():
     same((code, PLACE.run("run", result["findings"][0]["scenario"]).returncode), (11, 11))
 
 
+@pytest.mark.long
 def test_voters_keep_their_disks():
     """Without kraft.version=1 no voter gets a new disk, and the bounds say so"""
     code, result = printed("find", "election-of-quorum-leader", "--exhaustive", "--set", "kraft.version=0")

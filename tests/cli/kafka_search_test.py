@@ -53,6 +53,7 @@ PAUSES = [{"at": f"{n}s", "pause": "b1", "for": "1s"} for n in range(10, 40, 2)]
 CRASH = {"at": "61s", "crash": "b2", "for": "1s"}
 
 
+@pytest.mark.long
 def test_shrink():
     """`shrink --on-kafka` removes every needless fault, and plays nothing that the player would refuse"""
     result = shrink([*PAUSES, CRASH], *CHANGED, "--out", "small.json")

@@ -5,11 +5,15 @@ import json
 import re
 from typing import Any
 
+import pytest
+
 from assertions import has, same
 from place import Place
 
 PLACE = Place()
 Json = dict[str, Any]
+ONE = {"min.insync.replicas": 1}
+UNCLEAN = ONE | {"unclean.leader.election.enable": True}
 
 
 def cluster(topic: Json | None = None, client: Json | None = None, **more: Any) -> Json:
@@ -49,18 +53,21 @@ def check_finding(scenario: Json, sentence: str, *options: str) -> None:
     same(PLACE.run("test", PLACE.write("own.json", json.dumps(own))).returncode, 11)
 
 
-def test_odd_topics() -> None:
+@pytest.mark.parametrize(
+    "topic",
+    [
+        {"partitions": 3, "replicas": 3, "config": ONE},
+        pytest.param({"partitions": 3, "replicas": 1, "config": ONE}, marks=pytest.mark.long),
+        pytest.param({"partitions": 3, "replicas": 2, "config": UNCLEAN}, marks=pytest.mark.long),
+        pytest.param({"partitions": [[2, 5, 8]]}, marks=pytest.mark.long),
+    ],
+)
+def test_odd_topics(topic: Json) -> None:
     """find sees one odd topic among many, and its faults fail in the whole cluster"""
-    one = {"min.insync.replicas": 1}
-    for topic in (
-        {"partitions": 3, "replicas": 1, "config": one},
-        {"partitions": 3, "replicas": 3, "config": one},
-        {"partitions": 3, "replicas": 2, "config": one | {"unclean.leader.election.enable": True}},
-        {"partitions": [[2, 5, 8]]},
-    ):
-        check_finding(cluster(topic), "t27-", "--lost")
+    check_finding(cluster(topic), "t27-", "--lost")
 
 
+@pytest.mark.long
 def test_odd_partition() -> None:
     """A finding names a partition by its number in the whole cluster"""
     scenario = cluster({"partitions": [[1, 2, 3], [4, 5, 6], [3, 6, 9]]}, {"keys": 30, "rate": 6})
@@ -69,18 +76,21 @@ def test_odd_partition() -> None:
     check_finding(scenario, "records_lost", "--expect", "records_lost <= 0", "--unmet")
 
 
+@pytest.mark.long
 def test_unused_topic() -> None:
     """find strikes the only broker of a topic that no client uses"""
     scenario = cluster({"partitions": [[9]], "config": {"min.insync.replicas": 1}}, {"topic": "t0"})
     check_finding(scenario, "t27-0 has no leader", "--offline", "60s")
 
 
+@pytest.mark.long
 def test_odd_clients() -> None:
     """find sees one odd client among many"""
     check_finding(cluster(client={"config": {"enable.idempotence": False}}), "of p27 twice", "--duplicated")
     check_finding(cluster(client={"acks": 1}), "records_lost", "--expect", "records_lost <= 0", "--unmet")
 
 
+@pytest.mark.long
 def test_threads() -> None:
     """The result does not depend on the number of threads"""
     scenario = cluster({"partitions": 3, "replicas": 3, "config": {"min.insync.replicas": 1}})
@@ -88,6 +98,7 @@ def test_threads() -> None:
     same(find(scenario, *options, "-j1"), find(scenario, *options, "-j3"))
 
 
+@pytest.mark.long
 def test_nothing_found() -> None:
     """A search without a finding says that its cluster was smaller"""
     result = PLACE.run("find", PLACE.write("sound.json", json.dumps(cluster())), "--lost", "--failures", "1")
@@ -145,6 +156,7 @@ def test_shrink() -> None:
     assert int(re.findall(r"after (\d+) runs", out)[0]) < 110, out
 
 
+@pytest.mark.long
 def test_budget_of_shrink() -> None:
     """shrink says when its budget has run out"""
     resets = [f"reset b3 at {100 + 10 * i}ms" for i in range(200)]

@@ -5,6 +5,8 @@ import re
 import shlex
 import statistics
 
+import pytest
+
 from asking import ask, ask_json
 from assertions import has, same
 from place import Place
@@ -63,6 +65,7 @@ def test_later_changes():
         has(ask(PLACE, line), "2 races")  # safe settings
 
 
+@pytest.mark.long
 def test_shifted_race_repeats():
     """The options of a shifted race give its fingerprint, also in a saved file, and why explains that race"""
     line = "--rate 2/s --acks 1 --fault 'rolling_restart brokers' --until 130s"
@@ -94,6 +97,7 @@ def test_harmless_race():
         ask(PLACE, f"test --seeds 1:2 {producer} --fault '{fault} b1 for 25s' --until 70s {NO_COPY}")
 
 
+@pytest.mark.long
 def test_other_harms():
     """The rule covers acks=0, retries=0, the order of records, and a consumer's last poll"""
     line = "test --seeds 1:2 --rate 1/s --until 40s"

@@ -38,6 +38,7 @@ def test_recovery_defects():
         same(scenario["defects"], [defect])
 
 
+@pytest.mark.long
 def test_options():
     """The mode, the version and the settings of the command line are those of the clusters"""
     search = ["--defect", "commits-alone", "--breaks", "isr-complete"]

@@ -41,6 +41,7 @@ def test_audit():
         ask(PLACE, f"test {path} --set acks=all")
 
 
+@pytest.mark.long
 def test_loss():
     """The finding of --lost passes after the cure"""
     path = found("unclean", "--lost", {"unclean.leader.election.enable": True}, {})

@@ -60,6 +60,7 @@ def test_trials():
     assert events[0] * 3 < events[1], events
 
 
+@pytest.mark.long
 def test_preferred_election():
     """A run does not end before the preferred election that the whole run has"""
     line = "test --rate 2/s --partitions 1 --acks 1 --fault 'crash b1 for 20s' --until 20m -v"
@@ -127,6 +128,7 @@ def test_never_thinned():
         assert "sample" not in text, text
 
 
+@pytest.mark.long
 def test_remedy_is_real():
     """A remedy that a sample has ranked has the figure of the whole cluster"""
     question = f"{many_topics('equal.json')} --fault 'crash b2 at 10s for 20s'"
