@@ -1,8 +1,11 @@
 """Memory and output follow what is shown."""
 
+import functools
 import json
 import os
 from typing import Any
+
+import pytest
 
 from assertions import has, same
 from place import Place
@@ -52,24 +55,28 @@ def test_worst() -> None:
     has(refused.err, "--worst needs --format json")
 
 
+@functools.cache
+def peak_megabytes(*words: str) -> float:
+    status, kilobytes = PLACE.measure(*words, "--partitions", "100", "--rate", "1500/s", "--until", "40s", *CRASH)
+    same((words, status), (words, 0))
+    return kilobytes / 1024
+
+
 def extra_megabytes(command: str, *options: str) -> float:
     """Returns how much more memory the command needs than `test`, for a busy cluster with 100 partitions."""
-    peaks = []
-    for words in ((command, *options), ("test", "--seed", "1")):
-        scenario = ("--partitions", "100", "--rate", "1500/s", "--until", "40s", *CRASH)
-        status, kilobytes = PLACE.measure(*words, *scenario)
-        same((words, status), (words, 0))
-        peaks.append(kilobytes / 1024)
+    extra = peak_megabytes(command, *options) - peak_megabytes("test", "--seed", "1")
     # The sanitizer holds freed memory back.
-    return 0 if "ASAN_OPTIONS" in os.environ else peaks[0] - peaks[1]
+    return 0 if "ASAN_OPTIONS" in os.environ else extra
 
 
+@pytest.mark.long
 def test_memory_of_report() -> None:
     """A report does not keep the routine facts of the partitions that it does not show"""
     extra = extra_megabytes("report", "-o", "page.html")
     assert extra < 70, extra
 
 
+@pytest.mark.long
 def test_memory_of_step() -> None:
     """A walk keeps neither the events nor the routine facts that it does not show"""
     extra = extra_megabytes("step", "--script", PLACE.write("steps.txt", "goto 30s\nprev\naround\nlook\n"))
@@ -90,8 +97,11 @@ def test_harmed_partition_of_report() -> None:
     assert data["texts"].index("records_appended") in data["facts"]["what"]
 
 
-def test_memory_of_exports() -> None:
+@pytest.mark.parametrize(
+    ("name", "limit"),
+    [("csv", 10), *(pytest.param(*row, marks=pytest.mark.long) for row in (("shiviz", 70), ("perfetto", 250)))],
+)
+def test_memory_of_exports(name: str, limit: int) -> None:
     """An export keeps neither its text nor a vector clock for each event, and CSV keeps no event"""
-    for name, limit in (("csv", 10), ("shiviz", 70), ("perfetto", 250)):
-        extra = extra_megabytes("export", "--format", name)
-        assert extra < limit, (name, extra)
+    extra = extra_megabytes("export", "--format", name)
+    assert extra < limit, extra

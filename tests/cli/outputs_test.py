@@ -7,6 +7,8 @@ import signal
 import subprocess
 import time
 
+import pytest
+
 from assertions import has, same
 from place import Place
 
@@ -72,17 +74,19 @@ def peak_kilobytes(*arguments):
         return PLACE.measure(*arguments, out=lines)[1]
 
 
-def test_memory_of_lines():
+@pytest.mark.parametrize(
+    ("end", "seeds"),
+    [
+        ({"until": "1s"}, 6000),
+        pytest.param({"expect": [{"harm": "no_leader", "at_most": "9s"}]}, 2000, marks=pytest.mark.long),
+    ],
+)
+def test_memory_of_lines(end, seeds):
     """The memory of --format jsonl does not grow with the seeds, even while the lines wait for a later end"""
-    tiny = {"cluster": {"brokers": 1, "topics": {"t": 1}}}
-    for scenario, seeds in (
-        ({**tiny, "until": "1s"}, 6000),
-        ({**tiny, "expect": [{"harm": "no_leader", "at_most": "9s"}]}, 2000),
-    ):
-        name = PLACE.write("tiny.json", json.dumps(scenario))
-        few, many = (peak_kilobytes("run", name, "--seeds", f"1:{n}", "--format", "jsonl") for n in (300, seeds))
-        same([json.loads(line)["seed"] for line in PLACE.read("lines.jsonl").splitlines()], list(range(1, seeds + 1)))
-        assert many - few < 3000 or "ASAN_OPTIONS" in os.environ, (few, many)
+    name = PLACE.write("tiny.json", json.dumps({"cluster": {"brokers": 1, "topics": {"t": 1}}, **end}))
+    few, many = (peak_kilobytes("run", name, "--seeds", f"1:{n}", "--format", "jsonl") for n in (300, seeds))
+    same([json.loads(line)["seed"] for line in PLACE.read("lines.jsonl").splitlines()], list(range(1, seeds + 1)))
+    assert many - few < 3000 or "ASAN_OPTIONS" in os.environ, (few, many)
 
 
 def test_terminal_codes_in_list():

@@ -16,6 +16,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
+import pytest
+
 from assertions import has, same
 from place import Place
 
@@ -98,16 +100,26 @@ def without_lines(shown: str) -> str:
     return "".join(parts).replace("\r\n", "\n")
 
 
-def test_single_run() -> None:
+@pytest.mark.parametrize(
+    "command",
+    [
+        "run",
+        *(
+            pytest.param(one, marks=pytest.mark.long)
+            for one in ("test", "why", "shrink", "report -o page.html", "step")
+        ),
+    ],
+)
+def test_single_run(command: str) -> None:
     """Each command shows how far a long run has come, estimates the rest, and erases the line after Ctrl-C"""
-    for command in (["run"], ["test"], ["why"], ["shrink"], ["report", "-o", "page.html"], ["step"]):
-        with started(*command, busy("24h"), *CRASH) as terminal:
-            terminal.await_text(rf"\r\d+ s: [^\r]*[\d,]+ of 86,400 s simulated {ABOUT} left\)")
-            terminal.process.send_signal(signal.SIGINT)
-            terminal.read_to_end()
-            same((command, terminal.shown[-len(ERASE) :]), (command, ERASE))
+    with started(*command.split(), busy("24h"), *CRASH) as terminal:
+        terminal.await_text(rf"\r\d+ s: [^\r]*[\d,]+ of 86,400 s simulated {ABOUT} left\)")
+        terminal.process.send_signal(signal.SIGINT)
+        terminal.read_to_end()
+        same((command, terminal.shown[-len(ERASE) :]), (command, ERASE))
 
 
+@pytest.mark.long
 def test_known_runs() -> None:
     """An experiment and a search count their runs, and estimate all the others"""
     for command in (["test", "--seeds", "1:100000"], ["find", "--lost", "--all", "--runs", "100000"]):
@@ -115,6 +127,7 @@ def test_known_runs() -> None:
             terminal.await_text(rf"runs? done, 9\d,\d\d\d to go {ABOUT}\)")
 
 
+@pytest.mark.long
 def test_output_is_whole() -> None:
     """The line never mixes with the output or changes it, its count never falls, and a pipe gets no line"""
     for minutes in (2 * 3**step for step in range(6)):
@@ -132,6 +145,7 @@ def test_output_is_whole() -> None:
     same(without_lines(terminal.shown), piped.out)
 
 
+@pytest.mark.long
 def test_prompt() -> None:
     """The line stays away while `step` waits for the user, although it appears in a command that started later"""
     with started("step", busy("20s")) as waiting:
