@@ -74,6 +74,7 @@ def test_one_length():
         has(said(f"{command} {CRASH}"), f"Writes and reads stopped for {length}")
 
 
+@pytest.mark.long
 def test_harmless_fault():
     """No command blames a harmless fault"""
     faults = "--fault 'cut b1 from b2 b3 controllers at 10s for 20s' --fault 'slow_disk b3 by 1ms at 2s'"
@@ -85,6 +86,7 @@ def test_harmless_fault():
         )
 
 
+@pytest.mark.long
 def test_mechanisms():
     """The result and why name the placement, the setting or the gap behind a harm"""
     for name, reasons in {

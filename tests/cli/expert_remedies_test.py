@@ -62,6 +62,7 @@ def test_throttled_refill():
     ask(PLACE, f"test {applied(PLACE, line, first)}")
 
 
+@pytest.mark.long
 def test_upgrade():
     """An upgrade keeps the clients, and names the first release that helps and its fix"""
     line = f"{QUESTIONS}/quorum-leader-cut.json --rate 2/s"

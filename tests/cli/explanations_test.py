@@ -133,6 +133,7 @@ def test_errors():
     has(ask(PLACE, f"{run} 'crash b1,b2 at 10s for 20s'"), "was answered with NOT_LEADER_OR_FOLLOWER")
 
 
+@pytest.mark.long
 def test_innocent_fault():
     """A fault is not blamed for a stop that also comes without it, and the blamed broker is the awaited one"""
     line = "run --rate 5/s --until 60s --fault 'crash b1 at 10s for 20s' --set broker.heartbeat.interval.ms=20000"

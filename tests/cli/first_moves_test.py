@@ -1,5 +1,7 @@
 """`why` tries an operator's first move."""
 
+import pytest
+
 from advice import applied, checked_advice, file_of, recommended
 from asking import ask, ask_json
 from assertions import has, same
@@ -46,6 +48,7 @@ def test_percentile() -> None:
         ask(PLACE, f"test {applied(PLACE, line, offer)}")
 
 
+@pytest.mark.long
 def test_kill() -> None:
     """A leader that cannot reach the controllers in time is killed, because it cannot shut down cleanly"""
     for fault in ("cut b1 from controllers", "delay b1 from controllers by 6s"):
@@ -77,6 +80,7 @@ def test_troubled_controller() -> None:
     same((first["name"], first["after"]), ("stopping a troubled controller", 0))
 
 
+@pytest.mark.long
 def test_flapping() -> None:
     """A broker that flaps stays down, however it fails and however that is written"""
     starts = " ".join(f"--fault 'crash b1 at {at}s' --fault 'start b1 at {at + 25}s'" for at in (10, 50, 90))
@@ -125,6 +129,7 @@ def test_slow_quorum() -> None:
         assert ask_json(PLACE, f"run {line} --set {setting}")["impact"]["harms"]["no_controller_us"] > 0
 
 
+@pytest.mark.long
 def test_lossy_controllers() -> None:
     """Brokers whose heartbeats are lost get a longer session, although the quorum keeps its leader"""
     advice = ask_json(PLACE, "why --rate 10/s --fault 'lose controllers ratio 50% at 10s for 2m'")

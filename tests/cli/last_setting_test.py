@@ -75,9 +75,9 @@ def test_conflict() -> None:
 
 def test_vary_and_why() -> None:
     """More retries bring idempotence back in `compare` and in `why`, so they misplace no record"""
-    line = "--fault 'crash b1 for 30s' --rate 50/s"
+    line = "--fault 'crash b1 at 10s for 30s' --rate 10/s"
     varied = "--vary retries=1000,2000"
     sides = [ask_json(PLACE, f"compare {line} {more} {varied}") for more in ("", "--set retries=0")]
     same(*([(one["harms"], one["events"]) for one in side["comparisons"][0]["modes"]] for side in sides))
-    offers = ask_json(PLACE, "why --fault 'crash b1 for 30s' --set retries=0 records_failed")["remedies"]
+    offers = ask_json(PLACE, "why --fault 'crash b1 for 30s' --rate 10/s --set retries=0 records_failed")["remedies"]
     same([(one["options"][1], one["worse"]) for one in offers], [("retries=2147483647", [])])

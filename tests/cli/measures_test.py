@@ -191,6 +191,7 @@ def test_one_number():
     assert "sent" not in text("run", "--until=5s")
 
 
+@pytest.mark.long
 def test_compare():
     """A side is not better because less was measured there"""
     for words in (["crash b2 at 10s", "--set-b=min.insync.replicas=3"], ["crash b1 at 10s", "--vary=replicas=3,1"]):

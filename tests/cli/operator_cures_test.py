@@ -1,5 +1,7 @@
 """`why` tries what an operator can do today."""
 
+import pytest
+
 from advice import applied, checked_advice, file_of, recommended
 from asking import ask, ask_json
 from assertions import has, same
@@ -29,6 +31,7 @@ def test_start_or_elect():
         assert 4 * max(election["moments_after"]) <= 3 * min(election["moments_before"])
 
 
+@pytest.mark.long
 def test_start_beside_election():
     """An unclean election is offered only together with the start that loses nothing, although designs help more"""
     cluster = "--rate 2/s --mode zookeeper --replicas 2 --set min.insync.replicas=1"
@@ -43,6 +46,7 @@ def test_late_end():
     assert 4 * start["after"] > 3 * start["before"]
 
 
+@pytest.mark.long
 def test_wait_after_crash():
     """A restart or a rolling restart waits for a broker that has crashed"""
     for restart in ("restart b1 at 30s for 20s", "rolling_restart b1,b2 at 30s for 20s every 30s"):
@@ -57,6 +61,7 @@ def test_wait_in_window():
     assert max(wait["moments_after"]) * 2 < min(wait["moments_before"])
 
 
+@pytest.mark.long
 def test_moves():
     """The replicas of a broker that is gone move to the others, by options or, if there are many, by edits"""
     for partitions, has_edits in ((4, False), (32, True)):

@@ -57,7 +57,7 @@ def test_explained_harm():
 def test_appended_options():
     """A remedy can be appended to a command that has the same option"""
     has(cures(f"{SMALL} --acks 1 --fault 'cut b1 from brokers,controllers at 10s for 20s'"), "--acks all")
-    has(cures(f"{SMALL} --replicas 1 --fault 'crash b1' --seed 2"), "--replicas 3")
+    has(cures(f"{SMALL} --replicas 1 --fault 'crash b1 at 10s for 60s' --seed 2"), "--replicas 3")
 
 
 def test_real_cluster():
