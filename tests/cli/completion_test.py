@@ -1,6 +1,7 @@
 """The completion scripts. bash is asked what it would complete; zsh and fish
 only check the syntax of their scripts."""
 
+import functools
 import os
 import re
 import subprocess
@@ -23,6 +24,7 @@ printf '%s\\n' "${COMPREPLY[@]}"
 """
 
 
+@functools.cache
 def script(shell):
     return subprocess.run([PROGRAM, "completion", shell], capture_output=True, text=True, check=True).stdout
 

@@ -127,6 +127,7 @@ def test_compare():
     has(said("compare @slow-disk --set-b max.in.flight.requests.per.connection=1 -q"), "write latency, median")
 
 
+@pytest.mark.long
 def test_without_file():
     """The options, the command that repeats their run, and the file that `new` saves give the same run"""
     text = call(f"run {RACK_CRASH}").out

@@ -2,6 +2,8 @@
 
 import re
 
+import pytest
+
 from asking import ask, ask_json
 from assertions import has, same
 from place import Place, commands_in
@@ -10,13 +12,14 @@ PLACE = Place()
 QUESTION = "--rate 2/s --fault 'restart b1 at 5s' --expect 'records_lost == 0'"
 
 
-def test_empty_values():
+@pytest.mark.parametrize("step", [7, pytest.param(1, marks=pytest.mark.long)])
+def test_empty_values(step):
     """Each declared option of each command refuses an empty value, and names itself"""
     script = PLACE.run("completion", "fish").out
     options = re.findall(r"subcommand_from (\w+)' -l ([\w-]+)(?: -s \w)?( -r)?", script)
     options = [row for row in options if row[1] not in ("help", "junit", "summary")]
     assert len(options) > 500, len(options)
-    for number, (command, name, takes_value) in enumerate(options):
+    for number, (command, name, takes_value) in enumerate(options[::step]):
         forms = [[f"--{name}=", "word"], [f"--{name}", ""], [f"--{name}", " \t"], [f"--{name}= "]]
         words = forms[number % len(forms) if takes_value else 0]
         ended = PLACE.run(command, *words)
@@ -55,6 +58,7 @@ def broker_file(plug_in_keys):
     return f"broker.id=1\nzookeeper.connect=zk:2181\n{keys}"
 
 
+@pytest.mark.long
 def test_many_warnings():
     """The number of a plug-in's keys changes neither a test nor an audit"""
     answers = set()

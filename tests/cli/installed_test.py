@@ -89,6 +89,7 @@ $(complete -p fencepost | sed 's/.*-F \\([^ ]*\\).*/\\1/'); echo "${{COMPREPLY[@
             raise AssertionError(path)
 
 
+@pytest.mark.long
 def test_finished_program():
     """A finished program is installed without building one"""
     folder = HOST.path("packed")

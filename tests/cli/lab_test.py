@@ -139,11 +139,12 @@ def test_sentences():
         same([each for each in sentences if len(each.split()) > 24], [])
 
 
-def test_no_answer_on_a_sheet():
+@pytest.mark.parametrize("step", [7, pytest.param(1, marks=pytest.mark.long)])
+def test_no_answer_on_a_sheet(step):
     """A sheet is the same whatever the answers of its lesson are"""
     place = path_of("elsewhere/scenarios/lessons")
-    os.makedirs(place)
-    for number, path in LESSONS.items():
+    shutil.copytree(os.path.join(ROOT, "scenarios", "lessons"), place, dirs_exist_ok=True)
+    for number, path in list(LESSONS.items())[::step]:
         with open(path, encoding="utf-8") as file:
             scenario = json.load(file)
         for question in scenario["lesson"]["questions"] + scenario["lesson"]["switch"]["questions"]:
@@ -355,9 +356,10 @@ def test_own_files():
     same((run("lab", "check", name).returncode, read("own/nine-run-2.json")), (0, written + "// my notes\n"))
 
 
-def test_lessons_run():
+@pytest.mark.parametrize("step", [7, pytest.param(1, marks=pytest.mark.long)])
+def test_lessons_run(step):
     """Each lesson is a scenario that passes"""
-    for path in LESSONS.values():
+    for path in list(LESSONS.values())[::step]:
         result = run("run", path)
         if result.returncode != 0:
             raise AssertionError(result.out + result.err)
@@ -411,6 +413,7 @@ def test_grade():
     same(run("lab", "grade", "class").out, result.out)
 
 
+@pytest.mark.long
 def test_grade_goes_on():
     """A broken sheet is told with its place and stops no other"""
     prepare_class()

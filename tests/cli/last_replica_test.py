@@ -2,6 +2,8 @@
 
 import random
 
+import pytest
+
 from asking import ask, ask_json
 from assertions import has, same
 from drawn import seeds
@@ -78,10 +80,11 @@ def states_at(run, time):
     return {one["partition"]: one for one in run["facts"] if one["fact"] == "partition_state" and one["t_us"] <= time}
 
 
-def test_minimum_needs_leader():
+@pytest.mark.parametrize("count", [3, pytest.param(24, marks=pytest.mark.long)])
+def test_minimum_needs_leader(count):
     """In drawn outages, a wait for min.insync.replicas has a living leader, and a reason is true of its episode"""
     looks = named = 0
-    for seed in seeds(24):
+    for seed in seeds(count):
         line = drawn_outages(seed)
         run = ask_json(PLACE, f"run {line}")
         for episode in run["impact"]["episodes"]:
@@ -100,6 +103,5 @@ def test_minimum_needs_leader():
                     members = (set(states_at(run, time)[reason["partition"]]["isr"].split()) for time in times)
                     same((line, any(reason["node"] in isr for isr in members)), (line, True))
                     named += 1
-    print(f"# {looks} looks, {named} named brokers")
-    assert looks > 500
-    assert named > 5
+    assert looks > 500 * count // 24
+    assert named > 5 * count // 24

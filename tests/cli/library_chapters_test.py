@@ -5,6 +5,8 @@ import json
 import re
 import shlex
 
+import pytest
+
 from assertions import has, same
 from place import ROOT, Place, source
 
@@ -26,9 +28,10 @@ def test_chapters():
     same(sorted(re.findall(r"(?m)^(.+)\n-+$", text)), sorted({row["chapter"] for row in listed()}))
 
 
-def test_variations():
+@pytest.mark.parametrize("step", [8, pytest.param(1, marks=pytest.mark.long)])
+def test_variations(step):
     """Each scenario shows its story, and a command that makes it fail"""
-    for row in listed():
+    for row in listed()[::step]:
         text, effect = PLACE.run("list", row["name"], cwd=ROOT).out, row["variation"]["text"]
         has(" ".join(text.split()), " ".join(row["story"].split()), row["variation"]["options"], effect)
         (command,) = re.findall(r"(?m)^vary it: (.*)", text)

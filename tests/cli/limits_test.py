@@ -4,6 +4,8 @@ import json
 import shlex
 from pathlib import Path
 
+import pytest
+
 from assertions import has, need, same
 from place import LIBRARY, Place
 
@@ -156,16 +158,23 @@ def test_served_connections():
         same(names(run), expected)
 
 
-def test_ordinary_questions():
+@pytest.mark.parametrize(
+    "options",
+    [
+        "--rate 5",
+        "--rate 5 --kafka-version 2.8",
+        pytest.param(f"--rate 1MB/s --racks 3 {GROUP}", marks=pytest.mark.long),
+    ],
+)
+def test_ordinary_questions(options):
     """An everyday failure of the default cluster names no limit"""
     faults = [f"{kind} b1 at 5s for 20s" for kind in ("crash", "stop", "pause", "power_loss", "wipe", "fail_disk")]
     faults += ["cut b1 from b2 b3 at 5s for 20s", "slow_disk b1 by 200ms at 5s", "rolling_restart brokers at 5s"]
-    for options in ("--rate 5", "--rate 5 --kafka-version 2.8", f"--rate 1MB/s --racks 3 {GROUP}"):
-        for fault in faults:
-            run = result("run", "--fault", fault, *options.split())
-            same((options, fault, names(run)), (options, fault, []))
+    for fault in faults:
+        same((fault, names(result("run", "--fault", fault, *options.split()))), (fault, []))
 
 
+@pytest.mark.long
 def test_library():
     """At most one in ten library scenarios names a limit"""
     runs = result("run", *sorted(Path(LIBRARY).glob("*.json")))["runs"]

@@ -1,5 +1,6 @@
 """--on-kafka with a fake player that returns a saved play."""
 
+import functools
 import json
 import re
 import shlex
@@ -8,6 +9,8 @@ import tarfile
 from pathlib import Path
 from unittest import mock
 from xml.etree import ElementTree
+
+import pytest
 
 from assertions import has, same
 from fencepost_player.invariants.judge import names_for
@@ -19,6 +22,7 @@ SUITE = Path(ROOT, "scenarios/kafka")
 PLACE.env.update(FENCEPOST_PYTHON=f"{ROOT}/tests/cli/saved_player", PLAY=PLACE.path("play"))
 
 
+@functools.cache
 def saved_text(file, play=NAME):
     with tarfile.open(f"{ROOT}/tests/player/inspected/{play}.tar.xz") as files:
         return files.extractfile(file).read().decode()
@@ -186,6 +190,7 @@ def test_suite():
     same(PLACE.run("test", *files).returncode, 0)
 
 
+@pytest.mark.long
 def test_later_behaviour():
     """The suite leaves out what Kafka added after the release, and names the first release that has it"""
     later = {"isolated-controller-resigns": "3.7.0", "unclean-election-comes-last": "3.9.0"}

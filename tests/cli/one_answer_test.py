@@ -4,6 +4,8 @@ import json
 import re
 import shlex
 
+import pytest
+
 from asking import ask, ask_json
 from assertions import has, same
 from place import Place
@@ -17,12 +19,17 @@ def lines_of(line):
     return PLACE.run(*shlex.split(line)).out.splitlines()
 
 
+@pytest.mark.long
 def test_later_end():
-    """Without an end, a limit is decided later, and each format reports only that run"""
+    """Without an end, a limit is decided later"""
     for limit in ("--never records_failed", "--expect 'records_failed <= 0'", "--expect 'writes_stopped <= 4m'"):
         ask(PLACE, f"test {DEAD} {limit} --seeds 1:2 --until 60s", 12)
         text = ask(PLACE, f"test {DEAD} {limit} --seeds 1:2", 11)
         ask(PLACE, re.search(r"again: \S+ (.*) 0 passed", text)[1], 11)
+
+
+def test_later_end_in_formats():
+    """Each format reports only the run with the later end"""
     line = f"run {DEAD} --never records_failed"
     same([run["exit"] for run in ask_json(PLACE, f"{line} --seeds 1:2")["runs"]], [11, 11])
     same([json.loads(run)["exit"] for run in lines_of(f"{line} --seeds 1:2 --format jsonl")], [11, 11])

@@ -178,8 +178,9 @@ def test_served():
 def test_other_commands():
     """A command that runs no scenario of the user's refuses the options"""
     for command in WITHOUT_SCENARIO_OPTIONS:
+        described = PLACE.run(command, "--help").out
         for option, value in VALUES.items():
-            if option not in PLACE.run(command, "--help").out:
+            if option not in described:
                 same((command, option, PLACE.run(command, option, value).returncode), (command, option, 64))
 
 

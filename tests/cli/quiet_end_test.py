@@ -18,12 +18,13 @@ def test_moments() -> None:
     )
 
 
-def test_causes() -> None:
+@pytest.mark.parametrize("until", ["1h", pytest.param("12h", marks=pytest.mark.long)])
+def test_causes(until: str) -> None:
     """A harmless fault is not blamed in a long run"""
     faults = ["cut b1 from b3 at 5s for 30s", "crash b2 at 10s for 20s", "delay b3 by 20ms at 2s for 40s"]
     line = "run --rate 1/s " + " ".join(f"--fault '{fault}'" for fault in faults)
     short, long = (
-        ask(PLACE, f"{line} --until {end}").split("records/s.")[-1].split(" waiting ")[0] for end in ("2m", "12h")
+        ask(PLACE, f"{line} --until {end}").split("records/s.")[-1].split(" waiting ")[0] for end in ("2m", until)
     )
     has(short, "because of")
     same(long, short)

@@ -3,6 +3,8 @@
 import json
 from xml.etree import ElementTree
 
+import pytest
+
 from assertions import has, same
 from place import Place, source
 from rehearsing import LATE_CUT, LOSSY_FAULTS, rehearse, simulated_play, stored
@@ -49,6 +51,7 @@ def test_never_triggered():
     check_differs(play, "pause b2", "is never triggered in the closest run")
 
 
+@pytest.mark.long
 def test_harm_removed():
     """A play whose times remove a harm of every seed was not played as written, in every format"""
     stall = [{"at": "2.3s", "pause": "b1", "for": "5s"}]

@@ -77,6 +77,7 @@ def test_idle_fault():
     same(played(scenario, with_larger_loss(), *AS_RECORDED)["exit"], 10)
 
 
+@pytest.mark.long
 def test_idle_fault_before_another():
     """A fault without any effect does not take the row of a later step of its kind for its own"""
     faults = [{"at": "4s", "pause": "b2"}, {"at": "5s", "resume": "b2"}]
@@ -165,6 +166,7 @@ def test_model_version():
     )
 
 
+@pytest.mark.long
 def test_rare():
     """An outcome that fewer than 5 % of the seeds have agrees, but is rare"""
     scenario, recording = as_rehearsal(stored("rehearsals", "x14-controller-cut-then-power-loss"))

@@ -6,6 +6,7 @@ import json
 import os
 import re
 
+import pytest
 from place import LIBRARY, Place, source
 from assertions import has, same
 
@@ -208,9 +209,12 @@ def mermaid_errors(text):
     return errors
 
 
-def test_export():
+@pytest.mark.parametrize("names", [["kraft-leader-dies"],
+                                   pytest.param(["zombie-controller", "lost-packets", "power-loss-all", "rolling-restart"],
+                                                marks=pytest.mark.long)])
+def test_export(names):
     """Each format of export can be read by its rules, and misses nothing that it promises"""
-    for name in ["zombie-controller", "kraft-leader-dies", "lost-packets", "power-loss-all", "rolling-restart"]:
+    for name in names:
         path = os.path.join(LIBRARY, name + ".json")
         same(shiviz_errors(run("export", path, "--format", "shiviz").out), [])
         same(mermaid_errors(run("export", path, "--format", "mermaid").out), [])

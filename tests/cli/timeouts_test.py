@@ -4,6 +4,8 @@ import json
 import re
 from pathlib import Path
 
+import pytest
+
 from assertions import has, same
 from place import ROOT, Place, source
 from small_gate import small_installation
@@ -42,10 +44,12 @@ def test_order_of_timeouts():
     assert "does not start" not in PLACE.run(*question, "--set", "heartbeat.interval.ms=1000").err
 
 
-def test_every_row():
+@pytest.mark.parametrize("rows", [["broker-session"], pytest.param(list(SETTINGS), marks=pytest.mark.long)])
+def test_every_row(rows):
     """Each timeout fails when it is early or late, and the result names its setting and the direction"""
     same(answer("test", f"{RANDOM}/timeouts-zookeeper.json", f"{RANDOM}/timeouts-kraft.json", "--seeds", "1:5")[0], 0)
-    for row, setting in SETTINGS.items():
+    for row in rows:
+        setting = SETTINGS[row]
         file = f"{RANDOM}/timeouts-{'zookeeper' if row.startswith('zookeeper') else 'kraft'}.json"
         for direction, words in (("early", "after only"), ("late", "has not decided")):
             code, text = answer("test", file, "--defect", f"{row}-{direction}")

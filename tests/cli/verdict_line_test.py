@@ -3,6 +3,8 @@
 import re
 import shlex
 
+import pytest
+
 from asking import ask, ask_json
 from assertions import has, same
 from place import Place
@@ -21,12 +23,16 @@ def verdicts(line):
     return [" ".join(one.split()) for one in found]
 
 
-def test_three_parts():
+@pytest.mark.parametrize(
+    "commands",
+    [["run", "test --seeds 1:2"], pytest.param(["run -v", "run --seeds 1:2", "test"], marks=pytest.mark.long)],
+)
+def test_three_parts(commands):
     """No verdict has more than three parts before its release"""
     failing = "zombie-controller --defect takes-older-controller-epoch"
     limits = (f"{LOSS} --never record_lost", f"{CRASH} --expect 'writes_stopped <= 1s'")
     for question in (LOSS, *limits, "zombie-leader", failing):
-        for command in ("run", "run -v", "run --seeds 1:2", "test", "test --seeds 1:2"):
+        for command in commands:
             for line in verdicts(f"{command} {question}"):
                 assert re.sub(r" · Kafka [\d.]+(, one moment)?$", "", line).count(" · ") <= 2, line
 

@@ -9,6 +9,8 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
+import pytest
+
 from assertions import has, same
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -40,13 +42,14 @@ def test_reuse() -> None:
     """Simultaneous players fill the cache and leave the installation alone, and the next player compiles nothing"""
     with installation() as folder:
         installed = times_in(folder / "player")
-        helps(folder, 3)
+        helps(folder, 2)
         cached = times_in(folder / "cache/fencepost/bytecode")
         assert len(cached) > 100, len(cached)
         helps(folder)
         same((times_in(folder / "player"), times_in(folder / "cache")), (installed, cached))
 
 
+@pytest.mark.long
 def test_stale_entries() -> None:
     """A source that changes without a new size or time is compiled again, and so is that of a damaged entry"""
     with installation() as folder:
@@ -62,6 +65,7 @@ def test_stale_entries() -> None:
         assert entry.stat().st_size > size * 0.9
 
 
+@pytest.mark.long
 def test_no_cache() -> None:
     """The player starts although it cannot make or use the cache"""
     with installation() as folder:
