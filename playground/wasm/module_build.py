@@ -100,7 +100,7 @@ def compile_group(group: Path) -> bool:
 
 
 def parse_group(group: Path) -> bool:
-    return subprocess.run([*COMPILER, *COMPILE, "-fsyntax-only", str(group)], cwd=ROOT, check=False).returncode == 0
+    return subprocess.run([*COMPILER, *COMPILE, "-fsyntax-only", "-w", str(group)], cwd=ROOT).returncode == 0
 
 
 def for_each_group(action: Callable[[Path], bool], jobs: int) -> list[Path]:
