@@ -25,8 +25,9 @@ READ_AT_RUN_TIME += ("scenarios/history/", "scenarios/lessons/", "scenarios/libr
 def _copy_of_sources():
     for folder in FOLDERS:
         shutil.copytree(os.path.join(ROOT, folder), PLACE.path(folder), ignore=shutil.ignore_patterns("node_modules"))
-    for name in ("fencepost", "meson.build", "meson_options.txt"):
+    for name in ("fencepost", "meson.build", "meson_options.txt", ".python-version"):
         shutil.copy2(os.path.join(ROOT, name), PLACE.name)
+    PLACE.write("tests/toolchain.sh", source("tests/toolchain.sh"))
     stand_ins = dict.fromkeys(["tests/install-packages", "tests/set-up-build", "build/cli/fencepost"], "")
     for name, line in {**stand_ins, "bin/ninja": "touch build/built"}.items():
         os.chmod(PLACE.path(PLACE.write(name, f"#!/bin/sh\n{line}\n")), 0o755)
@@ -96,3 +97,12 @@ def test_one_build_at_a_time():
     was_locked = builds_after_edit("meson.build")
     PLACE.write("bin/ninja", ninja)
     same(was_locked, True)
+
+
+def test_python_of_the_player():
+    """The player gets the Python of the build, unless the user names another"""
+    for name, line in {"build/cli/fencepost": "echo $FENCEPOST_PYTHON", "build/venv/bin/python3": ""}.items():
+        os.chmod(PLACE.path(PLACE.write(name, f"#!/bin/sh\n{line}\n")), 0o755)
+    for named, wanted in {"": os.path.realpath(PLACE.path("build/venv/bin")) + "/python3", "mine": "mine"}.items():
+        done = Place(PLACE.path("fencepost")).run(env={"FENCEPOST_NO_BUILD": "1", "FENCEPOST_PYTHON": named})
+        same(done.out, wanted + "\n")
