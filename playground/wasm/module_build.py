@@ -79,11 +79,11 @@ def sources_hash() -> str:
     return digest.hexdigest()
 
 
-def write_groups() -> list[Path]:
-    """Writes one unity file for each folder, so that a change recompiles only the folders that it affects."""
+def write_groups(depth: int | None) -> list[Path]:
+    """Writes one unity file for each folder. A folder below `depth` joins the folder above it."""
     groups = {"playground": version_definition()}
     for name in sources():
-        group = Path(name).parent.as_posix().replace("/", "-")
+        group = "-".join(Path(name).parent.parts[:depth])
         groups[group] = groups.get(group, "") + f'#include "{name}"\n'
     for group, text in groups.items():
         path = ROOT / WORK / f"{group}.cpp"
@@ -103,7 +103,7 @@ def parse_group(group: Path) -> bool:
     return subprocess.run([*COMPILER, *COMPILE, "-fsyntax-only", "-w", str(group)], cwd=ROOT).returncode == 0
 
 
-def for_each_group(action: Callable[[Path], bool], jobs: int) -> list[Path]:
+def for_each_group(action: Callable[[Path], bool], depth: int | None, jobs: int) -> list[Path]:
     """Returns the groups. The script exits if the compiler reports an error."""
     # /usr/include itself cannot be searched, because it has the headers of the native C library.
     include = ROOT / WORK / "include"
@@ -111,7 +111,7 @@ def for_each_group(action: Callable[[Path], bool], jobs: int) -> list[Path]:
     for library in HEADER_LIBRARIES:
         if not (include / library).is_symlink():
             os.symlink(f"/usr/include/{library}", include / library)
-    groups = write_groups()
+    groups = write_groups(depth)
     with ThreadPoolExecutor(jobs) as pool:
         compiled = list(pool.map(action, groups))
     if not all(compiled):
@@ -121,12 +121,14 @@ def for_each_group(action: Callable[[Path], bool], jobs: int) -> list[Path]:
 
 def parse(jobs: int) -> None:
     """Checks that libc++ has all that the sources use. It lacks some parts of C++23 that GCC's library has."""
-    for_each_group(parse_group, jobs)
+    # Most of the time goes into the headers, so each layer is one group.
+    for_each_group(parse_group, 1, jobs)
 
 
 def build(jobs: int) -> Path:
     """Builds the module and returns its path."""
-    groups = for_each_group(compile_group, jobs)
+    # Each folder is a group, so that a change recompiles only the folders that it affects.
+    groups = for_each_group(compile_group, None, jobs)
     module = WORK / "engine.wasm"
     objects = [str(group.with_suffix(".o")) for group in groups]
     if subprocess.run([*COMPILER, *LINK, *objects, "-o", str(module)], cwd=ROOT, check=False).returncode != 0:

@@ -7,25 +7,25 @@
 namespace sim {
 namespace {
 
-enum class Work : std::uint8_t { none, request, zookeeper, control, light_control, quorum };
+enum class ServerWork : std::uint8_t { none, request, zookeeper, control, light_control, quorum };
 
 template <typename T>
-constexpr Work work_of() {
+constexpr ServerWork work_of() {
   using namespace model;
   if constexpr (std::is_same_v<T, LeaderAndIsrRequest> || std::is_same_v<T, StopReplicaRequest>) {
-    return Work::control;
+    return ServerWork::control;
   } else if constexpr (std::is_same_v<T, UpdateMetadataRequest> || std::is_same_v<T, BrokerHeartbeatRequest>) {
     // A heartbeat passes an event queue on either side. Its period is that much longer than the interval, which after a
     // minute decides whether one more came before a crash.
-    return Work::light_control;
+    return ServerWork::light_control;
   } else if constexpr (std::is_same_v<T, ZkRequest>) {
-    return Work::zookeeper;
+    return ServerWork::zookeeper;
   } else if constexpr (std::is_same_v<T, VoteRequest> || std::is_same_v<T, VoteResponse> ||
                        std::is_same_v<T, BeginQuorumEpochRequest> || std::is_same_v<T, QuorumFetchResponse> ||
                        std::is_same_v<T, FetchSnapshotResponse>) {
-    return Work::quorum;
+    return ServerWork::quorum;
   } else if constexpr (std::is_same_v<T, ZkResponse> || std::is_same_v<T, ZkEvent>) {
-    return Work::request;  // ZooKeeper's client hands them to Kafka's threads
+    return ServerWork::request;  // ZooKeeper's client hands them to Kafka's threads
   } else if constexpr (std::is_same_v<T, FetchResponse> || std::is_same_v<T, ProduceResponse> ||
                        std::is_same_v<T, ZkConnectResponse> || std::is_same_v<T, ZkPong> ||
                        std::is_same_v<T, ControlResponse> || std::is_same_v<T, AlterPartitionResponse> ||
@@ -38,14 +38,14 @@ constexpr Work work_of() {
                        std::is_same_v<T, ApiVersionsResponse> || std::is_same_v<T, OffsetFetchResponse> ||
                        std::is_same_v<T, SyncGroupResponse> || std::is_same_v<T, HeartbeatResponse> ||
                        std::is_same_v<T, LeaveGroupResponse> || std::is_same_v<T, DescribeResponse>) {
-    return Work::none;
+    return ServerWork::none;
   } else {
-    return Work::request;
+    return ServerWork::request;
   }
 }
 
 template <typename... T>
-constexpr std::array<Work, sizeof...(T)> work_by_body(const std::variant<T...>*) {
+constexpr std::array<ServerWork, sizeof...(T)> work_by_body(const std::variant<T...>*) {
   return {work_of<T>()...};
 }
 constexpr auto kWork = work_by_body(static_cast<const model::Body*>(nullptr));
@@ -96,19 +96,19 @@ std::int64_t others_us(const LinkSettings& links, const model::Body& body) {
 
 [[gnu::noinline]] std::int64_t draw_work_us(const LinkSettings& links, const model::Body& body, Dice& dice) {
   switch (kWork[body.index()]) {
-    case Work::none:
+    case ServerWork::none:
       return 0;
-    case Work::request:
+    case ServerWork::request:
       break;
-    case Work::zookeeper:
+    case ServerWork::zookeeper:
       if (writes(std::get<model::ZkRequest>(body))) return dice.range(links.zk_write_min.us, links.zk_write_max.us);
       break;
-    case Work::quorum:
+    case ServerWork::quorum:
       if (writes_quorum(body)) return dice.range(links.zk_write_min.us, links.zk_write_max.us);
       break;
-    case Work::control:
+    case ServerWork::control:
       return dice.range(links.control_min.us, links.control_max.us) + others_us(links, body);
-    case Work::light_control:
+    case ServerWork::light_control:
       return dice.range(links.control_min.us / 4, links.control_max.us / 4) + others_us(links, body);
   }
   return dice.range(links.request_min.us, links.request_max.us);
@@ -117,9 +117,9 @@ std::int64_t others_us(const LinkSettings& links, const model::Body& body) {
 }  // namespace
 
 std::int64_t draw_processing_us(const LinkSettings& links, const model::Body& body, Dice& dice) {
-  const Work work = kWork[body.index()];
-  if (work == Work::request) return dice.range(links.request_min.us, links.request_max.us);
-  return work == Work::none ? 0 : draw_work_us(links, body, dice);
+  const ServerWork work = kWork[body.index()];
+  if (work == ServerWork::request) return dice.range(links.request_min.us, links.request_max.us);
+  return work == ServerWork::none ? 0 : draw_work_us(links, body, dice);
 }
 
 std::int64_t stall_left_us(const LinkSettings& links, std::uint64_t key, std::int64_t now_us) {
