@@ -392,7 +392,7 @@ TEST_CASE("a file stripped of its observations gives the same run for each seed"
   }
 }
 
-TEST_CASE("each wrong rule brings a recording to zero that the right rules reproduce") {
+TEST_CASE("each wrong rule brings a recording to zero that the right rules reproduce" * doctest::test_suite("long")) {
   for (const char* wrong :
        {"session-ends-with-connection", "isr-check-at-once", "no-epoch-bump-on-removal", "one-step-failover",
         "election-outside-isr", "woken-leader-refuses-produce", "fenced-broker-stays-in-isr",

@@ -187,7 +187,8 @@ TEST_CASE("a state's fields have the model's names, and values that can be read"
   CHECK(fields > 500);
 }
 
-TEST_CASE("the first difference is the one that hashing everything after each event finds") {
+TEST_CASE("the first difference is the one that hashing everything after each event finds" *
+          doctest::test_suite("long")) {
   for (const char* name : {"zombie-controller", "unclean-by-hand", "kraft-leader-dies"}) {
     const sim::Plan a = library(name);
     for (const char* defect : {"controller-epoch-skips", "commits-alone", "no-epoch-bump-on-removal"}) {

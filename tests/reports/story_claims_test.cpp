@@ -66,11 +66,9 @@ void check_claims(const reports::Line& line, const reports::Claims& facts) {
   if (facts.records > 0) CHECK(claims.records == facts.records);
 }
 
-}  // namespace
-
-TEST_CASE("the names, counts and times of a line are those of its facts, also where lines are merged") {
+void check_drawn_runs(std::uint64_t seeds) {
   int merged_counts = 0;
-  for (std::uint64_t seed = 1; seed <= 8; ++seed) {
+  for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
     const sim::Plan plan = drawn_plan(seed);
     const sim::Outcome outcome = sim::run_for_story(plan);
     for (const reports::Line& line : reports::narrate(plan, outcome)) {
@@ -82,5 +80,13 @@ TEST_CASE("the names, counts and times of a line are those of its facts, also wh
   }
   CHECK(merged_counts > 0);
 }
+
+}  // namespace
+
+TEST_CASE("the names, counts and times of a line are those of its facts, also where lines are merged") {
+  check_drawn_runs(2);
+}
+
+TEST_CASE("the lines of more drawn runs agree with their facts" * doctest::test_suite("long")) { check_drawn_runs(8); }
 
 }  // namespace story_claims_test

@@ -125,7 +125,7 @@ TEST_CASE("pinned draws of a start are written") {
   check_written(pinned, origin);
 }
 
-TEST_CASE("the replay of every recording is written with the same run") {
+TEST_CASE("the replay of every recording is written with the same run" * doctest::test_suite("long")) {
   std::uint64_t seed = 0;
   for (const std::string& path : scenarios_in("tests/recordings")) {
     const std::string text = scenarios::read_file(path, scenarios::kTextBytesMax).value.value();
