@@ -7,6 +7,13 @@ from assertions import has
 LOST = '3 acknowledged records ("lost 1", "lost 2", "lost 3")'
 
 
+def test_pass_and_loss():
+    """A test that survives a failover passes, and a test that loses records fails"""
+    project = Project("short")
+    results = project.test(*NEWEST, "-Dtest=FailoverTest,SequenceTest#losesAlone", "-Dfencepost.seed=1")
+    project.expect(results, {"ordersSurviveAFailover": ["passed"], "losesAlone": ["failure", LOST]})
+
+
 def test_sequence():
     """Each harm fails only its own method, and no test passes beside the cluster"""
     project = Project("a sequence")
