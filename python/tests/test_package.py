@@ -25,7 +25,7 @@ def test_the_version_is_the_programs() -> None:
 
 def test_the_wheel_has_the_junit_extension() -> None:
     jar = Path(program.call("--junit-jar").out.strip())
-    assert jar.is_relative_to(sys.prefix)  # the clone above this environment has one too
+    assert jar.is_relative_to(sys.prefix)
     assert zipfile.is_zipfile(jar)
 
 
