@@ -121,3 +121,16 @@ def test_a_consumer_gets_the_fed_records(tmp_path):
         assert [record.offset() for record in consumer.consume(2, timeout=30)] == [0, 1]
         assert consumer.poll(0.3) is None
         consumer.close()
+
+
+def test_a_consumer_reads_what_a_producer_wrote(tmp_path):
+    with fencepost.serve(topic="t:1", out=tmp_path / "s.json") as cluster:
+        producer = Producer({"bootstrap.servers": cluster.bootstrap_servers})
+        for value in (b"one", b"two"):
+            producer.produce("t", value)
+            assert producer.flush(30) == 0
+        consumer = Consumer({"bootstrap.servers": cluster.bootstrap_servers, "group.id": "g"})
+        consumer.assign([TopicPartition("t", 0, 0)])
+        read = [(record.offset(), record.value()) for record in consumer.consume(2, timeout=30)]
+        consumer.close()
+    assert read == [(0, b"one"), (1, b"two")]
