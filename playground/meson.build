@@ -24,7 +24,8 @@ module_asset = custom_target(
 
 playground_lib = static_library(
   'playground',
-  playground_sources + [module_asset],
+  playground_sources,
+  link_whole: static_library('module_asset', module_asset, kwargs: generated),
   # Only playground/renew compiles this file.
   extra_files: files('wasm/exports.cpp'),
   include_directories: root,

@@ -151,7 +151,8 @@ page_asset = custom_target(
 
 reports_lib = static_library(
   'reports',
-  reports_sources + [page_asset],
+  reports_sources,
+  link_whole: static_library('page_asset', page_asset, kwargs: generated),
   cpp_pch: 'precompiled/precompiled.h',
   include_directories: root,
   implicit_include_directories: false,

@@ -111,7 +111,8 @@ schema_text = custom_target(
 
 scenarios_lib = static_library(
   'scenarios',
-  scenarios_sources + [schema_text],
+  scenarios_sources,
+  link_whole: static_library('schema_text', schema_text, kwargs: generated),
   cpp_pch: 'precompiled/precompiled.h',
   include_directories: root,
   implicit_include_directories: false,

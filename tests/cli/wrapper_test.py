@@ -4,6 +4,7 @@ The script runs in a copy of the sources, with a stand-in for ninja that only no
 """
 
 import glob
+import json
 import os
 import re
 import shutil
@@ -13,7 +14,7 @@ import time
 import pytest
 
 from assertions import has, same
-from place import ROOT, Place, source
+from place import BUILD, ROOT, Place, source
 
 PLACE = Place()
 FOLDERS = ["cli", "kafka", "model", "playground", "reports", "scenarios", "sim", "tools"]
@@ -88,6 +89,13 @@ def test_no_needless_build():
     builds()
     same(builds(), False)
     same(builds_after_edit("scenarios/library/leader-crash.json"), False)
+
+
+def test_generated_sources_stand_alone():
+    """No unity group includes a generated source, because Ninja would compile that group one build too late"""
+    groups = [row["file"] for row in json.loads(source(BUILD, "compile_commands.json")) if "-unity" in row["file"]]
+    assert groups
+    same([group for group in groups if os.path.realpath(BUILD) + "/" in source(BUILD, group)], [])
 
 
 def test_one_build_at_a_time():
