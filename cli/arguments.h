@@ -10,14 +10,13 @@
 
 #include "model/time.h"
 #include "scenarios/plan/scenario_edits.h"
-#include "sim/run/exit_codes.h"
+#include "sim/verdict/exit_code.h"
 #include "tools/cluster_files/cluster_changes.h"
 #include "tools/cluster_files/what_if.h"
 
 namespace cli {
 
-using sim::kBadScenario, sim::kGood, sim::kInternal, sim::kInterrupted, sim::kNondeterminism, sim::kNotMet,
-    sim::kRefuted, sim::kUsage, sim::kVacuous;
+using sim::CommandResult, sim::kBadScenario, sim::kGood, sim::kInternal, sim::kInterrupted, sim::kUsage;
 
 // Only `run` has jsonl, only `test` and `rehearse` have junit, only `test` has github, and only `audit` has markdown.
 enum class Format : std::uint8_t { text, json, jsonl, junit, github, markdown, html };

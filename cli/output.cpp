@@ -183,11 +183,4 @@ std::size_t columns() {
   return std::clamp<std::size_t>(size.ws_col, kColumnsMin, kColumnsMax);
 }
 
-int worse_of(int a, int b) {
-  constexpr auto kByWeight =
-      std::to_array({kGood, kVacuous, kNotMet, kRefuted, kNondeterminism, kBadScenario, kInternal});
-  const auto weight = [&](int code) { return std::find(kByWeight.begin(), kByWeight.end(), code) - kByWeight.begin(); };
-  return weight(a) < weight(b) ? b : a;
-}
-
 }  // namespace cli

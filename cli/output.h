@@ -58,7 +58,4 @@ bool shows_wall_clock(bool verbose);  // on standard error
 // Of standard output: those of the terminal, at most 100, and 100 where it is none.
 std::size_t columns();
 
-// Of the exit codes of several runs the one that matters most.
-int worse_of(int a, int b);
-
 }  // namespace cli

@@ -33,6 +33,7 @@ impact_sources = number_words_source + files(
   'run/boot_check.cpp',
   'run/budget.cpp',
   'run/checks.cpp',
+  'run/drill_checks.cpp',
   'run/event_limit.cpp',
   'run/experiment/aimed_phases.cpp',
   'run/experiment/aimed_races.cpp',
@@ -71,6 +72,8 @@ impact_sources = number_words_source + files(
   'run/record_guards.cpp',
   'run/session_verdict.cpp',
   'run/story_end.cpp',
+  'verdict/check.cpp',
+  'verdict/exit_code.cpp',
   'why/causes_of_episodes.cpp',
   'why/tested_waits.cpp',
 )

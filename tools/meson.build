@@ -42,6 +42,7 @@ tools_sources = with_rules + files(
   'audit/report/fix_script.cpp',
   'audit/report/source_words.cpp',
   'audit/search/aimed_attempts.cpp',
+  'audit/search/audit.cpp',
   'audit/search/loss_causes.cpp',
   'audit/search/loss_sizes.cpp',
   'audit/search/worst.cpp',

@@ -62,10 +62,10 @@ std::vector<CommandShape> command_shapes(std::span<const Command* const> command
 
 // --- making a command ---
 
-// `add` declares the options, `read` checks their values and completes the arguments, and `run` returns the exit code.
-// Standard output gets what depends on the arguments alone, and standard error gets the rest.
-template <typename Arguments, void (*add)(Options&, Arguments&), Wrong (*read)(const Texts&, Arguments&),
-          int (*run)(const Arguments&)>
+// `add` declares the options, `read` checks their values and completes the arguments, and `run` returns the exit code,
+// or a CommandResult if the command has a verdict. Standard output gets what depends on the arguments alone, and
+// standard error gets the rest.
+template <typename Arguments, void (*add)(Options&, Arguments&), Wrong (*read)(const Texts&, Arguments&), auto run>
 constexpr Command make_command(CommandHelp about) {
   const auto start = [](const CommandHelp& help, const Call& call) {
     Arguments arguments;
@@ -73,7 +73,7 @@ constexpr Command make_command(CommandHelp about) {
     add(options, arguments);
     if (const std::optional<int> exit = parse(help, call, options)) return *exit;
     if (const Wrong wrong = read(options.texts, arguments)) return refuse_usage(help.name, *wrong);
-    return run(arguments);
+    return static_cast<int>(run(arguments));
   };
   const auto shapes = [] {
     Arguments unused;

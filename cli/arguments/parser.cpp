@@ -18,7 +18,7 @@
 #include "model/base/value.h"
 #include "reports/text/wrap.h"
 #include "scenarios/json/text_parts.h"
-#include "sim/run/exit_codes.h"
+#include "sim/verdict/exit_code.h"
 
 namespace cli {
 namespace {
@@ -47,7 +47,7 @@ constexpr auto kTaskHeadings =
 
 std::string exit_code_table() {
   std::string text = "Exit codes:\n";
-  for (const sim::ExitCode& row : sim::kExitCodes) {
+  for (const sim::ExitCode& row : sim::exit_codes()) {
     text += "  " + reports::padded(std::to_string(row.code), 5) + reports::padded(row.name, 16) +
             std::string(row.meaning) + "\n";
   }

@@ -64,8 +64,7 @@ bool Baseline::has_within(std::uint64_t count, const sim::Hit& hit, const scenar
   std::error_code error;
   std::filesystem::remove(*path, error);
   const bool has_exited = run.end == ProcessEnd::failed && run.start_error == 0 && run.fatal_signal == 0;
-  const bool has_verdict =
-      run.end == ProcessEnd::succeeded || (has_exited && run.exit_code >= kRefuted && run.exit_code <= kVacuous);
+  const bool has_verdict = run.end == ProcessEnd::succeeded || (has_exited && sim::is_code_of_verdict(run.exit_code));
   if (!has_verdict && !std::exchange(has_warned_, true)) {
     print_error(
         fmt::format("fencepost: --baseline: {} could not run a scenario ({}), so the hit counts as new and may "

@@ -200,8 +200,8 @@ std::string blind_spot(const sim::Plan& plan, const sim::Goal& goal) {
 void judge_scenario_itself(sim::Plan plan, Campaign& campaign) {
   plan.origins.allows_losses = true;
   const sim::Outcome outcome = sim::run(plan, {.decides_liveness = true});
-  campaign.own_exit = sim::exit_code(outcome.verdict);
-  if (campaign.own_exit == kGood) return;
+  campaign.own_checks = outcome.checks;
+  if (outcome.verdict == sim::Verdict::passed) return;
   for (sim::Expectation& row : plan.expectations) row.line = 0;  // the plan was loaded from a rewritten text
   for (sim::Fault& fault : plan.faults) fault.line = 0;
   campaign.closing += "The scenario itself does not pass, even without added faults.\n";
@@ -275,7 +275,7 @@ std::optional<Campaign> campaign_of_file(const FindArguments& arguments, int& ex
     // "Undecided" is a result, so a script still gets its JSON: a search without runs.
     const bool is_reported = arguments.search.run.format != Format::json ||
                              print(reports::json_of_search(empty_record(arguments.search, campaign), ""));
-    exit = is_reported ? kVacuous : kUsage;
+    exit = is_reported ? exit_code(sim::kNoChecks) : kUsage;
     return std::nullopt;
   }
   campaign.origin_of = [scenario = searched->scenario](const sim::Hit&) { return scenario; };
@@ -283,8 +283,8 @@ std::optional<Campaign> campaign_of_file(const FindArguments& arguments, int& ex
   if (goal->kind == sim::Goal::Kind::unmet) campaign.fixed_faults = scenarios::fault_lines(searched->plan).size();
   if (arguments.is_exhaustive) {
     if (!goal->is_about_expectations()) judge_scenario_itself(searched->plan, campaign);
-    const bool fails = campaign.own_exit == kRefuted || campaign.own_exit == kNotMet;
-    if (fails && !scenarios::fault_lines(searched->plan).empty()) exit = campaign.own_exit;
+    const bool fails = verdict_of(campaign.own_checks) > sim::Verdict::undecided;
+    if (fails && !scenarios::fault_lines(searched->plan).empty()) exit = exit_code(campaign.own_checks);
     if (!make_exhaustive(arguments, searched->plan, campaign)) return std::nullopt;
     return campaign;
   }

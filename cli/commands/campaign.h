@@ -39,7 +39,7 @@ struct Campaign {
   std::function<scenarios::Value(const sim::Hit&)> origin_of;  // the scenario to which the hit adds its faults
   std::string opening, closing;                                // text before and after the result
   std::size_t fixed_faults = 0;                                // that shrinking must keep
-  int own_exit = kGood;                                        // --exhaustive: of the scenario's own run
+  std::vector<sim::Check> own_checks;                          // --exhaustive: of the scenario's own run
   // It replaces `run`, unless a stored record has begun without it.
   std::optional<SmallSearch> small;
 };

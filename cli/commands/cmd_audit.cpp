@@ -27,7 +27,7 @@ void print_preview(const sim::Audit& preview) {
     print_error("found so far: " + reports::heading_of(finding) + ": " + reports::subject_of(finding, preview) + "\n");
 }
 
-int audit_command(const AuditArguments& arguments) {
+CommandResult audit_command(const AuditArguments& arguments) {
   const RunArguments& run = arguments.search.run;
   int exit = kGood;
   AuditFolder folder(arguments);
@@ -44,9 +44,7 @@ int audit_command(const AuditArguments& arguments) {
   reports::AuditContext context{run.program, "", connection_of(arguments.collect), shell_word, arguments.rule};
   if (!folder.save(audit, context)) return kUsage;
   if (!print(audit_output(audit, context, run))) return kUsage;
-  const sim::Tolerance tolerance = sim::tolerance_of(audit, arguments.rule);
-  if (tolerance == sim::Tolerance::yes) return kGood;
-  return tolerance == sim::Tolerance::no ? kRefuted : kVacuous;
+  return checks_of(audit, arguments.rule);
 }
 
 constexpr const char* kAuditHelp = R"(

@@ -118,7 +118,7 @@ bool write_replay(const std::string& path, const sim::RecordingSetup& setup, con
   return true;
 }
 
-int conform_command(const ConformArguments& arguments) {
+CommandResult conform_command(const ConformArguments& arguments) {
   if (arguments.files.empty() || arguments.seeds < 1) {
     complain(arguments.files.empty() ? "fencepost conform: which recordings?" : "fencepost conform: at least one seed");
     return kUsage;
@@ -139,17 +139,20 @@ int conform_command(const ConformArguments& arguments) {
     sim::count_runs(options.seeds);
   }
   std::vector<reports::ConformedRecording> rows;
-  bool is_refuted = false;
+  std::vector<sim::Check> checks;
   for (std::size_t i = 0; i < found.size(); ++i) {
     rows.push_back({&recordings[i], &found[i]});
-    is_refuted = is_refuted || found[i].status == sim::ConformStatus::refuted;
+    if (found[i].status == sim::ConformStatus::not_supported) continue;
+    checks.push_back(sim::decided_check("the model reproduces the recording",
+                                        found[i].status == sim::ConformStatus::reproduced,
+                                        sim::Verdict::safety_violated));
   }
   const std::string text = arguments.format == Format::json
                                ? reports::json_of_conformance(rows)
                                : reports::text_of_conformance(rows, is_coloured(arguments.colour));
   if (!print(text)) return kUsage;
   if (!arguments.out.empty() && !write_replay(arguments.out, recordings.front().setup, found.front())) return kUsage;
-  return is_refuted ? kRefuted : kGood;
+  return checks;
 }
 
 constexpr const char* kConformHelp = R"(

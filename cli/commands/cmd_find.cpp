@@ -56,7 +56,7 @@ int continue_plays(const PreparedSearch& prepared, const std::string& folder, co
   return exit;
 }
 
-int find_command(const FindCall& find) {
+CommandResult find_command(const FindCall& find) {
   const SearchArguments& arguments = find.search;
   int exit = kGood;
   const std::optional<PreparedSearch> on_kafka =
@@ -94,12 +94,13 @@ int find_command(const FindCall& find) {
   }
   record->shards_done = record->shards_seen;
   if (!replace_in_folder(path, reports::json_of_search(*record, *folder))) return kUsage;
-  exit = report_search(arguments, *record, *folder);
-  if (campaign->own_exit != kGood && record->discoveries.empty()) exit = campaign->own_exit;
-  if (!print_remark(arguments, campaign->closing)) exit = kUsage;
+  const bool is_reported = report_search(arguments, *record, *folder) && print_remark(arguments, campaign->closing);
   if (!keeps_record) std::filesystem::remove(path, error);
   if (!had_folder) std::filesystem::remove(*folder, error);  // only if it is empty
-  return exit;
+  if (!is_reported) return kUsage;
+  std::vector<sim::Check> checks = checks_of(*record);
+  if (record->discoveries.empty()) checks.append_range(campaign->own_checks);
+  return checks;
 }
 
 constexpr const char* kFindHelp = R"(

@@ -115,27 +115,32 @@ bool show(const LabArguments& arguments, const LoadedSheet& loaded, const std::v
   return print(reports::text_of_check(lesson, columns(), is_coloured(arguments.run.colour)));
 }
 
-int check_sheet(const LabArguments& arguments, const LoadedSheet& loaded) {
+// nullopt: an output cannot be written.
+std::optional<sim::Check> check_sheet(const LabArguments& arguments, const LoadedSheet& loaded) {
   print_problems(loaded.problems);
-  if (!loaded.is_readable) return kBadScenario;
+  if (!loaded.is_readable) return sim::broken_load_check();
   std::vector<RunName> names;
   for (const scenarios::JudgedRun& run : loaded.now->runs) names.push_back(name_run(loaded, run));
-  if (!store(loaded, names)) return kUsage;
-  if (!show(arguments, loaded, names)) return kUsage;
-  if (!is_good(loaded)) return kBadScenario;
-  return scenarios::count_right(*loaded.now) == loaded.lesson.questions.size() ? kGood : kNotMet;
+  if (!store(loaded, names) || !show(arguments, loaded, names)) return std::nullopt;
+  if (!is_good(loaded)) return sim::broken_load_check();
+  const bool are_all_right = scenarios::count_right(*loaded.now) == loaded.lesson.questions.size();
+  return sim::decided_check("every answer is right", are_all_right, sim::Verdict::not_met);
 }
 
 }  // namespace
 
 int check_sheets(const LabArguments& arguments) {
-  int exit = kGood;
+  std::vector<sim::Check> checks;
+  bool is_written = true;
   for (const std::string& path : arguments.which) {
     if (path != arguments.which.front() && !print("\n")) return kUsage;
-    for (const LoadedSheet& loaded : load_sheets(path, arguments.lessons, false))
-      exit = worse_of(exit, check_sheet(arguments, loaded));
+    for (const LoadedSheet& loaded : load_sheets(path, arguments.lessons, false)) {
+      const std::optional<sim::Check> check = check_sheet(arguments, loaded);
+      if (check) checks.push_back(*check);
+      is_written &= check.has_value();
+    }
   }
-  return exit;
+  return is_written ? exit_code(checks) : kUsage;
 }
 
 }  // namespace cli

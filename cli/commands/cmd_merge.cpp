@@ -25,7 +25,7 @@ int refuse_record(const std::string& path, const std::string& problem) {
   return kBadScenario;
 }
 
-int merge_command(const SearchArguments& arguments) {
+CommandResult merge_command(const SearchArguments& arguments) {
   std::optional<sim::SearchRecord> all;
   std::string first;
   for (const std::string& given : arguments.run.files) {
@@ -54,7 +54,8 @@ int merge_command(const SearchArguments& arguments) {
   const std::optional<std::string> folder = made_folder(!arguments.out.empty() ? arguments.out
                                                         : beside.empty()       ? "."
                                                                                : beside);
-  return folder ? report_search(arguments, *all, *folder) : kUsage;
+  if (!folder || !report_search(arguments, *all, *folder)) return kUsage;
+  return checks_of(*all);
 }
 
 constexpr const char* kMergeHelp = R"(

@@ -28,6 +28,22 @@ const std::vector<std::string>& rehearsal_formats() {
   return kWords;
 }
 
+// A play that differs matters more than a scenario that was refused.
+sim::Check check_of(reports::PlayVerdict worst) {
+  using enum reports::PlayVerdict;
+  switch (worst) {
+    case ready:
+    case agrees:
+    case differs:
+      return sim::decided_check("Kafka does what the model predicts", worst != differs, sim::Verdict::safety_violated);
+    case refused:
+      return sim::broken_load_check();
+    case not_played:
+      break;
+  }
+  return sim::undecided_check("the scenario is played as written");
+}
+
 // Collects the plays, and shows each as soon as it has its verdict.
 class PlayList {
  public:
@@ -43,8 +59,8 @@ class PlayList {
     return !is_text || print(text);
   }
 
-  // Returns the exit code of the verdicts.
-  int finish() const {
+  // `lacks_tool`: some play could not start for that reason.
+  CommandResult finish(bool lacks_tool) const {
     const Format format = arguments_.run.format;
     if (!arguments_.junit.empty() && !write_file(arguments_.junit, reports::junit_of_plays(plays_))) return kUsage;
     const std::string text = format == Format::json    ? reports::json_of_plays(plays_)
@@ -53,9 +69,8 @@ class PlayList {
                                                        : "";
     if (!print(text)) return kUsage;
     const reports::PlayVerdict worst = reports::worst_verdict(plays_);
-    if (worst == reports::PlayVerdict::differs) return kRefuted;
-    if (worst == reports::PlayVerdict::refused) return kBadScenario;
-    return worst == reports::PlayVerdict::not_played ? kVacuous : kGood;
+    if (lacks_tool && worst != reports::PlayVerdict::differs) return sim::kMissingTool;
+    return plays_.empty() ? std::vector<sim::Check>() : std::vector{check_of(worst)};
   }
 
  private:
@@ -149,7 +164,7 @@ int parallel_plays(const RehearseArguments& arguments, const std::vector<Rehears
   return arguments.is_virtual && playable * arguments.repeat > 1 ? std::max(arguments.run.jobs, 1) : 1;
 }
 
-int rehearse_command(const RehearseArguments& given) {
+CommandResult rehearse_command(const RehearseArguments& given) {
   if (!given.client.empty()) return rehearse_application(given);
   RehearseArguments arguments = given;
   choose_rate(arguments);
@@ -181,8 +196,7 @@ int rehearse_command(const RehearseArguments& given) {
   }
   const int interruption = rehearsals.finish();
   if (interruption != kGood) return interruption;
-  const int exit = plays.finish();
-  return rehearsals.lacks_tool() && exit != kRefuted && exit != kUsage ? sim::kMissingTool : exit;
+  return plays.finish(rehearsals.lacks_tool());
 }
 
 constexpr const char* kRehearseHelp = R"(

@@ -220,9 +220,7 @@ void run_to_json(Runs& runs, Question& question, JsonRuns& kept) {
   sim::Summary& summary = question.summary;
   const auto take = [&](const sim::Plan& plan, const sim::Moment& moment, const sim::Outcome& outcome) -> std::string {
     // A caller of --seeds expects one run for each seed, so a race is listed only if it decides the verdict.
-    if (moment.race != sim::Race::none && runs.arguments.seeds &&
-        severity_of(outcome.verdict) <= severity_of(summary.worst.verdict))
-      return "";
+    if (moment.race != sim::Race::none && runs.arguments.seeds && outcome.verdict <= summary.worst.verdict) return "";
     reports::JsonRun row{&plan, &outcome, loaded.path, {}, moment.race, options_for(moment), &summary};
     if (runs.arguments.format == Format::jsonl) return reports::json_line_of_run(row);
     row.plan = plan.until == loaded.plan.until ? &loaded.plan : &kept.plans.emplace_back(plan);
@@ -256,14 +254,14 @@ void run_worst_to_json(Runs& runs, Question& question) {
       reports::json_of_run({&plan, &summary.worst, question.loaded.path, {}, moment.race, options_for(moment)}));
 }
 
-int run_on_model(const RunArguments& arguments, bool is_worst_only) {
+CommandResult run_on_model(const RunArguments& arguments, bool is_worst_only) {
   if (!may_write("run", arguments.trace, arguments)) return kUsage;
   LoadedPlans loaded = load_plans(arguments, Notes::left_to_caller);
   if (loaded.exit != kGood) return loaded.exit;
   Runs runs{arguments};
   std::deque<Question> questions;
   JsonRuns kept;
-  int exit = kGood;
+  std::vector<sim::Check> checks;
   for (LoadedPlan& plan : loaded.plans) {
     if (arguments.format == Format::text && !questions.empty()) runs.print_text("\n");
     if (arguments.format != Format::json) questions.clear();
@@ -277,7 +275,7 @@ int run_on_model(const RunArguments& arguments, bool is_worst_only) {
       run_to_json(runs, question, kept);
     }
     if (!runs.is_written) return kUsage;
-    exit = worse_of(exit, sim::exit_code(question.summary.worst.verdict));
+    checks.push_back(deciding_check(question.summary.worst.checks));
   }
   if (!kept.rows.empty()) {
     const bool is_one_run = kept.rows.size() == 1 && (is_worst_only || !arguments.seeds);
@@ -285,10 +283,10 @@ int run_on_model(const RunArguments& arguments, bool is_worst_only) {
   }
   if (!runs.is_written) return kUsage;
   if (!arguments.quiet && shows_wall_clock(arguments.verbose)) runs.meter.report();
-  return exit;
+  return checks;
 }
 
-int run_command(const RunCommandArguments& arguments) {
+CommandResult run_command(const RunCommandArguments& arguments) {
   return arguments.run.is_on_kafka ? run_on_kafka(arguments.kafka)
                                    : run_on_model(arguments.run, arguments.is_worst_only);
 }

@@ -81,8 +81,8 @@ std::string shortfall_lines(const sim::Plan& plan) {
 }
 
 // The verdict comes from the saved text, so `run` gives the same one, and each session tests its own replay.
-int conclude_session(const ServeArguments& arguments, SessionFile& saved_file, scenarios::Value scenario,
-                     sim::Time shown_until) {
+CommandResult conclude_session(const ServeArguments& arguments, SessionFile& saved_file, scenarios::Value scenario,
+                               sim::Time shown_until) {
   const std::string saved = scenarios::json_text_of(scenario) + "\n";
   bool is_saved = saved_file.save(saved);  // already now, because the replay may be interrupted
   const std::string& out = saved_file.path();
@@ -108,16 +108,17 @@ int conclude_session(const ServeArguments& arguments, SessionFile& saved_file, s
                                      .is_verbose = run.verbose,
                                      .shown_until = shown_until};
   const bool is_interrupted = plan.session->command_stop == sim::CommandStop::interrupted;
-  const int exit = is_interrupted ? kInterrupted : sim::exit_code(outcome.verdict);
-  const reports::JsonRun json{&plan, &outcome, out, exit};
+  const CommandResult result = is_interrupted ? CommandResult(kInterrupted) : outcome.checks;
+  const reports::JsonRun json{&plan, &outcome, out, static_cast<int>(result)};
   const bool is_printed = print(run.format == Format::text   ? reports::text_of_run(plan, outcome, options)
                                 : run.format == Format::json ? reports::json_of_run(json)
                                                              : reports::json_line_of_run(json));
-  if (plan.session->fingerprint != outcome.fingerprint) return kNondeterminism;
-  return is_interrupted || (is_saved && is_printed) ? exit : kUsage;
+  if (plan.session->fingerprint != outcome.fingerprint)
+    return std::vector{sim::decided_check("the replay repeats the session", false, sim::Verdict::nondeterministic)};
+  return is_interrupted || (is_saved && is_printed) ? result : kUsage;
 }
 
-int serve_session(const ServeArguments& arguments, sim::Plan plan, const scenarios::Value& scenario) {
+CommandResult serve_session(const ServeArguments& arguments, sim::Plan plan, const scenarios::Value& scenario) {
   SessionFile file(arguments.out);
   LiveResult live;
   {
@@ -133,7 +134,7 @@ int serve_session(const ServeArguments& arguments, sim::Plan plan, const scenari
   return live.exit == kGood ? conclude_session(arguments, file, std::move(live.saved), live.shown_until) : live.exit;
 }
 
-int serve_drill(ServeArguments arguments, const sim::Plan& plan, const scenarios::Value& scenario) {
+CommandResult serve_drill(ServeArguments arguments, const sim::Plan& plan, const scenarios::Value& scenario) {
   if (std::ranges::any_of(plan.faults, [](const sim::Fault& fault) { return fault.at >= sim::Time{0}; }))
     return refuse_usage("serve", "--drill brings its own failures; remove the faults");
   wire::DrillSettings& settings = arguments.live.drill.value();
@@ -146,13 +147,13 @@ int serve_drill(ServeArguments arguments, const sim::Plan& plan, const scenarios
     own.out = out;
     own.run.format = Format::text;
     own.run.colour = Colour::never;
-    return serve_session(own, plan, scenario);
+    return static_cast<int>(serve_session(own, plan, scenario));
   };
   return run_drill({arguments.drill.value(), arguments.out, settings, !arguments.live.check.empty(), serve},
                    arguments.run);
 }
 
-int serve_command(const ServeArguments& given) {
+CommandResult serve_command(const ServeArguments& given) {
   ServeArguments arguments = given;
   const RunArguments& run = arguments.run;
   const LoadedPlans loaded = load_plans(run);

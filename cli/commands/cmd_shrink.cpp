@@ -55,7 +55,7 @@ int shrink_command(const ShrinkCall& call) {
     print_error(fmt::format(
         "fencepost shrink: with seed {} nothing in this scenario {}; \"fencepost find\" searches for faults that do\n",
         plan.seed, goal ? reports::goal_words(*goal) : "breaks an invariant, fails an expectation or loses records"));
-    return kVacuous;
+    return exit_code(sim::kNoChecks);
   }
   const std::string scenario = scenarios::file_text(*small);
   const std::string bound =

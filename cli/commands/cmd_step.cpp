@@ -71,7 +71,8 @@ int walk(StepSession& session, LineReader& reader, Script script) {
       if (answer.kind == Kind::ended) return kGood;
       if (script.is_terminal || answer.kind == Kind::good) continue;
       complain(script, command);
-      return answer.kind == Kind::unmet ? kNotMet : kUsage;
+      if (answer.kind != Kind::unmet) return kUsage;
+      return exit_code(verdict_of(sim::decided_check(command, false, sim::Verdict::not_met)));
     }
   }
   if (reader.problem()) {

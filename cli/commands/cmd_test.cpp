@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <ranges>
 
 #include "cli/arguments/shared_options.h"
 #include "cli/commands/commands.h"
@@ -152,7 +153,7 @@ std::optional<std::vector<reports::TestedScenario>> test_files(const RunArgument
   return scenarios;
 }
 
-int test_command(const TestArguments& arguments) {
+CommandResult test_command(const TestArguments& arguments) {
   const Found found = scenarios_to_run(arguments.run);
   for (const std::string& mistake : found.mistakes) print_error("fencepost test: " + mistake + "\n");
   if (!found.mistakes.empty()) return kUsage;
@@ -180,12 +181,11 @@ int test_command(const TestArguments& arguments) {
               reports::text_of_test(*tested, is_coloured(arguments.run.colour), columns(), arguments.run.quiet)};
   }
   if (!result) return kUsage;
-  int exit = kGood;
-  for (const reports::TestedScenario& scenario : result->scenarios) exit = worse_of(exit, reports::exit_of(scenario));
   if (!deliver(arguments, result->scenarios, result->text)) return kUsage;
   const bool has_speed = !arguments.is_gate && !arguments.run.is_on_kafka;
   if (has_speed && !arguments.run.quiet && shows_wall_clock(arguments.run.verbose)) meter.report();
-  return exit;
+  return result->scenarios | std::views::transform(&reports::TestedScenario::decided_by) |
+         std::ranges::to<std::vector>();
 }
 
 constexpr const char* kTestHelp = R"(

@@ -77,10 +77,10 @@ void write(reports::JsonWriter& json, const LoadedPlan& loaded, const Comparison
   json.end_object();
 }
 
-int twice_command(const RunArguments& arguments) {
+CommandResult twice_command(const RunArguments& arguments) {
   const LoadedPlans loaded = load_plans(arguments);
   if (loaded.exit != kGood) return loaded.exit;
-  int exit = kGood;
+  std::vector<sim::Check> checks;
   std::string out;
   reports::JsonWriter json(out, 2);
   const bool is_json = arguments.format == Format::json;
@@ -96,7 +96,7 @@ int twice_command(const RunArguments& arguments) {
     for (std::uint64_t i = 0; i <= last - first; ++i) {
       sim::set_seed(plan, first + i);
       const Comparison result = compare(with_story_end(plan));
-      if (!result.is_same) exit = kNondeterminism;
+      checks.push_back(sim::decided_check("both runs are the same", result.is_same, sim::Verdict::nondeterministic));
       if (is_json) {
         write(json, one, result);
       } else if (!print(fmt::format("{}  seed {}  {}\n", one.path.empty() ? plan.file : one.path, result.seed,
@@ -105,10 +105,10 @@ int twice_command(const RunArguments& arguments) {
       }
     }
   }
-  if (!is_json) return exit;
+  if (!is_json) return checks;
   json.end_array();
   json.end_object();
-  return print(out) ? exit : kUsage;
+  return print(out) ? CommandResult(checks) : kUsage;
 }
 
 constexpr const char* kTwiceHelp = R"(

@@ -53,6 +53,7 @@ reports::TestedScenario gate_entry(std::string file, std::string name, std::vect
   reports::TestedScenario scenario{std::move(file), std::move(name)};
   sim::Outcome outcome;
   const sim::Verdict verdict = outcome.verdict = sim::verdict_of(checks);
+  scenario.decided_by = deciding_check(checks);
   outcome.checks = std::move(checks);
   add_run(scenario.summary, {{seed}, verdict}, std::move(outcome));
   return scenario;
@@ -138,7 +139,7 @@ struct GateStages {
     for (std::uint64_t seed = 1; seed <= kRenewalSeeds; ++seed) {
       other.seed = seed;
       const auto tested = test(other, {file}, events_most);
-      if (tested && reports::exit_of(tested->front()) != kVacuous) return tested->front();
+      if (tested && verdict_of(tested->front().decided_by) != sim::Verdict::undecided) return tested->front();
     }
     return std::nullopt;
   }
@@ -154,7 +155,7 @@ struct GateStages {
       const auto tested = test(own_seeds, {first, next}, events_most);
       if (!tested) return false;
       for (const reports::TestedScenario& one : *tested) {
-        const bool is_stale = stage == kFindingsStage && reports::exit_of(one) == kVacuous;
+        const bool is_stale = stage == kFindingsStage && verdict_of(one.decided_by) == sim::Verdict::undecided;
         const std::optional<reports::TestedScenario> decided = is_stale ? renewed(one.file) : one;
         if (!decided) {
           result.stale_findings.push_back(one.name);

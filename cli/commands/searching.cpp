@@ -130,7 +130,7 @@ std::optional<Searched> load_searched(const SearchArguments& arguments, int& exi
   std::optional<Searched> searched = searched_aloud(one.path, text, arguments.run, std::move(one.plan));
   if (searched && !arguments.goal.expect.empty() && !take_expectation(arguments.goal, *searched)) return std::nullopt;
   if (!searched || can_test(arguments.goal, searched->plan)) return searched;
-  exit = kVacuous;
+  exit = exit_code(sim::kNoChecks);
   return std::nullopt;
 }
 
@@ -223,9 +223,9 @@ bool put_finding(const char* command, const std::string& folder, std::string& na
   return true;
 }
 
-int report_search(const SearchArguments& arguments, sim::SearchRecord record, const std::string& folder) {
+bool report_search(const SearchArguments& arguments, sim::SearchRecord record, const std::string& folder) {
   for (sim::Discovery& found : record.discoveries) {
-    if (!put_finding("find", folder, found.file, found.scenario)) return kUsage;
+    if (!put_finding("find", folder, found.file, found.scenario)) return false;
   }
   const auto call = [&](const char* command, const std::string& file) {
     return shell_word(arguments.run.program) + " " + command + " " + shell_word(folder + file) +
@@ -235,9 +235,7 @@ int report_search(const SearchArguments& arguments, sim::SearchRecord record, co
                          : "");
   };
   const bool is_json = arguments.run.format == Format::json;
-  return print(is_json ? reports::json_of_search(record, folder) : reports::text_of_search(record, call, columns()))
-             ? sim::exit_code(record)
-             : kUsage;
+  return print(is_json ? reports::json_of_search(record, folder) : reports::text_of_search(record, call, columns()));
 }
 
 std::optional<sim::SearchRecord> load_record(const std::string& path) {

@@ -44,8 +44,8 @@ std::optional<std::string> made_folder(const std::string& path);
 bool put_named_scenario(const char* command, const std::string& path, const std::string& text);
 // Saves with put_lasting_file(), and sets `name` to the name that the file got. False: an error has been printed.
 bool put_finding(const char* command, const std::string& folder, std::string& name, const std::string& text);
-// Writes the scenarios, prints the record, and returns the exit code.
-int report_search(const SearchArguments& arguments, sim::SearchRecord record, const std::string& folder);
+// Writes the scenarios and prints the record. False: an error has been printed.
+bool report_search(const SearchArguments& arguments, sim::SearchRecord record, const std::string& folder);
 
 inline constexpr std::string_view kRecordExtension = ".campaign";  // no command takes it for a scenario
 // nullopt: it is wrong, which is said.

@@ -87,7 +87,7 @@ int report_no_failure(const scenarios::SearchedPlay& play, const std::string& go
                                           goal.empty() ? "breaks no invariant" : "does not break " + goal);
   print_error(fmt::format("fencepost shrink: {}\n",
                           play.cut_off.empty() ? of_pass : "the play was cut off: " + reports::one_line(play.cut_off)));
-  return kVacuous;
+  return exit_code(sim::kNoChecks);
 }
 
 }  // namespace

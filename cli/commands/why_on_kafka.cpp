@@ -67,7 +67,7 @@ int explain_breach(const Player& player, const reports::PlayedRun& run, const si
       scenarios::read_breach_trace(explain_play(player, run.folder, breach.name));
   if (!trace) {
     print_error("fencepost why: the player cannot explain the play in " + reports::one_line(run.folder) + "\n");
-    return kVacuous;
+    return exit_code(sim::kNoChecks);
   }
   return print(text_of_trace(run, breach, *trace, options)) ? kGood : kUsage;
 }

@@ -66,25 +66,27 @@ std::string application_text(scenarios::Value result) {
   return text + "logs: " + reports::one_line(member_in(result, "folder").text) + "/logs\n";
 }
 
-int report_application(const std::string& folder, Format format) {
+CommandResult report_application(const std::string& folder, Format format) {
   std::optional<scenarios::Value> result = read_application_result(folder);
   if (!result) {
     print_error("fencepost rehearse: the play left no result in " + reports::one_line(folder) + "\n");
-    return kVacuous;
+    return exit_code(sim::kNoChecks);
   }
-  const int exit = member_in(*result, "command_exit").integer != 0 ? sim::kNotMet
-                   : member_in(*result, "reasons").items.empty()   ? kGood
-                                                                   : kVacuous;
-  scenarios::Value report = scenarios::tree_of_json(fmt::format(R"({{"version": 1, "exit": {}, "folder": ""}})", exit));
+  std::vector checks{
+      sim::decided_check("command", member_in(*result, "command_exit").integer == 0, sim::Verdict::not_met)};
+  for (const scenarios::Value& reason : member_in(*result, "reasons").items)
+    checks.push_back(sim::undecided_check("the scenario is played as written", reason.text));
+  scenarios::Value report =
+      scenarios::tree_of_json(fmt::format(R"({{"version": 1, "exit": {}, "folder": ""}})", exit_code(checks)));
   member_in(report, "folder").text = folder;
   report.members.insert(report.members.end(), result->members.begin(), result->members.end());
-  return print(format == Format::json ? scenarios::json_text_of(report) + "\n" : application_text(report)) ? exit
-                                                                                                           : kUsage;
+  if (!print(format == Format::json ? scenarios::json_text_of(report) + "\n" : application_text(report))) return kUsage;
+  return checks;
 }
 
 }  // namespace
 
-int rehearse_application(const RehearseArguments& arguments) {
+CommandResult rehearse_application(const RehearseArguments& arguments) {
   const std::optional<RehearsedFile> file = load_rehearsed_file(arguments.run.files.front(), arguments);
   if (!file) return kUsage;
   if (!file->is_valid) return kBadScenario;

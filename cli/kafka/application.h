@@ -6,6 +6,6 @@
 namespace cli {
 
 // Plays the only scenario of the arguments as written, and prints the cluster's story. Returns the exit code.
-int rehearse_application(const RehearseArguments& arguments);
+CommandResult rehearse_application(const RehearseArguments& arguments);
 
 }  // namespace cli

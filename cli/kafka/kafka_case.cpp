@@ -46,7 +46,7 @@ void pursue_races(KafkaCase& one, JudgedPlay& play, const scenarios::PlayEvidenc
   sim::Summary so_far = one.summary;
   add_play(so_far, play.moment, play.outcome, evidence);
   const std::vector<sim::WantedRace> unmet = unmet_races(one.plan, so_far, one.watched);
-  if (unmet.empty() || severity_of(so_far.worst.verdict) > severity_of(sim::Verdict::vacuous)) return;
+  if (unmet.empty() || so_far.worst.verdict > sim::Verdict::undecided) return;
   if (one.races.empty()) one.races = attempts_on_kafka(one.plan, unmet, one.watched);
   if (one.plays < one.watched.size() + one.races.size()) {
     ++one.plays;
@@ -216,6 +216,7 @@ void conclude_case(KafkaCase& one, const RehearseArguments& arguments, std::stri
   };
   if (model::has_any(one.summary.worst.checks, is_breach)) one.tested.why_lost = kafka_command(one, arguments, "why");
   add_summary(one.tested, one.plan, one.summary, places_of(one.path, text_of_file(one.path)));
+  one.tested.decided_by.is_allowed |= one.tested.is_known_bug();
 }
 
 }  // namespace cli

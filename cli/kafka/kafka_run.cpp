@@ -36,7 +36,7 @@ class PlayedRuns {
     const reports::PlayedRun& run =
         runs_.emplace_back(played_run_of(std::move(alone.tested), evidence, folder, run_.verbose));
     add_kafka_play(one, play, evidence, folder);
-    exit_ = worse_of(exit_, exit_of(run.tested));
+    checks_.push_back(run.tested.decided_by);
     if (run_.format == Format::jsonl) show(json_of_played_run(run, true));
   }
 
@@ -46,10 +46,10 @@ class PlayedRuns {
     return is_written_;
   }
 
-  int finish() {
+  CommandResult finish() {
     if (run_.format == Format::json)
       show(runs_.size() == 1 && !run_.seeds ? json_of_played_run(runs_.front(), false) : json_of_played_runs(runs_));
-    return is_written_ ? exit_ : kUsage;
+    return is_written_ ? CommandResult(checks_) : kUsage;
   }
 
  private:
@@ -74,7 +74,7 @@ class PlayedRuns {
   reports::TextOptions options_;
   std::vector<reports::PlayedRun> runs_;  // of the present scenario; for --format json, of all scenarios
   std::set<std::string> notes_;           // that the present scenario had before its first play
-  int exit_ = kGood;
+  std::vector<sim::Check> checks_;        // one for each play
   bool is_written_ = true, has_text_ = false;
 };
 
@@ -108,7 +108,7 @@ reports::PlayedRun played_run_of(reports::TestedScenario tested, const scenarios
   return run;
 }
 
-int run_on_kafka(const RehearseArguments& arguments) {
+CommandResult run_on_kafka(const RehearseArguments& arguments) {
   KafkaCases cases = load_kafka_cases(arguments, arguments.run.files);
   if (cases.exit != kGood) return cases.exit;
   if (!are_all_playable(cases.all)) return kBadScenario;

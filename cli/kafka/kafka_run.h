@@ -16,6 +16,6 @@ reports::TextOptions text_options_of(const RunArguments& run);
 reports::PlayedRun played_run_of(reports::TestedScenario tested, const scenarios::PlayEvidence& evidence,
                                  const std::string& folder, bool is_verbose);
 
-int run_on_kafka(const RehearseArguments& arguments);
+CommandResult run_on_kafka(const RehearseArguments& arguments);
 
 }  // namespace cli

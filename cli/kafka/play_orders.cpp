@@ -20,8 +20,9 @@ int play_orders_in(const std::string& folder, PlayQueue& queue, const NextOrder&
       const auto play = read_searched_play(text_of_file(ended->play.folder + "/searched.json"), playing.front());
       if (ended->exit != kGood || !play) {
         print_error(ended->messages + "fencepost: the player has left no result\n");
-        return ended->exit == kUsage || ended->exit == sim::kMissingTool || ended->exit == kVacuous ? ended->exit
-                                                                                                    : kInternal;
+        const bool is_explained =
+            ended->exit == kUsage || ended->exit == sim::kMissingTool || ended->exit == exit_code(sim::kNoChecks);
+        return is_explained ? ended->exit : kInternal;
       }
       std::error_code error;
       std::filesystem::remove_all(ended->play.folder, error);

@@ -77,7 +77,7 @@ class DrillSessions {
         settings_(options.settings),
         report_{.fault_duration = options.settings.fault_duration, .has_check = options.has_check} {}
 
-  int run() {
+  CommandResult run() {
     if (S_ISREG(kind_of_input())) {
       input_ = input_folder_.emplace().path() + "/input";
       const bool is_copied = !input_folder_->path().empty() && copy_input(input_);
@@ -86,12 +86,12 @@ class DrillSessions {
     }
     run_rows({wire::kDrillRows.front()});
     if (exit_ == kUsage) return kUsage;
-    if (S_ISFIFO(kind_of_input()) && report_.rows.front().verdict == sim::Verdict::vacuous)
+    if (S_ISFIFO(kind_of_input()) && report_.rows.front().verdict() == sim::Verdict::undecided)
       print_error("fencepost serve: note: the rows get standard input only from a file, not from a pipe\n");
     std::vector<wire::DrillRow> rows;
     for (const wire::DrillRow& row : std::span(wire::kDrillRows).subspan(1)) {
       if (!options_.only.empty() && options_.only != row.name) continue;
-      const std::string_view obstacle = report_.rows.front().verdict == sim::Verdict::passed
+      const std::string_view obstacle = report_.rows.front().verdict() == sim::Verdict::passed
                                             ? obstacle_to(row.failure, settings_.habits)
                                             : "the first row did not pass";
       if (obstacle.empty()) rows.push_back(row);
@@ -100,15 +100,25 @@ class DrillSessions {
     run_rows(rows);
     note_progress("");
     files_.print_kept();
-    const int exit = exit_.value_or(sim::exit_code(verdict_of(report_)));
-    const bool is_printed = print(arguments_.format == Format::json ? json_of_drill(report_, exit)
+    const std::vector<sim::Check> checks = checks_of_rows();
+    report_.verdict = verdict_of(checks);
+    const CommandResult result = exit_ ? CommandResult(*exit_) : checks;
+    const bool is_printed = print(arguments_.format == Format::json ? json_of_drill(report_, static_cast<int>(result))
                                   : arguments_.format == Format::junit
                                       ? junit_of_drill(report_)
                                       : text_after_rows(report_, is_coloured(arguments_.colour), columns()));
-    return is_printed ? exit : kUsage;
+    return is_printed ? result : kUsage;
   }
 
  private:
+  // A drill that has tried no failure cannot pass, unless it was asked for none.
+  std::vector<sim::Check> checks_of_rows() const {
+    std::vector<sim::Check> checks;
+    for (const reports::DrilledRow& row : report_.rows) checks.push_back(row.judged.decided_by);
+    if (checks.size() == 1 && !report_.left_out.empty()) checks.push_back(sim::undecided_check("a failure is tried"));
+    return checks;
+  }
+
   // Empties the row's files, because an earlier drill's session must not be taken for this one.
   bool make_files(reports::DrilledRow& row) {
     const std::optional<std::string> session = files_.put(row.name + ".json", "");
@@ -143,7 +153,8 @@ class DrillSessions {
       return;
     }
     const sim::Outcome outcome = sim::run(*plan, {.keep_facts = true, .decides_liveness = true});
-    judge_row(*plan, outcome, row);
+    row.judged = judge_row(*plan, outcome);
+    describe_row(*plan, outcome, row);
     if (drilled.failure == wire::Failure::none) settings_.habits = wire::habits_of(*plan, outcome);
   }
 
@@ -161,14 +172,13 @@ class DrillSessions {
     for (const wire::DrillRow& row : rows) {
       report_.rows.push_back({std::string(row.name), std::string(row.title),
                               fmt::format("{}{}.json", folder_, row.name), fmt::format("{}{}.log", folder_, row.name),
-                              command_for_row(arguments_, row.name), sim::Verdict::vacuous,
-                              "the drill was interrupted"});
+                              command_for_row(arguments_, row.name), "the drill was interrupted"});
     }
     const bool shares_machine = arguments_.jobs > 1 && rows.size() > 1;
     run_sessions(rows, first, shares_machine);
     for (std::size_t i = 0; shares_machine && i < rows.size() && !exit_; ++i) {
       reports::DrilledRow& row = report_.rows[first + i];
-      if (!row.is_slow) continue;
+      if (!row.judged.is_slow) continue;
       show_rows(first + i);
       const std::string before = row.text;
       run_sessions({rows[i]}, first + i, false);
@@ -189,7 +199,7 @@ class DrillSessions {
       }
       if (running.empty()) return;
       const std::size_t oldest = first + running.begin()->first;
-      while (shown_ < oldest && !(may_repeat && report_.rows[shown_].is_slow)) show_rows(shown_ + 1);
+      while (shown_ < oldest && !(may_repeat && report_.rows[shown_].judged.is_slow)) show_rows(shown_ + 1);
       note_progress(
           fmt::format("{} ({} running, {} waiting)", report_.rows[oldest].title, running.size(), rows.size() - next));
       const std::optional<Signal> signal = signals_.take();
@@ -218,7 +228,7 @@ class DrillSessions {
 
 }  // namespace
 
-int run_drill(const DrillOptions& options, const RunArguments& arguments) {
+CommandResult run_drill(const DrillOptions& options, const RunArguments& arguments) {
   return DrillSessions(options, arguments).run();
 }
 

@@ -17,8 +17,8 @@ struct DrillOptions {
   std::function<int(const wire::DrillSettings&, const std::string& out, const std::string& input)> serve{};
 };
 
-// Returns the exit code. If the session without a failure does not pass, no other runs. If standard input is a file,
+// If the session without a failure does not pass, no other runs. If standard input is a file,
 // each row reads a copy.
-int run_drill(const DrillOptions& options, const RunArguments& arguments);
+CommandResult run_drill(const DrillOptions& options, const RunArguments& arguments);
 
 }  // namespace cli

@@ -1,4 +1,4 @@
-// Prints checks (sim/run/check.h). Nothing here decides a state or a reason.
+// Prints checks (sim/verdict/check.h). Nothing here decides a state or a reason.
 #pragma once
 
 #include <string>

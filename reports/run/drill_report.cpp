@@ -13,14 +13,13 @@
 #include "reports/text/wrap.h"
 #include "sim/kernel/session.h"
 #include "sim/run/application_checks.h"
-#include "sim/run/session_verdict.h"
 
 namespace reports {
 namespace {
 
 std::string_view result_of(const DrilledRow& row) {
-  if (row.verdict == sim::Verdict::passed) return "ok";
-  return row.verdict == sim::Verdict::vacuous ? "undecided" : "failed";
+  if (row.verdict() == sim::Verdict::passed) return "ok";
+  return row.verdict() == sim::Verdict::undecided ? "undecided" : "failed";
 }
 
 std::vector<std::string> remarks_on_passed_row(const sim::Plan& plan, const sim::Outcome& outcome) {
@@ -50,8 +49,7 @@ std::vector<std::string> remarks_on_passed_row(const sim::Plan& plan, const sim:
 }
 
 const DrilledRow& worst_row(const DrillReport& report) {
-  return *std::ranges::max_element(report.rows, {},
-                                   [](const DrilledRow& row) { return sim::severity_of(row.verdict); });
+  return *std::ranges::max_element(report.rows, {}, &DrilledRow::verdict);
 }
 
 std::string restarts_text(const sim::Session& session) {
@@ -66,52 +64,28 @@ std::string restarts_text(const sim::Session& session) {
   return (restarts == 1 ? "restarted after " : fmt::format("restarted {} times, first after ", restarts)) + first;
 }
 
-bool is_only_slow(const sim::Session& session, const sim::Outcome& outcome) {
-  bool is_slow = session.behind >= sim::kBehindMax;
-  for (const sim::Check& check : outcome.checks) {
-    const bool is_late =
-        check.subject == sim::Check::Subject::run &&
-        (check.name == "traffic" || (check.name == "command" && session.command_stop == sim::CommandStop::killed));
-    if (!is_late && severity_of(sim::verdict_of(check)) > severity_of(sim::Verdict::vacuous)) return false;
-    is_slow |= is_late;
-  }
-  return is_slow;
-}
-
 }  // namespace
 
-void judge_row(const sim::Plan& plan, const sim::Outcome& outcome, DrilledRow& row) {
+void describe_row(const sim::Plan& plan, const sim::Outcome& outcome, DrilledRow& row) {
   using Kind = sim::ApplicationFault::Kind;
   const sim::Session& session = *plan.session;
   const bool has_passed = outcome.verdict == sim::Verdict::passed;
-  row.verdict = outcome.verdict;
   row.has_expectations = !plan.expectations.empty();
-  row.is_slow = is_only_slow(session, outcome);
   row.invisible.clear();
   std::vector<std::string> parts;
-  bool may_lack_records = false, has_whole_output = false;
   for (const sim::Check& check : checks_of_application(outcome)) {
     if (check.state == sim::CheckState::broken)
       parts.push_back(check_text(check) + (check.is_allowed ? " (allowed)" : ""));
-    has_whole_output |= check.name == "abandoned" && check.state == sim::CheckState::held;
     if (check.state != sim::CheckState::undecided) continue;
     row.invisible.push_back(check.row);
-    may_lack_records |= check.name == "skipped" || check.name == "abandoned";
     if (!has_passed && check.name == "abandoned" && outcome.impact.application.left_at_end > 0)
       parts.push_back(check.reason);
   }
-  // A killed program may have committed records that it has not processed, and the wire does not show that.
-  const bool needs_check =
-      has_passed && may_lack_records && !has_whole_output && !session.has_check &&
-      std::ranges::count(session.application_faults, Kind::crash, &sim::ApplicationFault::kind) > 0;
   if (sim::ends_with_breach(plan, outcome)) parts.push_back(invariants_in_brief(outcome));
   for (std::string& more :
        has_passed ? remarks_on_passed_row(plan, outcome) : complaints_of(plan, outcome, row.session))
     parts.push_back(std::move(more));
-  if (needs_check) {
-    row.verdict = sim::Verdict::vacuous;
-    parts = {"the wire does not show whether the killed program has lost work; add --check"};
-  }
+  if (row.judged.doubt) parts = {check_text(*row.judged.doubt)};
   parts.push_back(restarts_text(session));
   std::erase(parts, "");
   row.text = one_line(joined(parts, " · "));
@@ -125,17 +99,11 @@ void judge_row(const sim::Plan& plan, const sim::Outcome& outcome, DrilledRow& r
   }
 }
 
-sim::Verdict verdict_of(const DrillReport& report) {
-  const sim::Verdict worst = worst_row(report).verdict;
-  return worst == sim::Verdict::passed && report.rows.size() == 1 && !report.left_out.empty() ? sim::Verdict::vacuous
-                                                                                              : worst;
-}
-
 std::string text_of_row(const DrilledRow& row, bool colour, std::size_t columns) {
   constexpr std::size_t kTitleWidth = 32, kResultWidth = 10;
   std::string text = padded(row.title, kTitleWidth);
   const std::string_view result = result_of(row) == "failed" ? "FAILED" : result_of(row);
-  text += paint(result, ink_of_word(word_of(row.verdict, false, false)), colour);
+  text += paint(result, ink_of_word(word_of(row.verdict(), false, false)), colour);
   if (row.text.empty()) return text + "\n";
   text.append(kResultWidth - result.size(), ' ');
   append_wrapped(text, row.text, kTitleWidth + kResultWidth, columns);
@@ -166,13 +134,13 @@ std::string text_after_rows(const DrillReport& report, bool colour, std::size_t 
         "Failures of the cluster lasted {}. To reach the longer timeouts of a client, raise --fault-duration.\n",
         short_seconds(report.fault_duration));
   const DrilledRow& worst = worst_row(report);
-  if (worst.verdict != sim::Verdict::passed)
+  if (worst.verdict() != sim::Verdict::passed)
     text += fmt::format("The program's output is in {}.\n", one_line(worst.log));
-  const std::string_view word = word_of(verdict_of(report), false, false);
+  const std::string_view word = word_of(report.verdict, false, false);
   text = with_broken_lines(text, columns) + paint(word, ink_of_word(word), colour);
-  if (verdict_of(report) != worst.verdict) return text + "  no failure was tried\n";
+  if (report.verdict != worst.verdict()) return text + "  no failure was tried\n";
   const auto alike = std::ranges::count(report.rows, result_of(worst), result_of);
-  if (worst.verdict != sim::Verdict::passed)
+  if (worst.verdict() != sim::Verdict::passed)
     return text + fmt::format("  {} of {}{} · again: {}\n", alike, report.rows.size(), unseen, one_line(worst.again));
   const std::string limits = worst.has_expectations ? "" : fmt::format("{} · ", kNoLimit);
   return text + fmt::format("  {}{} of {}{}\n", limits, alike, report.rows.size(), unseen);
@@ -183,7 +151,7 @@ std::string json_of_drill(const DrillReport& report, int exit) {
   JsonWriter json(text, 3);
   json.begin_object();
   json.member("version", 1);
-  json.member("verdict", name_of(verdict_of(report)));
+  json.member("verdict", name_of(report.verdict));
   json.member("exit", exit);
   json.member("fault_duration_us", report.fault_duration.us);
   json.key("rows");
@@ -222,12 +190,12 @@ std::string junit_of_drill(const DrillReport& report) {
     std::string text = row.title + ": " + (row.text.empty() ? "ok" : row.text);
     for (const std::size_t rule : row.invisible)
       text += fmt::format("\nnot visible: {}", sim::kApplicationRules.at(rule).claim);
-    const JunitResult result = row.verdict == sim::Verdict::passed ? JunitResult::passed : JunitResult::failure;
+    const JunitResult result = row.verdict() == sim::Verdict::passed ? JunitResult::passed : JunitResult::failure;
     suite.cases.push_back({"drill", std::string(row.name), row.session, 1, result,
-                           row.verdict == sim::Verdict::vacuous ? "vacuous" : "check", row.text,
+                           row.verdict() == sim::Verdict::undecided ? "vacuous" : "check", row.text,
                            fmt::format("{}\nlog: {}\nagain: {}", text, row.log, row.again), text});
   }
-  const bool is_untried = verdict_of(report) != worst_row(report).verdict;
+  const bool is_untried = report.verdict != worst_row(report).verdict();
   for (const auto& [name, reason] : report.left_out)
     suite.cases.push_back({"drill", std::string(name), report.rows.front().session, 1,
                            is_untried ? JunitResult::failure : JunitResult::skipped, "vacuous", reason, reason});

@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/run/run.h"
+#include "sim/run/drill_checks.h"
 
 namespace reports {
 
@@ -13,25 +13,25 @@ struct DrilledRow {
   std::string name{}, title{};
   std::string session{}, log{};  // paths
   std::string again{};           // a command
-  sim::Verdict verdict = sim::Verdict::vacuous;
   std::string text{};                    // the harms, or why the row is undecided
-  bool is_slow = false;                  // only a slow start, a slow stop or a late simulation has kept it from passing
+  sim::JudgedRow judged{};
   std::vector<std::size_t> invisible{};  // rows of sim::kApplicationRules
   std::string checks = "[]";             // JSON
   model::Duration fault_duration{};
   bool has_expectations = false;
+
+  sim::Verdict verdict() const { return verdict_of(judged.decided_by); }
 };
-// Fills in the members from `verdict` on.
-void judge_row(const sim::Plan& plan, const sim::Outcome& outcome, DrilledRow& row);
+// Fills in the text and the members after `judged`.
+void describe_row(const sim::Plan& plan, const sim::Outcome& outcome, DrilledRow& row);
 
 struct DrillReport {
   std::vector<DrilledRow> rows{};                               // the first has no failure
   std::vector<std::pair<std::string, std::string>> left_out{};  // names of rows, and the reasons
   model::Duration fault_duration{};
   bool has_check = false;
+  sim::Verdict verdict = sim::Verdict::undecided;  // worse than that of every row if no failure was tried
 };
-// The worst verdict of a row. A drill that has tried no failure is at best vacuous, unless it was asked for none.
-sim::Verdict verdict_of(const DrillReport& report);
 
 std::string text_of_row(const DrilledRow& row, bool colour, std::size_t columns);
 std::string text_after_rows(const DrillReport& report, bool colour, std::size_t columns);

@@ -20,6 +20,7 @@
 #include "sim/run/alike.h"
 #include "sim/run/boot_check.h"
 #include "sim/run/losses.h"
+#include "sim/verdict/exit_code.h"
 
 namespace reports {
 namespace {

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
 #include <map>
 #include <span>
 #include <utility>
@@ -293,12 +294,12 @@ std::string text_of_seed(const sim::Outcome& outcome, const TextOptions& options
 
 std::string text_of_tally(const sim::Summary& summary) {
   const std::vector<sim::RunResult>& runs = summary.runs;
-  std::vector<std::string> parts;
-  for (std::size_t i = 0; i < sim::kVerdicts; ++i) {
-    const auto verdict = static_cast<sim::Verdict>(i);
-    const auto count = static_cast<std::uint64_t>(std::ranges::count(runs, verdict, &sim::RunResult::verdict));
-    if (count > 0 || i == 0) parts.push_back(fmt::format("{} {}", grouped(count), name_of(verdict)));
+  std::map<sim::Verdict, std::uint64_t, std::greater<>> others;
+  for (const sim::RunResult& run : runs) {
+    if (run.verdict != sim::Verdict::passed) ++others[run.verdict];
   }
+  std::vector<std::string> parts{grouped(static_cast<std::uint64_t>(count_passed(summary))) + " passed"};
+  for (const auto& [verdict, count] : others) parts.push_back(fmt::format("{} {}", grouped(count), name_of(verdict)));
   std::string text = fmt::format("{}: {}", counted(std::ssize(runs), "seed"), joined(parts, ", "));
   const auto append = [&](std::int64_t sim::RunResult::*lost, std::string_view cause) {
     const sim::RunResult& worst = *std::ranges::max_element(runs, {}, lost);

@@ -43,7 +43,7 @@ std::string bug_loss_text(std::int64_t lost, std::int64_t to_bugs) {
 
 std::string_view word_of(sim::Verdict verdict, bool has_loss, bool is_expected) {
   if (verdict == sim::Verdict::passed) return !has_loss ? "PASS" : is_expected ? "PASS WITH LOSS" : "LOST";
-  return verdict == sim::Verdict::vacuous ? "VACUOUS" : "FAIL";
+  return verdict == sim::Verdict::undecided ? "VACUOUS" : "FAIL";
 }
 
 std::string_view word_of(const sim::Outcome& outcome) {
@@ -88,8 +88,7 @@ std::string score_text(const sim::Outcome& outcome) { return score_of_checks(out
 std::string score_text(const sim::Summary& summary) { return score_of_checks(summary.checks); }
 
 std::string passed_text(const sim::Summary& summary) {
-  const auto passed = std::ranges::count(summary.runs, sim::Verdict::passed, &sim::RunResult::verdict);
-  return fmt::format("{} of {} passed", grouped(static_cast<std::uint64_t>(passed)),
+  return fmt::format("{} of {} passed", grouped(static_cast<std::uint64_t>(count_passed(summary))),
                      counted(std::ssize(summary.runs), summary.worst_moment.times.empty() ? "seed" : "run"));
 }
 
@@ -103,7 +102,7 @@ std::vector<std::string> findings_of(const sim::Outcome& outcome) {
   const std::int64_t lost = lost_with_reason(outcome);
   const bool fails_on_acknowledged = outcome.failing_loss > 0 && outcome.lost_silently == 0;
   const bool names_loss = lost > 0 && (outcome.verdict == sim::Verdict::passed || fails_on_acknowledged);
-  const bool is_named = outcome.verdict == sim::Verdict::passed || outcome.verdict == sim::Verdict::vacuous;
+  const bool is_named = outcome.verdict == sim::Verdict::passed || outcome.verdict == sim::Verdict::undecided;
   if (!is_named && !names_loss)
     parts.emplace_back(outcome.failing_loss > 0 ? counted(outcome.failing_loss, "record")
                                                 : std::string(sim::name_of(outcome.verdict)));

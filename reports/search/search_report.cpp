@@ -11,7 +11,6 @@
 #include "reports/text/json_writer.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
-#include "sim/run/exit_codes.h"
 #include "sim/search/cluster_search.h"
 
 namespace reports {
@@ -79,7 +78,7 @@ std::string missed_goal(const sim::SearchRecord& record) {
 
 std::string random_ending(const sim::SearchRecord& record) {
   return "NOT FOUND  None of " + tried_words(record) + " " + missed_goal(record) + ".\n" +
-         (sim::exit_code(record) == sim::kGood
+         (verdict_of(checks_of(record)) == sim::Verdict::passed
               ? "Each failure was tried with three durations at two moments. Not tried: other moments, and more "
                 "failures (--failures).\n"
               : "This is not a proof, because the budget ran out. --runs tries more schedules, and --failures tries "
@@ -88,7 +87,7 @@ std::string random_ending(const sim::SearchRecord& record) {
 
 std::string exhaustive_ending(const sim::SearchRecord& record) {
   const std::string all = counted(record.schedules, "schedule"), goal = missed_goal(record);
-  if (sim::exit_code(record) != sim::kGood) {
+  if (verdict_of(checks_of(record)) != sim::Verdict::passed) {
     return fmt::format("UNFINISHED  The search tried only {} of {}, and none of those {}.\n{}",
                        grouped(static_cast<std::uint64_t>(record.runs)), all, goal,
                        record.is_exhaustive ? "" : "Leave out --runs to try all of them.\n");

@@ -55,8 +55,7 @@ JunitCase case_of_failed(const TestedScenario& scenario) {
   result.type = "verdict";
   result.message = verdict_of(scenario);
   const std::vector<sim::WorstCheck>& checks = scenario.summary.checks;
-  const auto worst =
-      std::ranges::max_element(checks, {}, [](const sim::Check& one) { return severity_of(verdict_of(one)); });
+  const auto worst = std::ranges::max_element(checks, {}, [](const sim::Check& one) { return verdict_of(one); });
   if (worst != checks.end() && prevents_pass(*worst)) {
     result.name = prefix_of(worst->subject) + worst->name;
     result.line = worst->line;

@@ -21,7 +21,7 @@
 #include "reports/text/wrap.h"
 #include "scenarios/on_kafka/invariants.h"
 #include "sim/kernel/fault_moment.h"
-#include "sim/run/exit_codes.h"
+#include "sim/verdict/exit_code.h"
 
 namespace reports {
 namespace {
@@ -211,6 +211,7 @@ void add_summary(TestedScenario& scenario, const sim::Plan& plan, sim::Summary s
         std::tie(check.line, column) = places.exposes[i];
     }
   }
+  scenario.decided_by = deciding_check(summary.worst.checks);
   scenario.summary = std::move(summary);
 }
 
@@ -219,12 +220,9 @@ std::int32_t column_of(const TestedScenario& scenario, const sim::WorstCheck& ch
   return i < scenario.columns.size() ? scenario.columns[i] : 0;
 }
 
-bool is_good(const TestedScenario& scenario) { return exit_of(scenario) == 0; }
+bool is_good(const TestedScenario& scenario) { return !prevents_pass(scenario.decided_by); }
 
-int exit_of(const TestedScenario& scenario) {
-  if (scenario.is_known_bug()) return sim::kGood;
-  return scenario.is_bad() ? sim::kBadScenario : sim::exit_code(scenario.summary.worst.verdict);
-}
+int exit_of(const TestedScenario& scenario) { return sim::exit_code(verdict_of(scenario.decided_by)); }
 
 std::string_view word_of(const TestedScenario& scenario) {
   if (scenario.kafka && !scenario.kafka->bug.empty()) return scenario.kafka->bug;

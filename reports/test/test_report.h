@@ -32,7 +32,7 @@ struct KafkaTest {
   std::string version{};
   std::vector<std::string> folders{};  // of the plays that did not pass
   bool is_in_suite = false;
-  std::string bug{};  // "known" or "not seen" for the suite's test of a known bug, which then does not fail
+  std::string bug{};                            // "known" or "not seen" for the suite's test of a known bug
   std::vector<std::string> requested_faults{};  // that the user's program has asked for in the worst play
 };
 
@@ -54,6 +54,7 @@ struct TestedScenario {
   std::string race_command{};        // a whole line, if the worst run is a race
   std::vector<GateFinding> findings{};
   std::optional<KafkaTest> kafka{};
+  sim::Check decided_by = sim::broken_load_check();  // of the worst run, unless that shows only a known bug
 
   bool is_known_bug() const { return kafka && kafka->bug == "known"; }
   bool is_bad() const { return summary.runs.empty(); }  // there are errors among the problems
@@ -66,7 +67,7 @@ std::int32_t column_of(const TestedScenario& scenario, const sim::WorstCheck& ch
 const sim::RunResult& largest_loss(const TestedScenario& scenario);
 
 bool is_good(const TestedScenario& scenario);
-int exit_of(const TestedScenario& scenario);  // 0, 10, 11, 12; 65 if it is bad
+int exit_of(const TestedScenario& scenario);
 // "PASS", "PASS WITH LOSS", "LOST", "FAIL", "VACUOUS", "BAD", or KafkaTest::bug
 std::string_view word_of(const TestedScenario& scenario);
 // "passed", "safety violated", "not met", "vacuous", "bad"

@@ -44,7 +44,7 @@ bool still_tests(Value scenario, const Shrunk& finding, const sim::Outcome& orig
   erase_member(scenario, "defects");
   std::optional<sim::Plan> sound = plan_of_tree(scenario);
   if (sound) sound->origins.allows_losses = true;
-  return sound && sim::run(*sound, {.decides_liveness = true}).verdict != sim::Verdict::vacuous;
+  return sound && sim::run(*sound, {.decides_liveness = true}).verdict != sim::Verdict::undecided;
 }
 
 }  // namespace

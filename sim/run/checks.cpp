@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 
 #include "sim/kernel/number_words.h"
 #include "sim/run/record_guards.h"
@@ -208,26 +207,6 @@ std::vector<Check> checks_of(const Plan& plan, const Outcome& outcome) {
   }
   keep_checks_of_moment(plan, checks);
   return checks;
-}
-
-int severity_of(Verdict verdict) {
-  constexpr std::array kOrder{Verdict::passed, Verdict::vacuous, Verdict::not_met, Verdict::safety_violated,
-                              Verdict::internal_error};
-  return static_cast<int>(std::ranges::find(kOrder, verdict) - kOrder.begin());
-}
-
-Verdict verdict_of(const Check& check) {
-  if (check.state == CheckState::held || !check.is_required) return Verdict::passed;
-  if (check.state == CheckState::undecided) return Verdict::vacuous;
-  return check.is_allowed ? Verdict::passed : check.if_broken;
-}
-
-Verdict verdict_of(std::span<const Check> checks) {
-  Verdict worst = checks.empty() ? Verdict::vacuous : Verdict::passed;
-  for (const Check& check : checks) {
-    if (prevents_pass(check)) worst = std::ranges::max(worst, verdict_of(check), {}, severity_of);
-  }
-  return worst;
 }
 
 }  // namespace sim

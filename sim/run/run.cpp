@@ -7,7 +7,6 @@
 #include "sim/run/blind_spots.h"
 #include "sim/run/boot_check.h"
 #include "sim/run/checks.h"
-#include "sim/run/exit_codes.h"
 #include "sim/run/fidelity/model_limits.h"
 #include "sim/run/losses.h"
 #include "sim/run/recorder.h"
@@ -77,38 +76,6 @@ bool ends_with_breach(const Plan& plan, const Outcome& outcome) {
     if (outcome.invariants[i].broken && (outcome.invariants[i].promised || is_expected(plan, i))) return true;
   }
   return false;
-}
-
-std::string_view name_of(Verdict verdict) {
-  switch (verdict) {
-    case Verdict::passed:
-      return "passed";
-    case Verdict::safety_violated:
-      return "safety violated";
-    case Verdict::not_met:
-      return "not met";
-    case Verdict::vacuous:
-      return "vacuous";
-    case Verdict::internal_error:
-      return "internal error";
-  }
-  return "";
-}
-
-int exit_code(Verdict verdict) {
-  switch (verdict) {
-    case Verdict::passed:
-      return kGood;
-    case Verdict::safety_violated:
-      return kRefuted;
-    case Verdict::not_met:
-      return kNotMet;
-    case Verdict::vacuous:
-      return kVacuous;
-    case Verdict::internal_error:
-      break;
-  }
-  return kInternal;
 }
 
 void take_samples_until(Time until, World& world, Recorder& recorder) {

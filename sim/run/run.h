@@ -9,9 +9,9 @@
 #include "sim/kernel/observer.h"
 #include "sim/kernel/plan.h"
 #include "sim/kernel/trace_ring.h"
-#include "sim/run/check.h"
 #include "sim/run/impact/impact.h"
 #include "sim/run/impairment_spans.h"
+#include "sim/verdict/check.h"
 
 namespace sim {
 
@@ -72,7 +72,7 @@ struct Outcome {
   model::Duration quiet{-1};
   bool has_skipped_proofs = false;     // the budget has not allowed every rerun that would prove a cause
   std::vector<Check> checks;           // ascending by subject
-  Verdict verdict = Verdict::vacuous;  // of the checks
+  Verdict verdict = Verdict::undecided;  // of the checks
 };
 
 struct RunOptions {

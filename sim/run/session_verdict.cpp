@@ -65,10 +65,6 @@ bool is_felt(const Plan& plan, const Outcome& outcome, Time from) {
                              [&](const Episode& episode) { return !episode.clients.empty() && episode.until > from; });
 }
 
-Check open_check(std::string name, std::string reason, std::string cure = "") {
-  return {Check::Subject::run, 0, std::move(name), CheckState::undecided, std::move(reason), std::move(cure)};
-}
-
 // A lone fault must concern the application. Among several, one that does is enough, as in a rolling restart.
 void add_untested_faults(const Plan& plan, const Outcome& outcome, std::vector<Check>& checks) {
   const Session& session = *plan.session;
@@ -91,12 +87,13 @@ void add_untested_faults(const Plan& plan, const Outcome& outcome, std::vector<C
       continue;
     const std::string cause =
         end <= applied.at ? fmt::format(", because it had ended at {} s", seconds_text(end.us)) : "";
-    checks.push_back(open_check("fault", "the application neither wrote nor read during " + dated(applied) + cause,
-                                "move the fault, or let the application work for longer"));
+    checks.push_back(undecided_check("fault", "the application neither wrote nor read during " + dated(applied) + cause,
+                                     "move the fault, or let the application work for longer"));
   }
   if (first != nullptr && !is_related)
-    checks.push_back(open_check("fault", dated(*first) + " hit no broker that holds a partition of the application",
-                                "name a role, such as leader(t-0)"));
+    checks.push_back(undecided_check("fault",
+                                     dated(*first) + " hit no broker that holds a partition of the application",
+                                     "name a role, such as leader(t-0)"));
   const auto is_planned = [](const ApplicationFault& fault) { return fault.kind != ApplicationFault::Kind::exit; };
   if (session.drill.empty() || session.drill == kHealthyRow ||
       std::ranges::any_of(session.application_faults, is_planned))
@@ -104,38 +101,39 @@ void add_untested_faults(const Plan& plan, const Outcome& outcome, std::vector<C
   if (first != nullptr && !session.application_faults.empty()) return;
   if (first == nullptr || !is_felt(plan, outcome, first->at))
     checks.push_back(
-        open_check("fault", "the program never felt the failure", "let it write or read for some seconds longer"));
+        undecided_check("fault", "the program never felt the failure", "let it write or read for some seconds longer"));
 }
 
 void add_untested(const Plan& plan, const Outcome& outcome, std::vector<Check>& checks) {
   const Session& session = *plan.session;
   const auto last_traffic = std::find_if(session.inputs.rbegin(), session.inputs.rend(), is_traffic);
   if (last_traffic == session.inputs.rend())
-    return checks.push_back(open_check(
+    return checks.push_back(undecided_check(
         "traffic", "the application neither wrote nor read",
         session.drill.empty() ? "" : "let it connect to KAFKA_BOOTSTRAP_SERVERS, and give a reader --feed TOPIC"));
   const std::int64_t read = outcome.impact.consumers[plan.config.consumer_index(plan.config.application)].read;
   if (!session.drill.empty() && !session.has_feed && session.writers.empty() && read == 0)
-    return checks.push_back(open_check("traffic", "the application found no record to read", "add --feed TOPIC"));
+    return checks.push_back(undecided_check("traffic", "the application found no record to read", "add --feed TOPIC"));
   if (session.has_feed && outcome.impact.application.fed_and_fetched == 0)
-    checks.push_back(
-        open_check("traffic", "the application fetched no record of the feed", "give --feed a topic that it reads"));
-  if (session.has_check && !session.check_exit) checks.push_back(open_check("check", "--check did not run to its end"));
+    checks.push_back(undecided_check("traffic", "the application fetched no record of the feed",
+                                     "give --feed a topic that it reads"));
+  if (session.has_check && !session.check_exit)
+    checks.push_back(undecided_check("check", "--check did not run to its end"));
   add_untested_faults(plan, outcome, checks);
   const std::string shortfall = shortfall_of(session);
   if (!shortfall.empty() && session.check_exit != 0)
-    checks.push_back(open_check("output", shortfall,
-                                session.has_check ? "" : "if the program need not write them all, let --check decide"));
+    checks.push_back(undecided_check(
+        "output", shortfall, session.has_check ? "" : "if the program need not write them all, let --check decide"));
   for (const ApplicationFault& fault : session.application_faults) {
     const std::string quoted = '"' + fault.text + '"';
     if (!fault.at)
       checks.push_back(
-          open_check("fault", quoted + " never happened", "let the application work and commit for longer"));
+          undecided_check("fault", quoted + " never happened", "let the application work and commit for longer"));
     // A service may have finished its work before its restart.
     const bool must_return = fault.kind == ApplicationFault::Kind::crash || fault.kind == ApplicationFault::Kind::pause;
     if (must_return && fault.at && last_traffic->at < *fault.at + fault.lasts)
-      checks.push_back(open_check("traffic", "the application neither wrote nor read after " + quoted,
-                                  "let it wait longer than its session.timeout.ms"));
+      checks.push_back(undecided_check("traffic", "the application neither wrote nor read after " + quoted,
+                                       "let it wait longer than its session.timeout.ms"));
   }
 }
 
@@ -148,25 +146,26 @@ void add_command_end(const Session& session, std::vector<Check>& checks) {
     checks.push_back({Check::Subject::run, 0, "command", CheckState::broken,
                       session.name + end + (session.last_error.empty() ? "" : ": " + session.last_error)});
   } else if (session.command_exit) {
-    checks.push_back(open_check("command", "--check was interrupted before it had ended"));
+    checks.push_back(undecided_check("command", "--check was interrupted before it had ended"));
   } else if (session.has_check) {
     // A command that was stopped at --until has no exit code either, so the signal may have reached either process.
-    checks.push_back(
-        open_check("command", "the session was interrupted before --check had ended; --check runs after the command"));
+    checks.push_back(undecided_check(
+        "command", "the session was interrupted before --check had ended; --check runs after the command"));
   } else {
-    checks.push_back(open_check("command", session.name + " was interrupted before it had ended",
-                                "let it end, or stop it with --until"));
+    checks.push_back(undecided_check("command", session.name + " was interrupted before it had ended",
+                                     "let it end, or stop it with --until"));
   }
 }
 
 void add_simulator_limits(const Session& session, std::vector<Check>& checks) {
-  const auto add = [&](const std::string& reason) { checks.push_back(open_check("simulator", reason)); };
+  const auto add = [&](const std::string& reason) { checks.push_back(undecided_check("simulator", reason)); };
   const auto blocking = std::ranges::find(session.refusals, true, &Refusal::blocks);
   if (!session.limit.empty()) {
     add("the session reached its limit of " + session.limit);
   } else if (blocking != session.refusals.end()) {
-    checks.push_back(open_check("simulator", "the simulator refused the application: " + blocking->sentence,
-                                "let the program do without that, or run a Java program with --on-kafka --client"));
+    checks.push_back(
+        undecided_check("simulator", "the simulator refused the application: " + blocking->sentence,
+                        "let the program do without that, or run a Java program with --on-kafka --client"));
   }
   if (!session.awaited_topics.empty())
     add("a fault or an expectation names " + first_few(session.awaited_topics, "topics") + ", which nobody created");
@@ -183,7 +182,7 @@ void add_session_checks(const Plan& plan, Outcome& outcome) {
   outcome.losses_are_expected |= allows_harm(plan, outcome, "records_lost");
   if (session.fingerprint != outcome.fingerprint) {
     // The other checks are about another run.
-    checks = {open_check(
+    checks = {undecided_check(
         "replay",
         fmt::format("this replay differs from the session, whose fingerprint was {}, so its figures are not valid; "
                     "the file was edited, or another version of Fencepost saved it",
@@ -191,7 +190,7 @@ void add_session_checks(const Plan& plan, Outcome& outcome) {
         session.stored.verdict.empty() ? "" : "`run` shows the stored result")};
     return;
   }
-  const bool is_model_wrong = severity_of(verdict_of(checks)) >= severity_of(Verdict::safety_violated);
+  const bool is_model_wrong = verdict_of(checks) >= Verdict::safety_violated;
   add_command_end(session, checks);
   add_simulator_limits(session, checks);
   add_untested(plan, outcome, checks);
@@ -204,7 +203,7 @@ void add_session_checks(const Plan& plan, Outcome& outcome) {
   for (Check& check : checks) {
     const bool is_loss = check.subject == Check::Subject::application && check.name == "lost";
     if (is_loss && prevents_pass(check)) outcome.failing_loss = check.amount;
-    if (!is_loss && is_distorted) check.if_broken = Verdict::vacuous;
+    if (!is_loss && is_distorted) check.if_broken = Verdict::undecided;
     // A drill asks whether the program felt its failure as a whole, of which a reset may have found no connection.
     if (check.subject == Check::Subject::fault && !session.drill.empty()) check.is_required = false;
   }

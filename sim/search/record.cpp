@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "model/invariants/invariant.h"
-#include "sim/run/exit_codes.h"
 
 namespace sim {
 namespace {
@@ -138,12 +137,13 @@ std::vector<Discovery> findings_in(const SearchRecord& record) {
   return findings;
 }
 
-int exit_code(const SearchRecord& record) {
-  const auto& all = record.discoveries;
-  if (std::any_of(all.begin(), all.end(), [](const Discovery& found) { return found.is_unsafe; })) return kRefuted;
-  if (!all.empty()) return kNotMet;
-  if (is_vacuous(record) || is_undecided(record)) return kVacuous;
-  return record.is_exhaustive && std::cmp_equal(record.shards_done.size(), record.shards) ? kGood : kBudgetOver;
+std::vector<Check> checks_of(const SearchRecord& record) {
+  const bool has_tried_all = record.is_exhaustive && std::cmp_equal(record.shards_done.size(), record.shards);
+  std::vector<Check> checks{decided_check("every schedule is tried", has_tried_all, Verdict::unfinished)};
+  if (is_vacuous(record) || is_undecided(record)) checks.push_back(undecided_check("a run decides the goal"));
+  for (const Discovery& found : record.discoveries)
+    checks.push_back(decided_check(found.cause, false, found.is_unsafe ? Verdict::safety_violated : Verdict::not_met));
+  return checks;
 }
 
 }  // namespace sim

@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "sim/verdict/check.h"
+
 namespace sim {
 
 inline constexpr std::int64_t kShardsMax = 10'000;
@@ -111,6 +113,7 @@ bool is_vacuous(const SearchRecord& record);
 // Whether no run has decided the limits, or an exhaustive search has left them undecided in some run. A hit that was
 // not confirmed also leaves the question open.
 bool is_undecided(const SearchRecord& record);
-int exit_code(const SearchRecord& record);
+// Each discovery is a broken check. A search passes only if it has tried every schedule.
+std::vector<Check> checks_of(const SearchRecord& record);
 
 }  // namespace sim

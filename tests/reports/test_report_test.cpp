@@ -122,7 +122,7 @@ TEST_CASE("the worst of many seeds counts, with the first seed that came to it")
   }
   outcomes[0].faults.clear();
   outcomes[0].impairments.clear();
-  outcomes[0].verdict = sim::Verdict::vacuous;
+  outcomes[0].verdict = sim::Verdict::undecided;
   const TestedScenario scenario = tested(green_plan(), "x", outcomes);
   CHECK(scenario.summary.worst_moment.seed == 2);
   CHECK(reports::exit_of(scenario) == 11);
@@ -142,12 +142,13 @@ TEST_CASE("each verdict has its word and its exit code") {
   TestedScenario scenario = green_scenario();
   const auto judged = [&](sim::Verdict verdict) {
     scenario.summary.worst.verdict = verdict;
+    scenario.decided_by = sim::decided_check("", false, verdict);
     return std::string(reports::word_of(scenario)) + " " + std::to_string(reports::exit_of(scenario));
   };
   CHECK(judged(sim::Verdict::passed) == "PASS 0");
   CHECK(judged(sim::Verdict::safety_violated) == "FAIL 10");
   CHECK(judged(sim::Verdict::not_met) == "FAIL 11");
-  CHECK(judged(sim::Verdict::vacuous) == "VACUOUS 12");
+  CHECK(judged(sim::Verdict::undecided) == "VACUOUS 12");
   CHECK(reports::exit_of(bad_scenario()) == 65);
 }
 
@@ -175,7 +176,7 @@ TEST_CASE("a promise that a scenario wants exposed and is not makes it vacuous, 
   plan.exposes = {model::InvariantId{2}};
   TestedScenario scenario = tested(plan, "x", {green_outcome(1)}, {{{31, 5}}, {{20, 5}}, {{44, 15}}});
   const sim::WorstCheck& check = scenario.summary.checks[4];
-  CHECK(verdict_of(check) == sim::Verdict::vacuous);
+  CHECK(verdict_of(check) == sim::Verdict::undecided);
   CHECK(check.line == 44);
   CHECK(reports::column_of(scenario, check) == 15);
   const std::string name(model::invariants()[2].name);

@@ -12,6 +12,7 @@
 #include "reports/text/colour.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
+#include "sim/verdict/exit_code.h"
 #include "tests/support/golden.h"
 #include "tests/support/reports/zombie_outcome.h"
 
@@ -167,7 +168,7 @@ TEST_CASE("verdicts have the exit codes that scripts rely on") {
   CHECK(sim::exit_code(sim::Verdict::passed) == 0);
   CHECK(sim::exit_code(sim::Verdict::safety_violated) == 10);
   CHECK(sim::exit_code(sim::Verdict::not_met) == 11);
-  CHECK(sim::exit_code(sim::Verdict::vacuous) == 12);
+  CHECK(sim::exit_code(sim::Verdict::undecided) == 12);
 }
 
 TEST_CASE("changed settings are named as Kafka names them") {

@@ -15,6 +15,7 @@
 #include "reports/text/words.h"
 #include "scenarios/loader.h"
 #include "sim/run/run.h"
+#include "sim/verdict/exit_code.h"
 #include "tests/support/sim/seeds.h"
 
 namespace verdict_test {

@@ -144,7 +144,7 @@ TEST_CASE("a window that the run does not see to its end is undecided, which is 
   plan.until = sim::Time{20'000'000};
   const sim::Outcome outcome = sim::run(plan, {});
   CHECK_FALSE(outcome.expectations[0].decided);
-  CHECK(outcome.verdict == sim::Verdict::vacuous);
+  CHECK(outcome.verdict == sim::Verdict::undecided);
   // What has been seen decides all the same.
   plan = plan_with(R"e({"between": ["4s", "29s"], "running(b2)": true, "always": true})e");
   plan.until = sim::Time{20'000'000};
@@ -186,7 +186,7 @@ TEST_CASE("a run that does not put to the test what it names in exposes is vacuo
         sim::Verdict::passed);
   const sim::Plan unexposed = crash_plan(R"(, "exposes": ["zombie-controller-writes-nothing"])", false);
   CHECK(unexposed.exposes.size() == 1);
-  CHECK(sim::run(unexposed, {}).verdict == sim::Verdict::vacuous);
+  CHECK(sim::run(unexposed, {}).verdict == sim::Verdict::undecided);
 }
 
 TEST_CASE("what was found instead is the fact that agrees in most, its time included") {

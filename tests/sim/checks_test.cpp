@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include "sim/verdict/exit_code.h"
 #include "tests/support/sim/cluster_fixture.h"
 
 namespace checks_test {
@@ -12,11 +13,30 @@ TEST_CASE("a run passes only if it has checks and all of them hold") {
   const auto verdict = [](const std::vector<sim::Check>& checks) { return sim::verdict_of(checks); };
   const sim::Check held{.state = CheckState::held}, broken{.state = CheckState::broken}, undecided;
   CHECK(verdict({held, held}) == Verdict::passed);
-  CHECK(verdict({}) == Verdict::vacuous);
-  CHECK(verdict({held, undecided}) == Verdict::vacuous);
+  CHECK(verdict({}) == Verdict::undecided);
+  CHECK(verdict({held, undecided}) == Verdict::undecided);
   CHECK(verdict({held, broken, undecided}) == Verdict::not_met);
   CHECK(verdict({broken, {.state = CheckState::broken, .if_broken = Verdict::safety_violated}, broken}) ==
         Verdict::safety_violated);
+}
+
+TEST_CASE("a command ends with the code of its worst run, and a run without checks does not vanish among the others") {
+  const auto code_of = [](const std::vector<std::vector<sim::Check>>& runs) {
+    std::vector<sim::Check> checks;
+    for (const std::vector<sim::Check>& run : runs) checks.push_back(sim::deciding_check(run));
+    return static_cast<int>(sim::CommandResult(checks));
+  };
+  const auto broken = [](Verdict verdict) { return sim::decided_check("", false, verdict); };
+  const sim::Check held = sim::decided_check("", true, Verdict::not_met);
+  CHECK(code_of({{held}, {held, held}}) == 0);
+  CHECK(code_of({}) == 12);
+  CHECK(code_of({{held}, {}}) == 12);
+  CHECK(code_of({{held, broken(Verdict::unfinished)}}) == 14);
+  CHECK(code_of({{broken(Verdict::unfinished)}, {sim::undecided_check("")}}) == 12);
+  CHECK(code_of({{sim::undecided_check("")}, {held, broken(Verdict::not_met)}}) == 11);
+  CHECK(code_of({{broken(Verdict::safety_violated)}, {broken(Verdict::not_met)}}) == 10);
+  CHECK(code_of({{broken(Verdict::safety_violated)}, {broken(Verdict::nondeterministic)}}) == 13);
+  CHECK(code_of({{broken(Verdict::safety_violated)}, {sim::broken_load_check()}}) == 65);
 }
 
 TEST_CASE("an imbalance of the ledger gives exit code 70") {

@@ -7,6 +7,7 @@
 
 #include "scenarios/json/text_file.h"
 #include "sim/search/aim.h"
+#include "sim/verdict/exit_code.h"
 #include "tests/support/scenarios/plan_of_text.h"
 
 namespace futures_test {

@@ -213,7 +213,7 @@ TEST_CASE("a fault whose role nobody holds does nothing") {
   sim::World world(plan);
   world.run();
   CHECK_FALSE(world.fault_effects()[1].any());
-  CHECK(sim::run(plan, {}).verdict == sim::Verdict::vacuous);
+  CHECK(sim::run(plan, {}).verdict == sim::Verdict::undecided);
 }
 
 TEST_CASE("a fault that waits for a fact follows it by its delay, as often as it may") {
@@ -308,7 +308,7 @@ TEST_CASE("expectations about states and facts decide the verdict") {
   plan.expectations[1].times = 1;
   plan.expectations[2].to = at(6'000);  // the run ends before
   outcome = sim::run(plan, {});
-  CHECK(outcome.verdict == sim::Verdict::vacuous);
+  CHECK(outcome.verdict == sim::Verdict::undecided);
   CHECK_FALSE(outcome.expectations[2].decided);
 }
 

@@ -27,11 +27,13 @@ bool harms_records(const RunResult& run) {
 }
 
 // The plan may do worse than its sample in these ways at any moment.
-bool is_alarming(const RunResult& run) {
+bool has_grave_harm(const RunResult& run) {
   const bool has_loss = run.harms[harm_index("metadata_lost_us")].value > 0 || run.lost() > 0 ||
                         run.harms[harm_index("records_skipped")].value > 0;
-  return has_loss || !run.broken.empty() || !run.excused.empty() || run.verdict != Verdict::passed;
+  return has_loss || !run.broken.empty() || !run.excused.empty();
 }
+
+bool is_alarming(const RunResult& run) { return has_grave_harm(run) || run.verdict != Verdict::passed; }
 
 bool can_rank(const Plan& plan) {
   return !permits_loss(plan) && !depends_on_luck(plan) &&
@@ -115,9 +117,8 @@ class Screening {
   }
 
   bool is_misleading() const {
-    const auto is_own_alarm = [](RunResult run) {
-      if (run.verdict == Verdict::not_met) run.verdict = Verdict::passed;
-      return is_alarming(run);
+    const auto is_own_alarm = [](const RunResult& run) {
+      return run.verdict == Verdict::not_met ? has_grave_harm(run) : is_alarming(run);
     };
     if (model::has_any(estimates_.runs, is_alarming) || model::has_any(variant_.summary->runs, is_own_alarm))
       return true;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <tuple>
+#include <utility>
 
 #include "sim/run/losses.h"
 
@@ -27,11 +28,11 @@ std::vector<std::int64_t> rank_of_run(const Outcome& outcome) {
   const bool has_lasting_stop =
       std::ranges::any_of(outcome.impact.episodes, [](const Episode& one) { return is_stop(one.kind) && !one.ended; });
   std::vector<std::int64_t> rank(1 + 2 * outcome.expectations.size());
-  rank.front() = severity_of(outcome.verdict);
+  rank.front() = std::to_underlying(outcome.verdict);
   for (const Check& check : outcome.checks) {
     if (check.subject != Check::Subject::expectation || !prevents_pass(check)) continue;
     rank.resize(std::max(rank.size(), 3 + 2 * check.row));
-    rank[1 + 2 * check.row] = severity_of(verdict_of(check));
+    rank[1 + 2 * check.row] = std::to_underlying(verdict_of(check));
     rank[2 + 2 * check.row] = check.amount;
   }
   rank.insert(rank.end(),
@@ -45,7 +46,7 @@ std::vector<std::int64_t> rank_of_run(const Outcome& outcome) {
 // An invariant that one run has exercised counts as exercised, unless every run must exercise it.
 void add_check(const Check& check, const Moment& moment, bool wins_ties, std::vector<WorstCheck>& checks) {
   const auto place = [](const Check& one) { return std::tie(one.subject, one.row, one.name); };
-  const auto rank = [](const Check& one) { return std::tuple(severity_of(verdict_of(one)), one.state, one.amount); };
+  const auto rank = [](const Check& one) { return std::tuple(verdict_of(one), one.state, one.amount); };
   const auto known = std::ranges::lower_bound(checks, place(check), {}, place);
   if (known == checks.end() || place(*known) != place(check)) {
     checks.insert(known, {check, moment});
@@ -84,6 +85,10 @@ RunResult result_of(const Plan& plan, const Outcome& outcome, Race race) {
 }
 
 bool is_worse_run(const Outcome& a, const Outcome& b) { return rank_of_run(a) > rank_of_run(b); }
+
+std::int64_t count_passed(const Summary& summary) {
+  return std::ranges::count_if(summary.runs, [](const RunResult& run) { return run.verdict == Verdict::passed; });
+}
 
 void add_run(Summary& summary, RunResult result, Outcome outcome) {
   const bool is_worst = summary.runs.empty() || is_worse_run(outcome, summary.worst);

@@ -17,7 +17,7 @@ namespace sim {
 // The part of an outcome that is kept for every run.
 struct RunResult {
   Moment moment{};
-  Verdict verdict = Verdict::vacuous;
+  Verdict verdict = Verdict::undecided;
   Harms harms{};
   std::bitset<kEpisodeKinds> unended{};  // an episode of this kind lasted until the end
   std::set<std::string> broken{};        // invariants, including the user's
@@ -64,6 +64,7 @@ struct Summary {
   std::span<const RunResult> races() const { return std::span(runs).subspan(moments); }
 };
 void add_run(Summary& summary, RunResult result, Outcome outcome);
+std::int64_t count_passed(const Summary& summary);
 // Returns the summary of a single run.
 Summary summary_of(const Plan& plan, Outcome outcome);
 

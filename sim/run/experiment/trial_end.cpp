@@ -43,7 +43,7 @@ model::Duration time_of_election(const Plan& plan) {
 }
 
 bool is_over(const Plan& trial, const Outcome& outcome) {
-  if (!outcome.has_figures || outcome.verdict == Verdict::vacuous || ends_with_breach(trial, outcome)) return false;
+  if (!outcome.has_figures || outcome.verdict == Verdict::undecided || ends_with_breach(trial, outcome)) return false;
   const std::optional<Time> healthy = outcome.impact.healthy_from;
   if (!healthy)
     return !is_cut_off(trial, outcome) && end_of_story(trial, outcome) + kLongestAftermath / 2 <= trial.until;

@@ -102,7 +102,7 @@ std::string wrong_with_attack(const std::string& attack) {
   const bool is_of_all = claims_loss_with_acks_all(attack);
   const bool has_verdict = is_of_all
                                ? outcome.verdict == sim::Verdict::not_met
-                               : outcome.verdict == sim::Verdict::passed || outcome.verdict == sim::Verdict::vacuous;
+                               : outcome.verdict == sim::Verdict::passed || outcome.verdict == sim::Verdict::undecided;
   const bool is_right = (sim::records_lost(plan, outcome, model::Acks::all) > 0) == is_of_all &&
                         (is_of_all || sim::records_lost(plan, outcome, model::Acks::leader) > 0) && has_verdict;
   return is_right ? "" : std::string(sim::name_of(outcome.verdict)) + "\n" + attack;

@@ -208,7 +208,7 @@ TEST_CASE("a fault of a broker without the application's partitions tests nothin
                                      broker));
     write_numbers(served, 30);
     served.finish();
-    CHECK(served.outcome.verdict == (broker == 2 ? Verdict::passed : Verdict::vacuous));
+    CHECK(served.outcome.verdict == (broker == 2 ? Verdict::passed : Verdict::undecided));
   }
 }
 
@@ -242,7 +242,7 @@ TEST_CASE("a retry breaks the order only behind a later record of its own key, a
     CHECK(verdict("k", "other", retried_at) == Verdict::passed);
     CHECK(verdict("k", "other", retried_at, kLimit) == Verdict::passed);
     CHECK(verdict("k", "k", retried_at, R"("expect": [{"harm": "records_reordered", "at_most": 1}])") ==
-          Verdict::vacuous);
+          Verdict::undecided);
     CHECK(verdict(std::nullopt, std::nullopt, retried_at) == Verdict::passed);
     CHECK(verdict("k", "k", retried_at, kLimit) == Verdict::passed);
   }

@@ -41,7 +41,8 @@ reports::DrilledRow drill_writer(const wire::DrillRow& row, wire::Habits& habits
   served.finish();
   if (row.failure == wire::Failure::none) habits = wire::habits_of(served.plan, served.outcome);
   reports::DrilledRow drilled{std::string(row.name), std::string(row.title), "row.json", "row.log", "the command"};
-  judge_row(served.plan, served.outcome, drilled);
+  drilled.judged = judge_row(served.plan, served.outcome);
+  describe_row(served.plan, served.outcome, drilled);
   return drilled;
 }
 
@@ -54,7 +55,8 @@ TEST_CASE("a drill finds the loss of acks=1 and the duplicates of plain retries,
     if (!obstacle.empty()) report.left_out.emplace_back(row.name, obstacle);
   }
   report.rows.push_back(drill_writer(wire::kDrillRows[3], habits, 11));
-  CHECK(report.rows.back().verdict == Verdict::vacuous);
+  CHECK(report.rows.back().verdict() == Verdict::undecided);
+  report.verdict = std::ranges::max(report.rows, {}, &reports::DrilledRow::verdict).verdict();
   std::string text;
   for (const reports::DrilledRow& row : report.rows) text += text_of_row(row, false, 100);
   tests::check_golden("drill.txt", text + text_after_rows(report, false, 100));
@@ -132,7 +134,7 @@ TEST_CASE("a row with fewer distinct records is undecided, and an endless writer
       REQUIRE(drill.strike() == "");
       served.pass(1'000);
       served.finish();
-      CHECK(served.outcome.verdict == (exits && distinct < 20 ? Verdict::vacuous : Verdict::passed));
+      CHECK(served.outcome.verdict == (exits && distinct < 20 ? Verdict::undecided : Verdict::passed));
       CHECK(check_of(served, "abandoned").state ==
             (exits && distinct == 20 ? CheckState::held : CheckState::undecided));
     }

@@ -164,7 +164,7 @@ TEST_CASE("a refusal that keeps the application from writing is named, and makes
     served.try_to_ask(1, request, 4);
     served.finish();
     const bool is_named = has_refused(served, words);
-    CHECK((is_named && served.outcome.verdict == sim::Verdict::vacuous));
+    CHECK((is_named && served.outcome.verdict == sim::Verdict::undecided));
   }
 }
 
@@ -175,7 +175,7 @@ TEST_CASE("a refused administrative request gets an error, and makes the session
   served.pass(10);
   CHECK(served.frames[0].at(0) == Bytes{0, 0, 0, 17, 0, 0, 0, 9, 0, 0, 0, 0, 0, 0, 0, 1, 0, 1, 'g', 0, 35});
   served.finish();
-  CHECK((has_refused(served, "DeleteGroups") && served.outcome.verdict == sim::Verdict::vacuous));
+  CHECK((has_refused(served, "DeleteGroups") && served.outcome.verdict == sim::Verdict::undecided));
 }
 
 TEST_CASE("a session passes although Kafka Streams could not purge a repartition topic") {
@@ -187,7 +187,7 @@ TEST_CASE("a session passes although Kafka Streams could not purge a repartition
     served.pass(10);
     served.finish();
     CHECK(has_refused(served, "DeleteRecords"));
-    CHECK(served.outcome.verdict == (topic == "a-repartition" ? sim::Verdict::passed : sim::Verdict::vacuous));
+    CHECK(served.outcome.verdict == (topic == "a-repartition" ? sim::Verdict::passed : sim::Verdict::undecided));
   }
 }
 
@@ -231,7 +231,7 @@ TEST_CASE("connections and stored bytes have limits") {
   served.write(1, batch_with({std::string(1'000, 'a')}));
   CHECK(served.write(1, batch_with({"b"})).error_code == ErrorCode::network_exception);
   served.finish();
-  CHECK(served.outcome.verdict == sim::Verdict::vacuous);
+  CHECK(served.outcome.verdict == sim::Verdict::undecided);
 }
 
 TEST_CASE("a session with damaged requests still replays") {
@@ -261,7 +261,7 @@ TEST_CASE("a session with damaged requests still replays") {
     served.gateway.close(connection);
   }
   served.finish();
-  CHECK(served.outcome.verdict == sim::Verdict::vacuous);  // because of the refusals
+  CHECK(served.outcome.verdict == sim::Verdict::undecided);  // because of the refusals
   CHECK(served.outcome.impact.consumers.at(0).read > 0);
 }
 

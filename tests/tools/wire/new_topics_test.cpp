@@ -5,6 +5,7 @@
 #include <sstream>
 
 #include "sim/kernel/dice.h"
+#include "sim/verdict/exit_code.h"
 #include "tests/support/tools/wire/served_cluster.h"
 
 namespace new_topics_test {
@@ -203,7 +204,7 @@ TEST_CASE("a fault names a topic before it exists, and decides nothing if the to
       served.read(broker, 0);
     }
     served.finish();
-    CHECK(served.outcome.verdict == (partitions == 2 ? sim::Verdict::passed : sim::Verdict::vacuous));
+    CHECK(served.outcome.verdict == (partitions == 2 ? sim::Verdict::passed : sim::Verdict::undecided));
   }
 }
 

@@ -87,7 +87,7 @@ TEST_CASE("equal records are not called duplicates, and an idempotent retry is w
     served.finish();
     CHECK(
         (served.outcome.impact.producers.at(0).sent == 3 && served.harms[harm_index("records_duplicated")].value == 0));
-    CHECK(served.outcome.verdict == (is_idempotent ? Verdict::passed : Verdict::vacuous));
+    CHECK(served.outcome.verdict == (is_idempotent ? Verdict::passed : Verdict::undecided));
   }
 }
 
@@ -171,9 +171,9 @@ TEST_CASE("a failing command fails the session, and a session that tests nothing
   };
   CHECK(verdict(kPause, 15, 0, 999) == Verdict::passed);
   CHECK(verdict(kPause, 15, 3, 0) == Verdict::not_met);
-  CHECK(verdict(kPause, 15, 0, 1'000) == Verdict::vacuous);
-  CHECK(verdict(kPause, 5, 0, 0) == Verdict::vacuous);
-  CHECK(verdict("", 0, 0, 0) == Verdict::vacuous);
+  CHECK(verdict(kPause, 15, 0, 1'000) == Verdict::undecided);
+  CHECK(verdict(kPause, 5, 0, 0) == Verdict::undecided);
+  CHECK(verdict("", 0, 0, 0) == Verdict::undecided);
 }
 
 TEST_CASE("the invariants about brokers cover real records") {
@@ -200,7 +200,7 @@ TEST_CASE("a damaged session is refused, or its replay is noticed to differ") {
     const sim::Outcome outcome = plan ? sim::run(*plan, {}) : served.outcome;
     if (outcome.fingerprint == served.outcome.fingerprint) continue;
     ++different;
-    CHECK(outcome.verdict == Verdict::vacuous);
+    CHECK(outcome.verdict == Verdict::undecided);
   }
   CHECK((refused > 0 && different > 0));
 }

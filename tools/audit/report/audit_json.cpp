@@ -148,8 +148,8 @@ std::string json_of_audit(const sim::Audit& audit, const AuditContext& context) 
   json.member("answer", lacks_verdict(audit, context.rule) ? verdict_of(audit, context.rule) : answer_of(audit));
   json.member("verdict", verdict_of(audit, context.rule));
   const auto word_for = [&](sim::AuditRule rule) {
-    constexpr auto kTolerances = std::to_array<const char*>({"yes", "no", "unknown"});
-    return kTolerances.at(static_cast<std::size_t>(sim::tolerance_of(audit, rule)));
+    const sim::Verdict verdict = audit_verdict(audit, rule);
+    return verdict == sim::Verdict::passed ? "yes" : verdict == sim::Verdict::undecided ? "unknown" : "no";
   };
   json.member("passes", word_for(context.rule));
   json.list("tolerates", std::vector{word_for(1), word_for(2)});

@@ -34,7 +34,7 @@ std::string runs_line(const sim::Audit& audit) {
 std::vector<std::string> closing_sentences(const sim::Audit& audit, sim::AuditRule rule, bool is_whole) {
   std::vector<std::string> sentences = limits_of(audit, is_whole);
   for (std::string& remark : remarks_on(audit)) sentences.push_back(std::move(remark));
-  if (sim::tolerance_of(audit, rule) == sim::Tolerance::no)
+  if (audit_verdict(audit, rule) == sim::Verdict::safety_violated)
     sentences.insert(sentences.end(), audit.scope.begin(), audit.scope.end());
   return sentences;
 }

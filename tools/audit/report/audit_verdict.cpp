@@ -47,7 +47,7 @@ std::string worst_of_one_failure(const sim::Audit& audit, sim::AuditRule rule) {
     return as_sentence(failures_text(worst->risk) + " can " + harm_words(worst->risk));
   }
   if (const sim::AuditFinding* open = first_lasting(audit, true)) {
-    const bool is_undecided = sim::tolerance_of(audit, rule) == sim::Tolerance::unknown;
+    const bool is_undecided = audit_verdict(audit, rule) == sim::Verdict::undecided;
     return fmt::format("{} unknown placement decides whether one failure can {}.",
                        is_undecided ? "No verdict: an" : "An", harm_words(open->risk));
   }
@@ -85,25 +85,25 @@ std::string pass_line(const sim::Audit& audit, sim::AuditRule rule) {
     return "--tolerate 2 passes, but it covers only " + counted(audit.pairs, "pair") + " of failures.";
   if (rule || std::ranges::all_of(audit.findings, &sim::AuditFinding::is_inherent)) return "";
   return std::string("The audit passes, because no setting avoids its findings on these machines.") +
-         (sim::tolerance_of(audit, 1) == sim::Tolerance::no ? " --tolerate 1 would fail." : "");
+         (audit_verdict(audit, 1) == sim::Verdict::safety_violated ? " --tolerate 1 would fail." : "");
 }
 
 }  // namespace
 
 bool lacks_verdict(const sim::Audit& audit, sim::AuditRule rule) {
-  return !audit.not_understood.empty() && sim::tolerance_of(audit, rule) == sim::Tolerance::unknown;
+  return !audit.not_understood.empty() && audit_verdict(audit, rule) == sim::Verdict::undecided;
 }
 
 std::string verdict_of(const sim::Audit& audit, sim::AuditRule rule) {
   std::string text = worst_of_one_failure(audit, rule) + remaining_weakness(audit);
-  if (lacks_verdict(audit, rule) || sim::tolerance_of(audit, rule) == sim::Tolerance::no) return text;
+  if (lacks_verdict(audit, rule) || audit_verdict(audit, rule) == sim::Verdict::safety_violated) return text;
   if (!audit.advice.empty()) text += " The brokers' defaults would put a new topic at risk.";
   for (const std::string& sentence : audit.scope) text += " " + sentence;
   return text;
 }
 
 std::string gate_line(const sim::Audit& audit, sim::AuditRule rule) {
-  if (sim::tolerance_of(audit, rule) == sim::Tolerance::yes) return pass_line(audit, rule);
+  if (audit_verdict(audit, rule) == sim::Verdict::passed) return pass_line(audit, rule);
   const std::string subject = rule ? fmt::format("--tolerate {}", *rule) : "The audit";
   if (const sim::AuditFinding* worst = first_breaking(audit, rule, false))
     return fmt::format("{} fails{}: {}.", subject, rule ? "" : " on avoidable harm", heading_of(*worst));

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include <map>
+#include "sim/verdict/check.h"
 #include "tools/audit/search/finding.h"
 #include "tools/audit/search/worst.h"
 
@@ -102,17 +103,8 @@ inline bool is_open(const AuditFinding& finding, AuditRule rule) {
   return finding.rests_on_placement || (!rule && finding.rests_on_release);
 }
 
-enum class Tolerance : std::uint8_t { yes, no, unknown };
-
-inline Tolerance tolerance_of(const Audit& audit, AuditRule rule) {
-  if (rule == 2 && audit.two_crashes_stop_writes) return Tolerance::no;
-  bool is_known = audit.not_understood.empty();
-  for (const AuditFinding& finding : audit.findings) {
-    if (!breaks(finding, rule)) continue;
-    if (!is_open(finding, rule)) return Tolerance::no;
-    is_known = false;
-  }
-  return is_known ? Tolerance::yes : Tolerance::unknown;
-}
+// Each finding that breaks the rule is a broken check, or an undecided one if it is open.
+std::vector<Check> checks_of(const Audit& audit, AuditRule rule);
+inline Verdict audit_verdict(const Audit& audit, AuditRule rule) { return verdict_of(checks_of(audit, rule)); }
 
 }  // namespace sim

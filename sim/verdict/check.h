@@ -1,5 +1,4 @@
-// One thing that a run or a session is tested for. The verdict comes from the checks alone, and reports only print
-// them.
+// One thing that a command tests. Every verdict comes from a list of checks, and reports only print them.
 #pragma once
 
 #include <cstdint>
@@ -11,18 +10,23 @@
 
 namespace sim {
 
-// `internal_error`: the ledger does not balance, which is a bug of this program.
-enum class Verdict : std::uint8_t { passed, safety_violated, not_met, vacuous, internal_error };
-inline constexpr std::size_t kVerdicts = 5;
-std::string_view name_of(Verdict verdict);
-int exit_code(Verdict verdict);  // of exit_codes.h
-// Ranks passed, vacuous, not met, safety violated and internal error, in this order.
-int severity_of(Verdict verdict);
+// From the best to the worst.
+enum class Verdict : std::uint8_t {
+  passed,
+  unfinished,  // a search has found nothing, but has not tried every schedule
+  undecided,
+  not_met,
+  safety_violated,
+  nondeterministic,
+  bad_input,       // one of several files cannot be loaded
+  internal_error,  // the ledger does not balance, which is a bug of this program
+};
+std::string_view name_of(Verdict verdict);  // as in JSON
 
 struct Check {
   // The comments say what `row` indexes.
   enum class Subject : std::uint8_t {
-    run,          // the run or session as a whole; listed only if the check has not held
+    run,          // the run, the session or the command as a whole; a run lists it only if it has not held
     expectation,  // Plan::expectations
     fault,        // Plan::faults; the fault must have an effect
     invariant,    // model::invariants(); undecided if the run has not exercised the invariant
@@ -43,9 +47,16 @@ struct Check {
   std::int32_t line = 0;         // in the scenario's file; 0 if the check stands in none
 };
 
+// These return a check of the subject `run`.
+Check decided_check(std::string name, bool has_held, Verdict if_broken);
+Check undecided_check(std::string name, std::string reason = "", std::string cure = "");
+Check broken_load_check();  // of a file that cannot be loaded
+
 Verdict verdict_of(const Check& check);
 inline bool prevents_pass(const Check& check) { return verdict_of(check) != Verdict::passed; }
-// Returns the worst verdict of the checks. A run without any check is vacuous.
+// Returns the worst verdict of the checks. Without any check, that is `undecided`.
 Verdict verdict_of(std::span<const Check> checks);
+// Returns one check with the verdict of all, which can stand for a run in the list of a command.
+Check deciding_check(std::span<const Check> checks);
 
 }  // namespace sim
