@@ -143,7 +143,7 @@ int write_cluster(const NewArguments& arguments, const std::string& stem) {
   const std::vector<std::string>& unread = cluster->described.not_understood;
   if (!loss.empty() && !unread.empty()) {
     scenarios::Value origins = scenarios::tree_of_json("{}");
-    member_in(origins, "not_understood") = scenarios::strings_value(unread);
+    note_not_understood(cluster->described, origins);
     loss = with_origins(loss, origins);
   }
   const std::string path = stem + ".json";

@@ -71,7 +71,8 @@ scenarios::Result<Searched> searched_of_plan(const std::string& path, const std:
   scenarios::Value scenario = scenarios::scenario_of(plan, origin);
   // A goal is about the run itself, so what the files left open must not keep it undecided.
   if (scenario.find("origins") != nullptr) {
-    for (const char* key : {"not_understood", "samples_clients"}) erase_member(member_in(scenario, "origins"), key);
+    for (const char* key : {"not_understood", "stand_ins", "samples_clients"})
+      erase_member(member_in(scenario, "origins"), key);
     if (scenario.find("origins")->members.empty()) erase_member(scenario, "origins");
   }
   scenarios::Result<sim::Plan> again = scenarios::load_scenario("", scenarios::json_of(scenario));

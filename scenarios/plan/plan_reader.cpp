@@ -129,6 +129,12 @@ void read_plan_origins(const Value& value, sim::Plan::Origins& origins, Problems
       if (key == "not_understood") origins.not_understood.push_back(text);
     }
   }
+  // Release 0.8.0 saved this fact only as a part of its sentences.
+  const auto names_stand_in = [](const std::string& sentence) { return sentence.contains(" is unknown, because "); };
+  const Value* stand_ins = value.find("stand_ins");
+  origins.has_stand_ins = stand_ins == nullptr ? std::ranges::any_of(origins.not_understood, names_stand_in)
+                                               : read_boolean(*stand_ins, "\"stand_ins\"", problems).value_or(false) &&
+                                                     !origins.not_understood.empty();
 }
 
 void read_header(const Value& root, sim::Plan& plan, Problems& problems) {

@@ -267,6 +267,7 @@ struct Plan {
   // Where the plan comes from, and what it leaves out. The events do not depend on this, but the verdict does.
   struct Origins {
     std::vector<std::string> not_understood;  // sentences; with any, no expectation counts as met
+    bool has_stand_ins = false;               // one of those parts is a setting, for which the run has another value
     bool samples_clients = false;             // the clients stand for the traffic of all partitions
     bool has_typed_faults = false;            // the faults without a line come from --fault
     bool has_open_end = false;                // the user has chosen no end, so `until` may grow (sim/run/story_end.h)

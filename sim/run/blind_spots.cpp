@@ -357,13 +357,11 @@ bool can_hide_harm(std::string_view key) { return std::ranges::count(kHidingSett
 void doubt_blind_limits(const Plan& plan, Outcome& outcome) {
   if (plan.expectations.empty()) return;
   const std::vector<BlindSpot> spots = blind_spots(plan, outcome);
-  const bool has_stand_in = model::has_any(
-      plan.origins.not_understood, [](const std::string& one) { return one.find(kIsUnknown) != std::string::npos; });
   for (std::size_t i = 0; i < plan.expectations.size(); ++i) {
     ExpectationResult& result = outcome.expectations[i];
     const Expectation& row = plan.expectations[i];
     const bool is_broken = result.decided && !result.met;
-    if (allows_any_loss(row) || (is_broken && !has_stand_in)) continue;
+    if (allows_any_loss(row) || (is_broken && !plan.origins.has_stand_ins)) continue;
     const std::optional<std::size_t> harm = limited_harm(row);
     const auto spot = std::ranges::find_if(spots, [&](const BlindSpot& one) { return harm && one.harms[*harm]; });
     const Doubt missing = outcome.has_figures ? doubt_of_missing_client(plan, row) : Doubt::none;

@@ -26,9 +26,6 @@ std::vector<std::string> features_that_hide_records(const Plan& plan);
 // Whether the table of the ignored settings that can matter has this key.
 bool can_hide_harm(std::string_view key);
 
-// A sentence about input that was not understood has these words if the run uses a stand-in for a server's setting.
-inline constexpr std::string_view kIsUnknown = " is unknown, because ";
-
 // Makes undecided the limits and guards on those harms, the guards on clients that the plan lacks, and every
 // expectation if the cluster's files were not understood. A broken expectation stays broken, unless a stand-in may have
 // broken it.

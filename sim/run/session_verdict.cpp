@@ -39,7 +39,8 @@ bool has_traffic_during(const Plan& plan, const Outcome& outcome, Time from, Tim
          (std::any_of(inputs.rbegin(), inputs.rend(), is_later) || is_hindered(outcome, from, until, kLate));
 }
 
-bool is_unrelated(const Plan& plan, const Outcome& outcome, const AppliedFault& applied) {
+bool is_unrelated(const Plan& plan, const Outcome& outcome, const RecordedFault& recorded) {
+  const AppliedFault& applied = recorded.applied;
   const model::ClusterConfig& config = plan.config;
   const auto is_unused = [&](model::NodeId node) {
     return config.is_broker(node) &&
@@ -53,7 +54,7 @@ bool is_unrelated(const Plan& plan, const Outcome& outcome, const AppliedFault& 
   };
   // A reassignment changes the replicas, and a broker may be the controller.
   if (std::ranges::count(plan.faults, FaultKind::reassign, &Fault::kind) > 0 ||
-      applied.note.find("controller") != std::string::npos)
+      std::ranges::contains(applied.who.empty() ? applied.from : applied.who, recorded.controller))
     return false;
   return are_unused(applied.who) || are_unused(applied.from) || are_unused(applied.to);
 }
@@ -81,7 +82,7 @@ void add_untested_faults(const Plan& plan, const Outcome& outcome, std::vector<C
         fault.kind == FaultKind::heal)
       continue;
     if (first == nullptr) first = &applied;
-    is_related |= !is_unrelated(plan, outcome, applied);
+    is_related |= !is_unrelated(plan, outcome, recorded);
     if (!session.drill.empty() ||
         has_traffic_during(plan, outcome, applied.at, fault.lasts ? applied.at + *fault.lasts : plan.until))
       continue;

@@ -75,6 +75,7 @@ struct ClusterKnowledge {
   ValueOrigins origins{};
   // Input that can affect replication and that the scenario does not reflect. One sentence each, with what settles it.
   std::vector<std::string> not_understood{};
+  bool has_stand_ins = false;  // one of those parts is a server's setting, for which the scenario has another value
   std::set<std::int32_t> unknown_racks{};   // Kafka's ids of the brokers that have a rack which the files do not show
   std::vector<sim::Reassignment> moving{};  // the final replicas of running reassignments
   // Partitions without a leader, such as "orders-1", although the members of their ISRs seem to run. A scenario cannot

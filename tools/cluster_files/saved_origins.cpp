@@ -70,6 +70,7 @@ void saved_members(OriginsFile& file, const auto& visit) {
   visit("plausible_releases", file.releases);
   visit("assumptions", file.cluster.assumptions);
   visit("not_understood", known.not_understood);
+  visit("stand_ins", known.has_stand_ins);
   visit("placement", known.origins.placement);
   visit("default_min_insync_replicas", known.origins.default_min_insync_replicas);
   visit("default_replication_factor", known.default_replicas);

@@ -168,6 +168,11 @@ void cover_faults(const Value& scenario, const ScenarioEdits& edits, SampledClie
 
 }  // namespace
 
+void note_not_understood(const WhatIfCluster& cluster, Value& origins) {
+  if (!cluster.not_understood.empty()) member_in(origins, "not_understood") = strings_value(cluster.not_understood);
+  if (cluster.has_stand_ins) member_in(origins, "stand_ins") = tree_of_json("true");
+}
+
 std::string what_if_scenario(const WhatIfCluster& cluster, const ScenarioEdits& edits) {
   sim::Plan plan = load_scenario("", cluster.story).value.value();
   Value scenario = tree_of_json(cluster.story);
@@ -195,11 +200,11 @@ std::string what_if_scenario(const WhatIfCluster& cluster, const ScenarioEdits& 
   if (lacks_clients && !edits.faults.empty()) cover_faults(scenario, edits, sampled);
   member_in(scenario, "clients").items = sampled.clients();
 
-  std::vector<std::string> open = cluster.not_understood;
+  WhatIfCluster open{.story = "", .not_understood = cluster.not_understood, .has_stand_ins = cluster.has_stand_ins};
   if (cluster.has_unknown_racks &&
       model::has_any(edits.faults, [](const std::string& words) { return words.find("rack(") != std::string::npos; }))
-    open.emplace_back("The files do not show the rack of every broker; give --broker-racks.");
-  if (!open.empty()) member_in(member_in(scenario, "origins"), "not_understood") = strings_value(open);
+    open.not_understood.emplace_back("The files do not show the rack of every broker; give --broker-racks.");
+  note_not_understood(open, member_in(scenario, "origins"));
   if (!cluster.ignored_settings.empty())
     member_in(member_in(scenario, "origins"), "ignored_settings") = strings_value(cluster.ignored_settings);
   std::string& title = member_in(scenario, "title").text = "Your cluster, with clients on ";

@@ -12,7 +12,11 @@ struct WhatIfCluster {
   std::vector<std::string> placed_topics{}, not_understood{};
   bool has_unknown_racks = false;
   std::vector<std::string> ignored_settings{};
+  bool has_stand_ins = false;
 };
+
+// Adds the members about the input that was not understood to a scenario's "origins".
+void note_not_understood(const WhatIfCluster& cluster, Value& origins);
 
 // Up to 100 copies of the story's clients, each with a consumer, cover the audit's classes of partitions and the groups
 // that the faults of `edits` hit (sim/run/impact/client_reach.h). One topic of each kind whose placement is unknown

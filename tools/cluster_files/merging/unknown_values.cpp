@@ -8,7 +8,6 @@
 
 #include "scenarios/json/lookalikes.h"
 #include "scenarios/plan/settings.h"
-#include "sim/run/blind_spots.h"
 #include "tools/cluster_files/merging/disagreements.h"
 
 namespace scenarios {
@@ -44,7 +43,8 @@ bool are_voters_known(const std::vector<NodeFile>& nodes, const ClusterInput& in
 }
 
 void note_unknown_value(const StatedSetting& setting, ClusterInput& input) {
-  input.knowledge.not_understood.push_back(setting.property.key + std::string(sim::kIsUnknown) +
+  input.knowledge.has_stand_ins = true;
+  input.knowledge.not_understood.push_back(setting.property.key + " is unknown, because " +
                                            input.name_of(setting.key_place().line()) +
                                            " has a placeholder; write its value.");
 }

@@ -3,7 +3,6 @@
 #include <utility>
 
 #include "scenarios/json/lookalikes.h"
-#include "sim/run/blind_spots.h"
 #include "tools/cluster_files/deployments/deployment.h"
 #include "tools/cluster_files/readers/cluster_input.h"
 #include "tools/cluster_files/readers/file_kinds.h"
@@ -59,8 +58,8 @@ void note_template_logic(const ProcessPart& part, ClusterInput& input) {
     return key.starts_with("{{") || key.starts_with("{%") || key.starts_with("<%") || key.starts_with("${");
   });
   if (logic == part.settings.end()) return;
-  input.assumes_settings = input.hides_settings = true;
-  input.knowledge.not_understood.push_back("Any setting" + std::string(sim::kIsUnknown) +
+  input.assumes_settings = input.hides_settings = input.knowledge.has_stand_ins = true;
+  input.knowledge.not_understood.push_back("Any setting is unknown, because " +
                                            input.name_of(logic->key_place().line()) +
                                            " is the code of a template; give the file as the process gets it.");
 }
