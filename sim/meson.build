@@ -63,6 +63,7 @@ impact_sources = number_words_source + files(
   'run/impact/open_path.cpp',
   'run/impact/periods.cpp',
   'run/impact/reasons.cpp',
+  'run/impact/stops.cpp',
   'run/kept_facts.cpp',
   'run/ledger/fetches.cpp',
   'run/ledger/open_records.cpp',

@@ -11,6 +11,7 @@
 #include "scenarios/plan/kafka_clients.h"
 #include "sim/run/impact/episodes.h"
 #include "sim/run/impact/harms.h"
+#include "sim/run/impact/stops.h"
 
 namespace scenarios {
 namespace {
@@ -131,6 +132,7 @@ PlayedImpact played_impact(const sim::Plan& plan, const PlayedHistory& history, 
   impact.series.step = sim::kLate;  // the meter divides by it, although a play has no samples
   sim::Evidence evidence(config);
   keep_ledger(played.plan, history, faults, evidence, impact);
+  measure_stops(config, evidence, faults, impact);
   played.records = harmed_records_in(evidence, config);
   impact.episodes = unexplained_episodes(config, evidence, faults.empty() ? sim::kNoEnd : faults.front().from);
   impact.harms = measure_harms(played.plan, evidence, faults, played.outcome);

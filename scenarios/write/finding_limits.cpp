@@ -59,8 +59,8 @@ void end_lasting_faults(const sim::Plan& plan, std::size_t fixed_faults, Value& 
   }
 }
 
-// The goal counts a silence from the end of the faults, whereas a limit counts the whole stop.
-void limit_silence(const sim::Goal& goal, Shrunk& finding) {
+// The goal counts only the part of a stop that follows the faults, so the limit allows the part before.
+void limit_stop(const sim::Goal& goal, Shrunk& finding) {
   constexpr std::size_t kStoppedWrites = sim::harm_index("writes_stopped_us");
   const sim::Outcome outcome = sim::run(finding.plan, {.keep_figures = true});
   const model::Duration excess = longest_time(goal, finding.plan, outcome) - goal.least;
@@ -125,7 +125,7 @@ Shrunk with_limit_of_goal(Shrunk finding, const sim::Goal& goal, std::size_t fix
     add_limit(sim::harm_index("records_reordered"), "at_most", integer_value(0), scenario);
   if (goal.kind == Kind::offline)
     add_limit(sim::harm_index("no_leader_us"), "less_than", time_value(goal.least), scenario);
-  if (goal.kind == Kind::silent) limit_silence(goal, finding);
+  if (goal.kind == Kind::silent) limit_stop(goal, finding);
   return finding;
 }
 

@@ -25,6 +25,7 @@ struct PartitionWrites {
 struct Waits {
   // In microseconds: a partition served none of its waiting records for at least kLate.
   Ranges stalls{};
+  Ranges stops{};                 // likewise: the stalls, and the waits that consist mostly of one (impact/stops.h)
   Ranges unseen{};                // likewise: a real client could not be served, and may have waited without showing it
   Doubt cut_short = Doubt::none;  // why the end of a stop was not seen
   std::int64_t waiting = 0;       // records without an outcome at the end, including those in flight

@@ -2,6 +2,7 @@
 #include "model/data/sizes.h"
 #include "model/node.h"
 #include "sim/run/impact/harms.h"
+#include "sim/run/impact/stops.h"
 
 #include <algorithm>
 #include <utility>
@@ -58,10 +59,11 @@ Figures::Figures(const Plan& plan, const model::History& history, const std::vec
       history_(history),
       nodes_(nodes),
       impairments_(plan.config.node_count()),
-      evidence_(options.totals_only ? std::nullopt : std::optional<Evidence>(plan.config)),
-      outages_(plan, history, impairments_, evidence_ ? &*evidence_ : nullptr),
+      kept_(plan.config),
+      evidence_(options.totals_only ? nullptr : &kept_),
+      outages_(plan, history, impairments_, evidence_),
       records_(history),
-      ledger_(plan, records_, evidence_ ? &*evidence_ : nullptr) {
+      ledger_(plan, records_, &kept_, options.totals_only) {
   series_.step = sample_step(plan.until, options.keep_metrics);
   if (options.keep_metrics) scraper_.emplace(plan);
 }
@@ -133,7 +135,9 @@ void Figures::take_sample(const World& world) {
 void Figures::on_reports(Time at, NodeId client, const model::ClientReports& reports) {
   for (const model::ClientReport& report : reports.all) {
     ledger_.on_report(at, client, report);
-    if (evidence_) evidence_->on_report(at, client, report);
+    const bool is_start =
+        std::holds_alternative<model::WritesBegin>(report) || std::holds_alternative<model::ReadsBegin>(report);
+    if (evidence_ || is_start) kept_.on_report(at, client, report);
   }
 }
 
@@ -242,6 +246,7 @@ void Figures::conclude(Time end, Outcome& outcome) {
   }
   const std::vector<FaultPeriod> faults = fault_periods(plan_, outcome);
   ledger_.conclude(end, outcome.impact, faults);
+  measure_stops(plan_.config, kept_, faults, outcome.impact);
   // A broken protocol may lose or invent records in any way.
   if (std::ranges::any_of(outcome.invariants, &InvariantResult::broken)) outcome.impact.imbalances.clear();
 

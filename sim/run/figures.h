@@ -53,7 +53,8 @@ class Figures {
   const model::History& history_;
   const std::vector<model::Node>& nodes_;
   Impairments impairments_;
-  std::optional<Evidence> evidence_;  // unless only totals are wanted
+  Evidence kept_;       // has only the clients' starts and waits if only totals are wanted
+  Evidence* evidence_;  // null in that case
   std::optional<MetricScraper> scraper_;
   Series series_;
   Time next_look_;  // Kafka's metrics are scraped between the samples too

@@ -71,7 +71,6 @@ struct Silence {
   model::Duration lasted;
   Time from;
   std::int32_t fault = kNoFault;  // index into Outcome::faults: what it most likely goes back to
-  Measure measure(Time end) const { return lasting_if(lasted.us, from + lasted >= end); }  // in a run with that end
   bool operator==(const Silence&) const = default;
 };
 

@@ -96,11 +96,12 @@ Stretch longest_stretch(const Goal& goal, const Plan& plan, const Outcome& outco
   const bool is_stuck =
       !ending.leaderless.empty() || !ending.below_min_isr.empty() || ending.controller == model::kNoNode;
   for (std::size_t i = 0; goal.kind == Goal::Kind::silent && i < outcome.impact.producers.size(); ++i) {
-    const Silence& silence = outcome.impact.producers[i].silence;
-    const Time end = silence.from + silence.lasted;
-    if (is_broken && (is_stuck || end >= plan.until)) continue;
-    const model::Duration lasted = end - std::max(silence.from, end_of_faults(outcome, end));
-    if (lasted > longest.lasted) longest = {lasted, end, plan.config.producers[i].name};
+    for (const auto& [from, until] : outcome.impact.producers[i].waits.stops.all()) {
+      const Time end{until};
+      if (is_broken && (is_stuck || end >= plan.until)) continue;
+      const model::Duration lasted = end - std::max(Time{from}, end_of_faults(outcome, end));
+      if (lasted > longest.lasted) longest = {lasted, end, plan.config.producers[i].name};
+    }
   }
   for (const PartitionOutage& outage : outcome.impact.outages) {
     if (goal.kind != Goal::Kind::offline || outage.leaderless.longest <= longest.lasted) continue;
@@ -118,7 +119,7 @@ std::optional<Reached> long_stretch(const Goal& goal, const Plan& plan, const Ou
                              std::to_string(tenths % 10) + " s";
   if (goal.kind == Goal::Kind::offline)
     return Reached{"offline", found.whose + " has no leader for " + length, found.end, false, {}, found.partition};
-  return Reached{"silent", found.whose + " has no acknowledgement for " + length + " after the last fault", found.end};
+  return Reached{"silent", found.whose + " is still waiting " + length + " after the last fault", found.end};
 }
 
 std::string text_with_amount(const Expectation& row, const ExpectationResult& result) {

@@ -14,7 +14,7 @@ struct Goal {
   enum class Kind : std::uint8_t {
     breaks,      // `invariant` is broken; without one, any that this version of Kafka keeps, or the user's
     lost,        // a later leader lacks records that were acknowledged with `acks`
-    silent,      // a producer has no acknowledgement for `least`, counted from the end of the faults
+    silent,      // the writes of a producer stay stopped for `least` after the end of the faults
     offline,     // a partition has no leader for `least`
     met,         // every expectation of the plan is met
     unmet,       // one of them is not
@@ -44,7 +44,7 @@ struct Reached {
 RunOptions options_for(const Goal& goal);
 // nullopt: the run does not reach the goal.
 std::optional<Reached> reached_by(const Goal& goal, const Plan& plan, const Outcome& outcome);
-// Returns the run's longest silence or time without a leader, as a goal of that kind counts it.
+// Returns the run's longest stop or time without a leader, as a goal of that kind counts it.
 model::Duration longest_time(const Goal& goal, const Plan& plan, const Outcome& outcome);
 // From 0 to 100.
 std::int64_t nearness(const Goal& goal, const Plan& plan, const Outcome& outcome);

@@ -2,7 +2,7 @@
 // - Count a new harm in sim/run/ledger, measure it in sim/run/impact/harms.cpp, word it in
 //   reports/run/impact_words.cpp, and give it a run in tests/cli/measures_test.py. Its row in
 //   sim/kernel/harm_measures.h brings it to expectations, to `compare` and to the JSON output. `find` and the audit's
-//   search read the ledger's totals and longest waits, but no episodes.
+//   search read the ledger's totals and the stops, but no episodes.
 // - List a phase or reason in sim/run/impact/mechanisms.h, and word it in reports/run/mechanism_words.cpp. A deviation
 //   from Kafka that can decide a result needs a condition in reports/fidelity and a case in limits_test.py.
 // - Add a remedy with its price to tools/remedies/catalogue.cpp, its rule to one of the *_proposals.cpp beside that
@@ -18,6 +18,7 @@
 #include "sim/run/impact/client_reach.h"
 #include "sim/run/impact/episodes.h"
 #include "sim/run/impact/periods.h"
+#include "sim/run/impact/stops.h"
 
 namespace sim {
 namespace {
@@ -85,28 +86,17 @@ class HarmMeter {
   }
 
  private:
-  // A new client may take a while to connect, unless a fault could be the reason.
-  bool is_warm_up(Time from, Time until) const {
-    return std::ranges::none_of(faults_, [&](const FaultPeriod& fault) { return fault.from <= until; }) &&
-           follows_client_start(plan_.config, evidence_, from, until);
-  }
-
   template <typename Client>
   void add_client(model::NodeId id, const Client& client, Traffic& traffic) {
-    Ranges stopped = client.waits.stalls;
     bool is_stuck = client.waits.cut_short == Doubt::ongoing;
     for (const std::vector<Harmed>& group : groups_[id]) {
       const Time from = group.front().from, until = end_of_group(group);
       const bool is_wait = !counts_records(group.front().kind);
       const bool has_ended = std::ranges::all_of(group, &Harmed::ended) && until != impact_.application_end;
-      if (is_wait && has_ended && is_warm_up(from, until)) {
-        stopped.remove(from.us, until.us);
-        continue;
-      }
+      if (is_warm_up(group, plan_.config, evidence_, faults_, impact_)) continue;
       for (const Harmed& one : group) partitions_.insert(one.partition);
       if (!is_wait) continue;
       traffic.slow.add(from.us, until.us);
-      if (is_stall(group)) stopped.add(from.us, until.us);
       if (has_growing_lag(group, evidence_, impact_.series.step)) traffic.growing.add(from.us, until.us);
       traffic.longest_wait =
           std::max(traffic.longest_wait, std::ranges::max(group, {}, &Harmed::longest_wait).longest_wait);
@@ -116,7 +106,7 @@ class HarmMeter {
       traffic.ends_late = is_stuck = true;
       if (is_stall(group)) traffic.cut_short = Doubt::ongoing;
     }
-    traffic.stopped.add(stopped);
+    traffic.stopped.add(client.waits.stops);
     traffic.unseen.add(client.waits.unseen);
     traffic.has_records |= client.waits.has_records;
     traffic.meets_fault |= client.waits.meets_fault;

@@ -1,8 +1,7 @@
 // Measures each row of kHarmMeasures from the ledger's account and the states of the cluster. The kinds and causes of
 // episodes play no part, so a wrong diagnosis cannot decide a limit.
 //
-// Traffic is slow while some record is late. It is stopped while a partition has served none of its waiting records for
-// kLate, and throughout a wait of which such a stall takes half. A stop therefore counts as slow too.
+// Traffic is slow while some record is late, so a stop (stops.h) counts as slow too.
 #pragma once
 
 #include <vector>

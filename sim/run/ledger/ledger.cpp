@@ -15,11 +15,12 @@ RecordRange written_by(model::NodeId producer, const Records& fact) {
 
 }  // namespace
 
-Ledger::Ledger(const Plan& plan, const RecordHistory& history, Evidence* evidence)
+Ledger::Ledger(const Plan& plan, const RecordHistory& history, Evidence* evidence, bool keeps_only_waits)
     : plan_(plan),
       config_(plan.config),
       history_(history),
-      evidence_(evidence),
+      waits_(evidence),
+      evidence_(keeps_only_waits ? nullptr : evidence),
       writers_(config_.producers.size()),
       readers_(config_.consumers.size()),
       partitions_(config_.partitions.size()) {
@@ -99,7 +100,7 @@ void Ledger::note_wait(Harmed wait, Time served, Patience patience) {
   Waits& waits = is_write ? writer(wait.node).figures.waits : reader(wait.node).figures.waits;
   waits.has_records = true;
   if (wait.stall() >= kLate + patience.linger) waits.stalls.add(wait.stall_from.us, wait.until.us);
-  if (evidence_ != nullptr) evidence_->add(wait);
+  if (waits_ != nullptr) waits_->add(wait);
 }
 
 void Ledger::note_imbalance(model::NodeId client, model::PartitionId partition, std::string_view what) {

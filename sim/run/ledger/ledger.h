@@ -41,7 +41,7 @@ struct FaultPeriod {
 class Ledger {
  public:
   // All arguments outlive it, and `evidence` may be null. The history learns each fact before the ledger does.
-  Ledger(const Plan& plan, const RecordHistory& history, Evidence* evidence);
+  Ledger(const Plan& plan, const RecordHistory& history, Evidence* evidence, bool keeps_only_waits = false);
 
   void on_report(Time at, model::NodeId client, const model::ClientReport& report);
   void on_fact(Time at, model::NodeId node, const model::Fact& fact);
@@ -285,7 +285,7 @@ class Ledger {
   const Plan& plan_;
   const model::ClusterConfig& config_;
   const RecordHistory& history_;
-  Evidence* evidence_;
+  Evidence *waits_, *evidence_;  // the second is null if only the waits are kept
   std::vector<Writer> writers_;
   std::vector<Reader> readers_;
   std::vector<Partition> partitions_;

@@ -8,6 +8,7 @@
 #include "scenarios/plan/settings.h"
 #include "scenarios/write/writer.h"
 #include "sim/run/experiment/paired.h"
+#include "sim/run/impact/stops.h"
 #include "tools/audit/findings/evidence.h"
 #include "tools/audit/search/loss_causes.h"
 #include "tools/remedies/design_rules.h"
@@ -49,7 +50,8 @@ std::optional<model::Duration> longest_stop(const Survey& survey, sim::FaultKind
   const sim::Plan plan =
       sim::plan_of(plan_of_tree(scenario).value(), *longest.attempt, surveyor.options().repair, false);
   surveyor.count(1);
-  return sim::run(plan, {.keep_figures = true, .totals_only = true}).impact.producers.front().silence.lasted;
+  const sim::Outcome outcome = sim::run(plan, {.keep_figures = true, .totals_only = true});
+  return sim::longest_stop(outcome.impact.producers.front().waits).length();
 }
 
 struct Failovers {

@@ -164,9 +164,14 @@ std::int64_t most_losing_by_several(const std::map<sim::Risk, std::int64_t>& ris
 std::string everyday_text(const sim::EverydayCost& cost) {
   std::vector<std::string> parts;
   const auto rounded = [](model::Duration time) { return tenths(time + model::microseconds(99'999)); };
-  if (cost.crash) parts.push_back("a broker crash stops writes for " + rounded(*cost.crash));
-  if (cost.restart)
-    parts.push_back(fmt::format("a restart {}for {}", parts.empty() ? "stops writes " : "", rounded(*cost.restart)));
+  const auto add = [&](std::string_view failure, model::Duration stop) {
+    const bool follows_stop = !parts.empty() && cost.crash->us > 0;
+    parts.push_back(stop.us == 0
+                        ? fmt::format("{} stops no writes", failure)
+                        : fmt::format("{} {}for {}", failure, follows_stop ? "" : "stops writes ", rounded(stop)));
+  };
+  if (cost.crash) add("a broker crash", *cost.crash);
+  if (cost.restart) add("a restart", *cost.restart);
   return parts.empty() ? "" : "Everyday cost: " + joined(parts, ", ") + ".";
 }
 

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "model/base/stable_sort.h"
+#include "sim/run/impact/stops.h"
 #include "sim/run/threads.h"
 #include "sim/search/draw.h"
 #include "sim/search/goal.h"
@@ -80,16 +81,15 @@ ByHarm<Damage> damage_in(const Plan& plan, const Attempt& attempt, const Outcome
   damage[Harm::records_lost].amount.value = records_lost(plan, outcome, model::Acks::all);
   damage[Harm::acks1_records_lost].amount.value = records_lost(plan, outcome, model::Acks::leader);
   const std::optional<Time> repair = first_repair(plan, attempt);
-  const Silence& silence = outcome.impact.producers.front().silence;
-  const Time heard = silence.from + silence.lasted;
+  const Stop stop = longest_stop(outcome.impact.producers.front().waits);
   // The time between two records is no refusal.
-  if (silence.lasted <= plan.config.producers.front().interval * 2) return damage;
-  const bool waits = repair && silence.from < *repair && *repair <= heard;
-  damage[Harm::writes_refused] = {silence.measure(plan.until), waits};
+  if (stop.length() <= plan.config.producers.front().interval * 2) return damage;
+  const bool waits = repair && stop.from < *repair && *repair <= stop.until;
+  damage[Harm::writes_refused] = {lasting_if(stop.length().us, stop.until >= plan.until), waits};
   if (outcome.impact.outages.empty()) return damage;
   const model::Duration leaderless = outcome.impact.outages.front().leaderless.longest;
   // A controller that hears no broker takes all leaders away on paper. They do not learn of it, and take writes.
-  if (leaderless > silence.lasted + kAWhile) return damage;
+  if (leaderless > stop.length() + kAWhile) return damage;
   // A leader that is cut off counts as leader until its session is over.
   const bool is_unled = waits && leaderless >= (*repair - attempt.failures.back().fault.at) / 2;
   damage[Harm::leaderless] = {lasting_if(leaderless.us, !outcome.impact.ending.leaderless.empty()), is_unled};
@@ -272,7 +272,7 @@ std::vector<Attempt> pairs_after(const std::vector<Attempt>& singles, std::vecto
   return attempts;
 }
 
-// The failures with the longest silence get more seeds, and the longest of those still more.
+// The failures with the longest stop get more seeds, and the longest of those still more.
 void add_second_looks(const Plan& probe, std::vector<Attempt>& attempts, const WorstOptions& options) {
   struct Round {
     std::size_t failures, seeds;
