@@ -132,6 +132,7 @@ reports_sources = with_nodes + with_rules + files(
   'text/file_problem.cpp',
   'text/json_writer.cpp',
   'text/junit_xml.cpp',
+  'text/loss_words.cpp',
   'text/words.cpp',
   'text/wrap.cpp',
   'why/episode_history.cpp',

@@ -7,6 +7,7 @@
 #include "reports/describe/tables.h"
 #include "reports/run/log_words.h"
 #include "reports/run/mechanism_words.h"
+#include "reports/text/loss_words.h"
 #include "reports/text/words.h"
 #include "sim/run/impact/mechanisms.h"
 
@@ -75,7 +76,10 @@ Table words_table() {
     add(name_of(static_cast<sim::ReasonKind>(i)), fmt::format("A reason for an episode: {}.", kReasonMeanings[i]));
   for (int i = 1; i <= static_cast<int>(model::LossReason::fixed_replication_bug); ++i)
     add(name_of(static_cast<model::LossReason>(i)),
-        fmt::format("A reason for a loss: {}.", loss_text(static_cast<model::LossReason>(i))));
+        fmt::format("A reason for a loss: {}.", words_of_loss({static_cast<model::LossReason>(i)}).clause));
+  const sim::LossCause of_disk{model::LossReason::power_loss, true};
+  add(name_of(of_disk),
+      fmt::format("A cause of a loss, whose fact has the reason power_loss: {}.", words_of_loss(of_disk).clause));
   for (const NeedWords& need : need_words())
     add(need.name, fmt::format("A broker could not {}, because {}.", need.verb, need.reason));
   return table;

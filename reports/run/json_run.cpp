@@ -75,6 +75,20 @@ void write_fault(JsonWriter& json, const sim::RecordedFault& fault, const sim::P
   json.end_object();
 }
 
+void write_losses(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome) {
+  json.key("losses");
+  json.begin_array();
+  for (const sim::CausedLoss& loss : losses_by_cause(plan, outcome)) {
+    json.begin_object();
+    json.member("producer", plan.config.name_of(loss.producer));
+    json.member("records", loss.records);
+    json.member("cause", name_of(loss.cause));
+    json.member("kafka_bug", loss.is_kafka_bug);
+    json.end_object();
+  }
+  json.end_array();
+}
+
 void write_expectations(JsonWriter& json, const sim::Plan& plan, const sim::Outcome& outcome) {
   json.key("expectations");
   json.begin_array();
@@ -144,6 +158,7 @@ void write_run(JsonWriter& json, const JsonRun& run) {
   if (const auto loss = std::ranges::find(outcome.checks, sim::kLossCheck, &sim::Check::name);
       loss != outcome.checks.end())
     json.member("failing_loss", sentence_of(*loss));
+  write_losses(json, plan, outcome);
   write_expectations(json, plan, outcome);
   json.list("dropped_expectations", plan.notes.dropped_expectations);
   json.member("assumptions", assumptions_sentence(plan));

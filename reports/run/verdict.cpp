@@ -3,17 +3,15 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <map>
-#include <tuple>
 #include <utility>
 #include <vector>
 
-#include "model/rules/gaps.h"
 #include "reports/run/harm_totals.h"
 #include "reports/run/impact_words.h"
-#include "reports/story/lost_disks.h"
+#include "reports/text/loss_words.h"
 #include "reports/text/words.h"
 #include "sim/run/checks.h"
+#include "sim/run/losses.h"
 
 namespace reports {
 namespace {
@@ -133,18 +131,12 @@ std::vector<std::string> harms_in_brief(const sim::Plan& plan, const sim::Outcom
 }
 
 std::string losses_text(const sim::Plan& plan, const sim::Outcome& outcome) {
-  std::map<std::tuple<model::LossReason, model::NodeId, std::string, bool>, std::int64_t> lost;
-  for (const sim::RecordedFact& told : outcome.impact.losses) {
-    const auto& fact = std::get<model::RecordLost>(told.fact);
-    if (fact.reason != model::LossReason::none)
-      lost[{fact.reason, fact.producer, loss_text_of(plan, outcome.faults, told), model::is_kafka_bug(fact)}] +=
-          fact.count;
-  }
   std::vector<std::string> to_bugs, by_design;
-  for (const auto& [key, count] : lost) {
-    const auto& [reason, producer, why, is_bug] = key;
-    std::vector<std::string>& group = is_bug ? to_bugs : by_design;
-    group.push_back(fmt::format("{} of {}: {}", counted(count, "record"), plan.config.name_of(producer), why));
+  for (const sim::CausedLoss& loss : losses_by_cause(plan, outcome)) {
+    if (loss.cause.reason == model::LossReason::none) continue;
+    (loss.is_kafka_bug ? to_bugs : by_design)
+        .push_back(fmt::format("{} of {}: {}", counted(loss.records, "record"), plan.config.name_of(loss.producer),
+                               words_of_loss(loss.cause).clause));
   }
   std::vector<std::string> parts;
   if (!to_bugs.empty()) parts.push_back("lost to a Kafka bug: " + joined(to_bugs, "; "));

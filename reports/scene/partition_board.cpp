@@ -12,6 +12,7 @@
 #include "reports/scene/partition_waits.h"
 #include "reports/scene/servers.h"
 #include "reports/text/escape.h"
+#include "reports/text/loss_words.h"
 #include "reports/text/words.h"
 
 namespace reports::scene {
@@ -175,7 +176,6 @@ void PartitionBoard::on_client_fact(NodeId node, const model::Fact& fact) {
     ++fates_.failures;
   } else if (const auto* lost = std::get_if<model::RecordLost>(&fact)) {
     tallies_[lost->producer].lost += lost->count;
-    losses_[lost->reason] += lost->count;
     fates_.lost.add(lost->producer, first_index(*lost), lost->count);
     ++fates_.losses;
   }
@@ -338,10 +338,9 @@ void PartitionBoard::add_words(const Sight& sight, const model::PartitionState* 
       needed = std::min(needed, sight.world.assignment(partition_).size());
     if (stored->isr.size() < needed) board.alarm = Label("ISR below minimum of {}", std::to_string(needed));
   }
-  for (const auto& [reason, count] : losses_) {
-    board.losses.emplace_back(
-        "{} acknowledged record{} lost: {}", count, plural(count),
-        reason == model::LossReason::none ? Label("Kafka's guarantee is broken") : Label(loss_text(reason)));
+  for (const auto& [cause, count] : losses_) {
+    board.losses.emplace_back("{} acknowledged record{} lost: {}", count, plural(count),
+                              Label(std::string(words_of_loss(cause).clause)));
   }
 }
 

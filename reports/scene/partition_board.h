@@ -7,6 +7,7 @@
 #include "reports/scene/log_copy.h"
 #include "reports/scene/sight.h"
 #include "reports/scene/views.h"
+#include "sim/kernel/loss_cause.h"
 
 namespace reports::scene {
 
@@ -16,6 +17,7 @@ class PartitionBoard {
 
   // Takes a fact about this partition, or about its topic, right after the step that told it.
   void on_fact(const sim::World& world, model::NodeId node, const model::Fact& fact);
+  void count_loss(sim::LossCause cause, std::int64_t records) { losses_[cause] += records; }
   // Takes a batch that has reached the broker, before the facts of that step.
   void on_produce(model::NodeId broker, const model::Batch& batch);
   // `told` is shown instead of the partition's stored state, unless it is null.
@@ -60,7 +62,7 @@ class PartitionBoard {
   std::vector<Replica> replicas_;  // in the order of their first assignment, so that rows keep their places
   std::vector<model::NodeId> producers_, readers_;  // the first few, and all members of groups
   std::map<model::NodeId, Tally> tallies_;
-  std::map<model::LossReason, std::int64_t> losses_;
+  std::map<sim::LossCause, std::int64_t> losses_;
   std::map<std::string, model::Offset> commits_;  // of the first few groups
   RecordFates fates_;
   std::int64_t repeated_ = 0;  // records that reached a broker whose log had them already

@@ -9,6 +9,7 @@
 #include "reports/scene/move_words.h"
 #include "reports/story/step_words.h"
 #include "reports/text/words.h"
+#include "sim/run/losses.h"
 
 namespace reports::scene {
 namespace {
@@ -165,6 +166,8 @@ void Scene::on_fact(sim::Time at, model::NodeId node, const model::Fact& fact) {
   const std::optional<std::size_t> board = boards_.of(fact);
   if (board && *board < boards_.last()) {
     partitions_[*board].on_fact(*world_, node, fact);
+    if (const auto* lost = std::get_if<model::RecordLost>(&fact))
+      partitions_[*board].count_loss(sim::cause_of_loss(plan_, run_.outcome.faults, {at, node, fact}), lost->count);
     is_outdated_[*board] = true;
     return;
   }

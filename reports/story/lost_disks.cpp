@@ -10,30 +10,9 @@
 #include "model/rules/rules.h"
 #include "reports/story/outage_words.h"
 #include "reports/text/words.h"
+#include "sim/run/losses.h"
 
 namespace reports {
-namespace {
-
-bool has_lost_its_disk(const sim::Plan& plan, const std::vector<sim::RecordedFault>& faults, model::NodeId node,
-                       sim::Time until) {
-  const bool is_ephemeral = std::ranges::binary_search(plan.ephemeral, node);
-  return std::ranges::any_of(faults, [&](const sim::RecordedFault& fault) {
-    const sim::FaultKind kind = plan.faults[fault.applied.row].kind;
-    const bool empties = kind == sim::FaultKind::wipe || (is_ephemeral && sim::traits_of(kind).ends_process);
-    return empties && fault.applied.at <= until && std::ranges::count(fault.applied.who, node) > 0;
-  });
-}
-
-}  // namespace
-
-std::string loss_text_of(const sim::Plan& plan, const std::vector<sim::RecordedFault>& faults,
-                         const sim::RecordedFact& loss) {
-  const model::LossReason reason = std::get<model::RecordLost>(loss.fact).reason;
-  if (reason != model::LossReason::power_loss || !has_lost_its_disk(plan, faults, loss.node, loss.at)) {
-    return loss_text(reason);
-  }
-  return "lost disk, no replica that could lead still had them";
-}
 
 std::string new_disk_line(const sim::Plan& plan, const sim::Outcome& outcome) {
   const sim::Ending& ending = outcome.impact.ending;

@@ -8,9 +8,10 @@
 #include "model/rules/gaps.h"
 #include "model/rules/rules.h"
 #include "reports/story/change_words.h"
-#include "reports/story/lost_disks.h"
 #include "reports/story/narrator.h"
+#include "reports/text/loss_words.h"
 #include "reports/text/words.h"
+#include "sim/run/losses.h"
 
 namespace reports {
 
@@ -18,35 +19,6 @@ using model::NodeId;
 using model::PartitionId;
 
 namespace {
-
-// Why acknowledged records can be missing, as a sentence.
-std::string loss_sentence(model::LossReason reason) {
-  switch (reason) {
-    case model::LossReason::none:
-      return "Kafka promises that this cannot happen.";
-    case model::LossReason::acks:
-      return "With acks=1, the old leader did not wait for its followers.";
-    case model::LossReason::unclean_election:
-      return "The unclean election has caused this.";
-    case model::LossReason::power_loss:
-      return "No replica that can lead has kept [c:it|them] on disk.";
-    case model::LossReason::lost_isr_write:
-      return "By a Kafka bug, the old leader missed its own ISR change.";
-    case model::LossReason::reassignment:
-      return "By a Kafka bug, the ISR kept a replica that was being removed.";
-    case model::LossReason::forgotten_isr_change:
-      return "By a Kafka bug, the old leader forgot an ISR change.";
-    case model::LossReason::raised_min_isr:
-      return "By a Kafka bug, the old leader used an old min.insync.replicas.";
-    case model::LossReason::skipped_leader_epoch:
-      return "By a Kafka bug, the old leader trusted outdated follower offsets.";
-    case model::LossReason::reused_sequence:
-      return "By a Kafka bug, the producer reused a sequence number.";
-    case model::LossReason::fixed_replication_bug:
-      return "A later Kafka release has fixed this bug.";
-  }
-  return "";
-}
 
 // `request` is "a fetch", and `epoch` is "leader epoch".
 Wording refusal_wording(const model::RequestFenced& f, const std::string& request, std::string_view epoch) {
@@ -372,7 +344,8 @@ void Narrator::operator()(const model::NotEnoughReplicas& f) {
 
 void Narrator::operator()(const model::RecordLost& f) {
   const std::string cause = model::is_kafka_bug(f) ? ": lost to a Kafka bug, " : ": by design, ";
-  const std::string why = f.reason == model::LossReason::none ? "" : cause + loss_text_of(plan_, faults_, *now_);
+  const LossWords words = words_of_loss(cause_of_loss(plan_, faults_, *now_));
+  const std::string why = f.reason == model::LossReason::none ? "" : cause + std::string(words.clause);
   PartitionStory& known = partitions_[model::index(f.partition)];
   const bool is_cut = known.cutter != model::kNoNode && known.cut_at == now_->at;
   const auto holder = known.former_leaders.find(known.acted_before);
@@ -381,7 +354,7 @@ void Narrator::operator()(const model::RecordLost& f) {
   const bool leads = known.state && known.state->leader == now_->node;
   const std::string label = "<count> [c:record is|records are] lost";
   const std::string lost = "*<count> acknowledged [c:record|records] from <nodes> [c:is|are] lost*";
-  const std::string detail = loss_sentence(f.reason);
+  const std::string detail(words.sentence);
   const std::string sentence = lost + (leads ? ": the [leader|leaders] <who> [lacks|lack] [c:it|them]." : ".");
   tell({.subjects = {config_.name_of(f.partition)},
         .nodes = {name(f.producer)},

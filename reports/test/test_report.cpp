@@ -176,6 +176,10 @@ void write_scenario_members(JsonWriter& json, const TestedScenario& scenario) {
     json.member("records", loss.lost());
     json.member("seed", loss.lost() > 0 ? loss.moment.seed : 0);
     json.member("kind", name_of(worst_harms_of(summary)[sim::harm_index("records_lost")].kind()));
+    json.key("causes");
+    json.begin_array();
+    for (const sim::LossCause cause : loss.loss_causes) json.value(name_of(cause));
+    json.end_array();
     json.end_object();
     json.member("losses_are_expected",
                 std::ranges::any_of(summary.runs, &sim::RunResult::has_loss) && losses_are_expected(summary));

@@ -95,9 +95,9 @@ std::string text_of_test(const std::vector<TestedScenario>& scenarios, bool colo
 //  "expectations": [{"text", "line", "column", "met", "decided", "found", "seed"}],
 //  "faults": [{"text", "line", "column", "effect", "found", "seed"}],
 //  "invariants": [{"name", "kind", "held", "exposed", "suspended", "found", "seed"}],
-//  "lost": {"records", "seed", "kind"}, "losses_are_expected", "problems": [{"severity", "line", "column", "code",
-//  "message", "hint"}], "repeat"}], "passed", "failed"}; "lost" are acknowledged records that no invariant covers, of
-//  the seed that lost most.
+//  "lost": {"records", "seed", "kind", "causes"}, "losses_are_expected", "problems": [{"severity", "line", "column",
+//  "code", "message", "hint"}], "repeat"}], "passed", "failed"}; "lost" are acknowledged records that no invariant
+//  covers, of the seed that lost most.
 std::string json_of_test(const std::vector<TestedScenario>& scenarios);
 // Adds the members of one of those "scenarios" to the open object.
 void write_scenario_members(JsonWriter& json, const TestedScenario& scenario);

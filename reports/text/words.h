@@ -24,7 +24,4 @@ std::string fields_text(const model::Fact& fact, const model::ClusterConfig& con
 // All that there are, clients too: in KRaft mode there is no ZooKeeper.
 std::vector<model::NodeId> nodes_of(const model::ClusterConfig& config);
 
-// Why records may be missing: "acks=1, the leader did not wait for its followers".
-std::string loss_text(model::LossReason reason);
-
 }  // namespace reports

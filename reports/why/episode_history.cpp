@@ -13,13 +13,14 @@
 #include "reports/run/log_words.h"
 #include "reports/run/mechanism_words.h"
 #include "reports/run/other_episodes.h"
-#include "reports/story/lost_disks.h"
 #include "reports/story/timeline.h"
 #include "reports/story/waits.h"
+#include "reports/text/loss_words.h"
 #include "reports/text/words.h"
 #include "reports/text/wrap.h"
 #include "reports/why/episode_lines.h"
 #include "sim/run/impact/mechanisms.h"
+#include "sim/run/losses.h"
 
 namespace reports {
 namespace {
@@ -151,7 +152,7 @@ class EpisodeHistory {
     }
     steps_.emplace(found.at, fmt::format("The log of {} lacks the record, so the record is lost.", name(found.node)));
     if (lost.reason != model::LossReason::none)
-      moral = fmt::format("The reason is: {}.", loss_text_of(plan_, outcome_.faults, found));
+      moral = fmt::format("The reason is: {}.", words_of_loss(cause_of_loss(plan_, outcome_.faults, found)).clause);
   }
 
   void follow(const sim::RecordedFact& found, const model::RecordsFailed& failed) {

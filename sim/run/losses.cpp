@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <tuple>
 
 #include "model/rules/gaps.h"
 #include "sim/kernel/number_words.h"
@@ -25,6 +26,34 @@ bool expects_loss(const Plan& plan, const RecordedFact& loss) {
 }
 
 }  // namespace
+
+bool has_lost_its_disk(const Plan& plan, std::span<const RecordedFault> faults, model::NodeId node, Time until) {
+  const bool is_ephemeral = std::ranges::binary_search(plan.ephemeral, node);
+  return std::ranges::any_of(faults, [&](const RecordedFault& fault) {
+    const FaultKind kind = plan.faults[fault.applied.row].kind;
+    const bool empties = kind == FaultKind::wipe || (is_ephemeral && traits_of(kind).ends_process);
+    return empties && fault.applied.at <= until && std::ranges::contains(fault.applied.who, node);
+  });
+}
+
+LossCause cause_of_loss(const Plan& plan, std::span<const RecordedFault> faults, const RecordedFact& record_lost) {
+  const model::LossReason reason = std::get<model::RecordLost>(record_lost.fact).reason;
+  return {reason,
+          reason == model::LossReason::power_loss && has_lost_its_disk(plan, faults, record_lost.node, record_lost.at)};
+}
+
+std::vector<CausedLoss> losses_by_cause(const Plan& plan, const Outcome& outcome) {
+  const auto key = [](const CausedLoss& loss) { return std::tuple(loss.cause, loss.producer, loss.is_kafka_bug); };
+  std::vector<CausedLoss> losses;
+  for (const RecordedFact& told : outcome.impact.losses) {
+    const auto& fact = std::get<model::RecordLost>(told.fact);
+    const CausedLoss loss{cause_of_loss(plan, outcome.faults, told), fact.producer, model::is_kafka_bug(fact)};
+    auto place = std::ranges::lower_bound(losses, key(loss), {}, key);
+    if (place == losses.end() || key(*place) != key(loss)) place = losses.insert(place, loss);
+    place->records += fact.count;
+  }
+  return losses;
+}
 
 std::int64_t lost_with_reason(const Outcome& outcome) {
   std::int64_t lost = 0;

@@ -1,9 +1,25 @@
 // The records that a run has lost without breaking an invariant, and the rule that such a loss fails.
 #pragma once
 
+#include <span>
+
+#include "sim/kernel/loss_cause.h"
 #include "sim/run/run.h"
 
 namespace sim {
+
+// Whether a fault has emptied the disk of that server by then.
+bool has_lost_its_disk(const Plan& plan, std::span<const RecordedFault> faults, model::NodeId node, Time until);
+LossCause cause_of_loss(const Plan& plan, std::span<const RecordedFault> faults, const RecordedFact& record_lost);
+
+struct CausedLoss {
+  LossCause cause;
+  model::NodeId producer{};
+  bool is_kafka_bug = false;
+  std::int64_t records = 0;
+};
+// Returns the acknowledged records that the run has lost, ordered by cause and producer.
+std::vector<CausedLoss> losses_by_cause(const Plan& plan, const Outcome& outcome);
 
 // How many acknowledged records a later leader lacked although no invariant was broken.
 std::int64_t lost_with_reason(const Outcome& outcome);

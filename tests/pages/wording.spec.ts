@@ -12,12 +12,11 @@ const sourcesOf = (folder: string) =>
   readdirSync(join(ROOT, folder)).map((name) => readFileSync(join(ROOT, folder, name), 'utf8')).join('\n');
 
 test('each kind of label has a Korean pattern that takes only its values, and no pattern is left over', () => {
-  const [lossTexts] = matchesIn(sourcesOf('reports/text'), /loss_text\([^)]*\) \{.*?"no reason"(.*?)\n\}/gs);
   const kinds = new Set([
     ...matchesIn(sourcesOf('reports/scene'),
       /(?:Label(?: \w+)?|(?:asides|marks|alarms|losses)\.emplace_back)\(\s*"([^"]+)"/g),
     ...matchesIn(sourcesOf('reports/page/src/picture'), /say\(sight, '([^']+)'/g),
-    ...matchesIn(lossTexts, /return "([^"]+)"/g),
+    ...matchesIn(readFileSync(join(ROOT, 'reports/text/loss_words.cpp'), 'utf8'), /return \{"([^"]+)"/g),
     ...REPLICA_STATES,
     'stored', 'open', 'disk', 'twice', 'failed', 'lost', 'cut', 'slow', // the looks of cells and links
   ]);

@@ -78,6 +78,7 @@ RunResult result_of(const Plan& plan, const Outcome& outcome, Race race) {
   });
   result.lost_to_bugs = lost_to_bugs(outcome);
   result.lost_by_design = lost_with_reason(outcome) - result.lost_to_bugs;
+  for (const CausedLoss& loss : losses_by_cause(plan, outcome)) result.loss_causes.insert(loss.cause);
   result.lost_silently = outcome.lost_silently;
   result.losses_are_expected = outcome.losses_are_expected;
   result.settings_allow_losses = settings_allow_losses(outcome);

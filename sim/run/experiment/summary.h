@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "sim/kernel/loss_cause.h"
 #include "sim/run/experiment/races.h"
 #include "sim/run/run.h"
 #include "sim/run/tally.h"
@@ -27,6 +28,7 @@ struct RunResult {
   std::int64_t lost_to_bugs = 0, lost_by_design = 0;  // records (sim/run/losses.h)
   std::int64_t lost_silently = 0;                     // as in Outcome
   bool losses_are_expected = false, settings_allow_losses = false;
+  std::set<LossCause> loss_causes{};
   std::optional<Tally> tally{};  // if Experiment::keeps_tallies
 
   std::int64_t lost() const { return lost_to_bugs + lost_by_design; }  // acknowledged records

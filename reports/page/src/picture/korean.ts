@@ -306,6 +306,7 @@ export const KOREAN: Record<string, string> = {
   'acks=1, the leader did not wait for its followers': 'acks=1이라 리더가 팔로워를 기다리지 않았습니다',
   'unclean election, a replica outside the ISR leads': '언클린 리더 선출로 ISR 밖의 레플리카가 리더가 되었습니다',
   'power loss, no replica that could lead still had them': '정전으로 리더가 될 수 있는 모든 레플리카에서 사라졌습니다',
+  'lost disk, no replica that could lead still had them': '디스크 유실로 리더가 될 수 있는 모든 레플리카에서 사라졌습니다',
   'before KIP-497, the leader never learned that its ISR change was stored':
     'KIP-497 이전이라 리더가 ISR 변경이 저장된 것을 몰랐습니다',
   'reassignment, the ISR kept a replica that was being removed': '재할당으로 제거 중인 레플리카가 ISR에 남았습니다',
