@@ -82,6 +82,15 @@ AppliedOptions apply_options(const LoadOptions& options, Value& root, Problems& 
   return {std::move(notes), !is_fixed};
 }
 
+// Until release 0.8.0, only an audit marked its findings. Those of a search have a seed, and a story that it has
+// written.
+bool is_finding(const Value& root, const sim::Plan& plan) {
+  if (root.find("finding") != nullptr) return true;
+  if (root.find("seed") == nullptr || plan.title.empty()) return false;
+  return plan.story.ends_with(". " + plan.title + ".") || plan.story.contains(". " + plan.title + ": ") ||
+         plan.story.starts_with("A search of Kafka's code found this failure: ");
+}
+
 // An end that the loader has put in has no line.
 void note_origins(const LoadOptions& options, const Value& root, sim::Plan& plan) {
   const Value* until = root.find("until");
@@ -89,6 +98,7 @@ void note_origins(const LoadOptions& options, const Value& root, sim::Plan& plan
   plan.origins.has_typed_faults = std::ranges::any_of(part_or_null(root, "faults").items, is_from_words);
   plan.origins.has_open_end = (until == nullptr || until->at.line == 0) && options.edits.until.empty() && !is_lesson &&
                               !plan.config.has_application();
+  plan.origins.allows_outages = is_lesson || is_finding(root, plan);
   plan.origins.needs_its_times =
       is_lesson || root.find("seed") != nullptr || root.find("pins") != nullptr || !options.edits.moment.empty();
 }

@@ -73,6 +73,7 @@ impact_sources = number_words_source + files(
   'run/record_guards.cpp',
   'run/session_verdict.cpp',
   'run/story_end.cpp',
+  'run/unlimited_harms.cpp',
   'verdict/check.cpp',
   'verdict/exit_code.cpp',
   'why/causes_of_episodes.cpp',

@@ -61,7 +61,8 @@ int report_smallest(const PreparedSearch& prepared, const scenarios::Value& befo
                     const scenarios::SearchedPlay& smallest, const ShrinkingResult& result) {
   const SearchArguments& search = prepared.search;
   const std::string title = smallest.breach ? "Kafka breaks " + smallest.breach->cause : smallest.known;
-  const std::string scenario = scenarios::file_text(smallest.scenario, title, failure_of(smallest) + ".");
+  const std::string scenario =
+      scenarios::file_text(smallest.scenario, title, failure_of(smallest) + ".", scenarios::FoundBy::search);
   const std::string bound =
       result.is_cut_short ? "The budget ran out before every simplification was tried; --no-budget tries all.\n" : "";
   if (search.out == "-") print_error(bound);

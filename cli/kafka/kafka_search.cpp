@@ -43,9 +43,9 @@ std::uint64_t hash_of_code(const std::filesystem::path& path, bool takes_classes
 
 void set_scenario(const scenarios::Value& scenario, sim::Discovery& found) {
   const bool is_of_application = found.cause == "application-passes";
-  found.scenario =
-      scenarios::file_text(scenario, is_of_application ? "The application fails" : "Kafka breaks " + found.cause,
-                           "A search of Kafka's code found this failure: " + found.sentence + ".");
+  found.scenario = scenarios::file_text(
+      scenario, is_of_application ? "The application fails" : "Kafka breaks " + found.cause,
+      "A search of Kafka's code found this failure: " + found.sentence + ".", scenarios::FoundBy::search);
   found.file = scenarios::file_name_for(found.cause, found.scenario);
   const auto loaded =
       scenarios::load_scenario(found.file, found.scenario, {.mode = "", .version = "", .is_for_kafka = true});
@@ -156,7 +156,7 @@ class SearchOnKafka {
   // Returns the file's path, or an empty text after an error.
   std::string save_aside(const std::string& subfolder, const std::string& name, const std::string& story,
                          const scenarios::Value& scenario) const {
-    const std::string text = scenarios::file_text(scenario, name, story + ".");
+    const std::string text = scenarios::file_text(scenario, name, story + ".", scenarios::FoundBy::search);
     std::string file = subfolder + scenarios::file_name_for(name, text);
     if (!files_.put_scenario(file, text)) return "";
     print_error(fmt::format("  {}\n  saved as {}{}\n", reports::one_line(story), files_.folder, file));

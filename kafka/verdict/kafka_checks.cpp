@@ -16,6 +16,7 @@
 #include "sim/run/checks.h"
 #include "sim/run/losses.h"
 #include "sim/run/record_guards.h"
+#include "sim/run/unlimited_harms.h"
 
 namespace scenarios {
 namespace {
@@ -269,6 +270,9 @@ sim::Outcome outcome_of_play(const sim::Plan& drawn, const PlayEvidence& evidenc
   }
   keep_checks_of_moment(plan, outcome.checks);
   add_played_losses(plan, evidence, outcome);
+  sim::Plan as_ended = plan;
+  as_ended.origins.has_open_end &= !needs_application(plan);  // the program's exit ends the play
+  add_unlimited_harms(as_ended, evidence.findings && evidence.findings->until, outcome);
   outcome.verdict = verdict_of(outcome.checks);
   return outcome;
 }

@@ -51,7 +51,7 @@ bool is_complaint(const sim::Check& check) {
 std::vector<std::string> complaints_of(const sim::Plan& plan, const sim::Outcome& outcome, const std::string& path) {
   std::vector<std::string> texts;
   for (const sim::Check& check : outcome.checks) {
-    if (!is_complaint(check) || check.name == sim::kLossCheck) continue;
+    if (!is_complaint(check) || is_loss_check(check)) continue;
     const std::string place = fmt::format("{}:{}: ", path.empty() ? plan.file : path, check.line);
     texts.push_back((check.line > 0 ? place : "") + sentence_of(check));
   }

@@ -155,8 +155,7 @@ void write_run(JsonWriter& json, const JsonRun& run) {
   json.member("verdict", sim::name_of(outcome.verdict));
   json.member("exit", run.exit.value_or(sim::exit_code(outcome.verdict)));
   if (plan.config.has_application()) write_session(json, plan, outcome);
-  if (const auto loss = std::ranges::find(outcome.checks, sim::kLossCheck, &sim::Check::name);
-      loss != outcome.checks.end())
+  if (const auto loss = std::ranges::find_if(outcome.checks, sim::is_loss_check); loss != outcome.checks.end())
     json.member("failing_loss", sentence_of(*loss));
   write_losses(json, plan, outcome);
   write_expectations(json, plan, outcome);

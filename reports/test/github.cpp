@@ -25,7 +25,8 @@ std::string text_of(const std::string& file, const Annotation& annotation) {
 }
 
 std::string title_of(const TestedScenario& scenario, const sim::WorstCheck& check) {
-  if (check.name == sim::kLossCheck) return scenario.name + ": records lost";
+  if (check.subject == sim::Check::Subject::harm)
+    return scenario.name + ": " + std::string(sim::kHarmMeasures.at(check.row).label);
   if (check.subject == sim::Check::Subject::fault) return scenario.name + ": a fault had no effect";
   if (check.subject == sim::Check::Subject::invariant) {
     return scenario.name + ": " + check.name +

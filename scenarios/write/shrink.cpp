@@ -410,7 +410,8 @@ std::string file_text(const Shrunk& shrunk) {
   }
   const std::string& sentence = shrunk.reached.sentence;
   const std::string title = shrunk.reached.broken.empty() ? sentence : sentence.substr(0, sentence.find(':'));
-  return file_text(shrunk.scenario, title, (story.empty() ? "Nothing fails. " : story) + sentence + ".");
+  return file_text(shrunk.scenario, title, (story.empty() ? "Nothing fails. " : story) + sentence + ".",
+                   FoundBy::search);
 }
 
 }  // namespace scenarios

@@ -335,10 +335,14 @@ void write_options(const sim::Plan& plan, const LoadOptions& options, Value& sce
   erase_implied_settings(unchanged, options.settings, scenario);
 }
 
-std::string file_text(Value scenario, const std::string& title, const std::string& story) {
-  constexpr auto kOrder =
-      std::to_array<std::string_view>({"$schema", "title", "story", "note", "cluster", "defects", "clients", "faults",
-                                       "until", "seed", "check_timeouts", "on_kafka", "expect", "exposes", "pins"});
+std::string file_text(Value scenario, const std::string& title, const std::string& story, FoundBy origin) {
+  constexpr auto kOrder = std::to_array<std::string_view>({"$schema", "title", "story", "finding", "note", "cluster",
+                                                           "defects", "clients", "faults", "until", "seed",
+                                                           "check_timeouts", "on_kafka", "expect", "exposes", "pins"});
+  erase_member(scenario, "finding");
+  if (origin == FoundBy::search)
+    member_in(scenario, "finding") =
+        tree_of_json(R"({"note": "Of the harms without a limit, only a loss fails a finding."})");
   member_in(scenario, "$schema") = string_value(std::string(kSchemaFile));
   member_in(scenario, "title") = string_value(title);
   member_in(scenario, "story") = string_value(story.substr(0, kStringBytesMax));

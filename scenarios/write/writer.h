@@ -2,6 +2,7 @@
 // where they are still true: "40MB/s" stays "40MB/s".
 #pragma once
 
+#include <cstdint>
 #include <optional>
 #include <string>
 #include <vector>
@@ -24,8 +25,10 @@ void write_options(const sim::Plan& plan, const LoadOptions& options, Value& sce
 
 // nullopt: it does not load.
 std::optional<sim::Plan> plan_of_tree(const Value& scenario);
-// The text of its file.
-std::string file_text(Value scenario, const std::string& title, const std::string& story);
+// The text of its file. A search's long faults may make a producer give up, so its findings are marked.
+enum class FoundBy : std::uint8_t { nobody, search };
+std::string file_text(Value scenario, const std::string& title, const std::string& story,
+                      FoundBy origin = FoundBy::nobody);
 // "lost-power-loss-3f2a91.json": the digits come from the text, so that no finding takes the file of another.
 std::string file_name_for(const std::string& words, const std::string& text);
 // "at 5 s: crash b1 for 2 s", for each fault that is no part of the boot.

@@ -361,7 +361,7 @@ void doubt_blind_limits(const Plan& plan, Outcome& outcome) {
     ExpectationResult& result = outcome.expectations[i];
     const Expectation& row = plan.expectations[i];
     const bool is_broken = result.decided && !result.met;
-    if (allows_any_loss(row) || (is_broken && !plan.origins.has_stand_ins)) continue;
+    if (allows_any_amount(row) || (is_broken && !plan.origins.has_stand_ins)) continue;
     const std::optional<std::size_t> harm = limited_harm(row);
     const auto spot = std::ranges::find_if(spots, [&](const BlindSpot& one) { return harm && one.harms[*harm]; });
     const Doubt missing = outcome.has_figures ? doubt_of_missing_client(plan, row) : Doubt::none;

@@ -113,7 +113,7 @@ const Fault* lasting_fault(const Plan& plan, const Outcome& outcome) {
 
 ExpectationResult judge_limit(const Expectation& row, const Impact& impact, DoubtWords doubt) {
   const Measure measure = impact.harms[row.harm];
-  const CheckState state = allows_any_loss(row) ? CheckState::held : check_limit(measure, row.least, row.most);
+  const CheckState state = allows_any_amount(row) ? CheckState::held : check_limit(measure, row.least, row.most);
   const std::string amount = amount_text(row.harm, impact);
   ExpectationResult result{
       state != CheckState::undecided,

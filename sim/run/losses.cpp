@@ -1,18 +1,18 @@
 #include "sim/run/losses.h"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 #include <tuple>
 
 #include "model/rules/gaps.h"
 #include "sim/kernel/number_words.h"
 #include "sim/run/record_guards.h"
+#include "sim/run/unlimited_harms.h"
 
 namespace sim {
 namespace {
 
 constexpr std::size_t kLostRecords = harm_index("records_lost");
+static_assert(kHarmMeasures[kLostRecords].without_limit == WithoutLimit::fails);
 
 bool expects_loss(const Plan& plan, const RecordedFact& loss) {
   const model::LossReason reason = std::get<model::RecordLost>(loss.fact).reason;
@@ -102,9 +102,6 @@ void add_loss_check(const Plan& plan, std::int64_t unexpected, Outcome& outcome)
   const std::int64_t lost = unexpected + outcome.lost_silently;
   if (lost == 0) return;
   outcome.losses_are_expected = false;
-  const auto is_limit = [](const Expectation& row) {
-    return row.form == Expectation::Form::harm && row.harm == kLostRecords;
-  };
   const auto is_broken = [](const Check& check) { return check.state == CheckState::broken && prevents_pass(check); };
   const auto reports_loss = [&](const Check& check) {
     const bool is_guard =
@@ -112,20 +109,16 @@ void add_loss_check(const Plan& plan, std::int64_t unexpected, Outcome& outcome)
     return is_broken(check) && (is_guard || check.if_broken == Verdict::safety_violated);
   };
   if (model::has_any(outcome.checks, reports_loss)) return;
-  outcome.losses_are_expected = model::has_any(plan.expectations, is_limit);
+  outcome.losses_are_expected = has_limit_on(plan, kLostRecords);
   if (outcome.losses_are_expected || plan.origins.allows_losses) return;
   if (!model::has_any(outcome.checks, is_broken)) outcome.failing_loss = lost;
   // A limit counts the expected losses too.
   const std::int64_t all = std::max(lost, outcome.impact.harms[kLostRecords].value);
   const char* noun = outcome.lost_silently > 0 ? "record" : "acknowledged record";
-  Check check{Check::Subject::run,
-              0,
-              std::string(kLossCheck),
-              CheckState::broken,
-              counted(lost, noun) + (lost == 1 ? " was lost" : " were lost"),
-              fmt::format("to allow that, expect 'records_lost <= {}'", all)};
-  check.amount = all;
-  outcome.checks.insert(outcome.checks.begin(), std::move(check));
+  Check check =
+      broken_default(kLostRecords, counted(lost, noun) + (lost == 1 ? " was lost" : " were lost"), exactly(all));
+  check.name = "no acknowledged record is lost";
+  add_default_check(std::move(check), outcome.checks);
 }
 
 }  // namespace sim

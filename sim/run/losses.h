@@ -35,8 +35,10 @@ std::int64_t unexpected_losses(const Plan& plan, const Outcome& outcome);
 // Returns how many records that were sent with acks=0 are lost. That is 0 in a run that keeps no figures.
 std::int64_t silent_losses(const Impact& impact);
 
-inline constexpr std::string_view kLossCheck = "no acknowledged record is lost";
-// Adds a broken check of that name to the outcome's other checks if records were lost unexpectedly, and sets
+inline bool is_loss_check(const Check& check) {
+  return check.subject == Check::Subject::harm && check.row == harm_index("records_lost");
+}
+// Adds such a broken check to the outcome's other checks if records were lost unexpectedly, and sets
 // Outcome::failing_loss if no other check is broken. A limit on records_lost replaces that check, and so does a guard
 // or an invariant that has failed on the loss. Both engines use this rule.
 //

@@ -58,9 +58,9 @@ Doubt doubt_of_streams(const GuardedStreams& guarded, bool is_about_losses, Doub
 
 }  // namespace
 
-bool allows_any_loss(const Expectation& row) {
-  return row.form == Expectation::Form::harm && row.harm == harm_index("records_lost") && row.least == 0 &&
-         row.most == INT64_MAX;
+bool allows_any_amount(const Expectation& row) {
+  return row.form == Expectation::Form::harm && kHarmMeasures[row.harm].without_limit != WithoutLimit::passes &&
+         row.least == 0 && row.most == INT64_MAX;
 }
 
 FactPattern stream_filters_of(const FactPattern& pattern) {

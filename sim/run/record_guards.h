@@ -11,8 +11,9 @@ namespace sim {
 // Returns the index in kHarmMeasures that a limit or a guard on records is about. Other expectations give nullopt.
 std::optional<std::size_t> limited_harm(const Expectation& row);
 
-// Whether this is records_lost >= 0. That limit checks nothing, so it holds even if the run has measured nothing.
-bool allows_any_loss(const Expectation& row);
+// Whether this only allows a harm that fails by default, as records_lost >= 0 does. Such a limit checks nothing, so it
+// holds even if the run has measured nothing.
+bool allows_any_amount(const Expectation& row);
 
 // Returns the filters that choose producers and partitions, as a pattern of losses. Any other filter, such as the
 // error, may match a record whose fate is open.

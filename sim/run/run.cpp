@@ -11,7 +11,9 @@
 #include "sim/run/losses.h"
 #include "sim/run/recorder.h"
 #include "sim/run/session_verdict.h"
+#include "sim/run/story_end.h"
 #include "sim/run/story_facts.h"
+#include "sim/run/unlimited_harms.h"
 
 namespace sim {
 namespace {
@@ -115,6 +117,7 @@ void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& out
   } else {
     outcome.lost_silently = silent_losses(outcome.impact);
     add_loss_check(plan, unexpected, outcome);
+    add_unlimited_harms(plan, outcome.has_figures && has_reached_last_end(plan, outcome), outcome);
   }
   outcome.verdict = verdict_of(outcome.checks);
 }

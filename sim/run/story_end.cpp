@@ -86,6 +86,10 @@ bool is_cut_off(const Plan& plan, const Outcome& outcome) {
   return outcome.awaits_trigger || plan.until < end_of_faults(plan, outcome) || has_open_harm(plan, outcome);
 }
 
+bool has_reached_last_end(const Plan& plan, const Outcome& outcome) {
+  return !is_cut_off(plan, outcome) || latest_end(plan, outcome) <= plan.until;
+}
+
 Time end_of_story(const Plan& plan, const Outcome& outcome) {
   Time end = end_of_faults(plan, outcome);
   for (const Episode& episode : outcome.impact.episodes) {

@@ -24,6 +24,8 @@ Plan with_story_end(Plan plan);
 
 // Whether the run, which has kept its figures, has ended before its story.
 bool is_cut_off(const Plan& plan, const Outcome& outcome);
+// Whether run_to_end() would not go beyond this run, because the story is over or the bound is reached.
+bool has_reached_last_end(const Plan& plan, const Outcome& outcome);
 // Returns a whole second by which the faults, and all episodes that have ended in this run, are safely over.
 Time end_of_story(const Plan& plan, const Outcome& outcome);
 

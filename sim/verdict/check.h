@@ -27,6 +27,7 @@ struct Check {
   // The comments say what `row` indexes.
   enum class Subject : std::uint8_t {
     run,          // the run, the session or the command as a whole; a run lists it only if it has not held
+    harm,         // kHarmMeasures; the harm has no limit, and a run lists it only if it has not held
     expectation,  // Plan::expectations
     fault,        // Plan::faults; the fault must have an effect
     invariant,    // model::invariants(); undecided if the run has not exercised the invariant
