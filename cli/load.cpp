@@ -263,6 +263,7 @@ scenarios::Result<sim::Plan> load_plan(const std::string& path, const RunArgumen
   if (!text.value) return {{}, std::move(text.errors), {}};
   scenarios::LoadOptions options = load_options(arguments);
   options.without_expectations = without_expectations;
+  options.needs_mode = !arguments.tests_protocol;
   options.takes_session = arguments.replays && !arguments.seeds && changes_of(arguments).empty();
   scenarios::Result<sim::Plan> result = scenarios::load_scenario(shown_name(path), *text.value, options);
   if (options.takes_session && result.value && result.value->config.has_application() &&

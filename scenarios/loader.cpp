@@ -103,6 +103,14 @@ void note_origins(const LoadOptions& options, const Value& root, sim::Plan& plan
       is_lesson || root.find("seed") != nullptr || root.find("pins") != nullptr || !options.edits.moment.empty();
 }
 
+// The command line's default is KRaft, so the author of a file without "mode" may not know which mode is tested.
+bool lacks_mode(const LoadOptions& options, const Value& root, const sim::Plan& plan, const Source& source) {
+  const bool is_chosen = !options.mode.empty() || part_or_null(root, "cluster").find("mode") != nullptr;
+  const bool is_exempt = root.find("lesson") != nullptr || is_finding(root, plan) || plan.config.has_application();
+  return options.needs_mode && !is_chosen && !is_exempt && !plan.config.is_kraft() &&
+         fits_kraft_too(root, options, source);
+}
+
 }  // namespace
 
 Result<sim::Plan> load_scenario(std::string_view file_name, std::string_view text, const LoadOptions& options) {
@@ -119,6 +127,7 @@ Result<sim::Plan> load_scenario(std::string_view file_name, std::string_view tex
       plan.write_shift = read_write_shift(options.edits.write_shift, problems);
       if (moves_schedule) move_to_moment(options.edits.moment, plan, problems);
       mark_vacuous_expectations(plan);
+      plan.origins.lacks_mode = lacks_mode(options, *root, plan, source);
       read_ignored_settings(*root, plan);
       for (std::string& note : notes_on_client_files(*root, options.is_for_kafka))
         plan.notes.sentences.push_back(std::move(note));

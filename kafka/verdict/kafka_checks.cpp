@@ -269,6 +269,7 @@ sim::Outcome outcome_of_play(const sim::Plan& drawn, const PlayEvidence& evidenc
     add_played_invariants(plan, *evidence.findings, outcome);
   }
   keep_checks_of_moment(plan, outcome.checks);
+  add_mode_check(plan, outcome.checks);
   add_played_losses(plan, evidence, outcome);
   sim::Plan as_ended = plan;
   as_ended.origins.has_open_end &= !needs_application(plan);  // the program's exit ends the play

@@ -79,7 +79,8 @@ std::string scope_text(const sim::Plan& plan, bool has_moved) {
   const auto is_timed = [](const sim::Fault& fault) {
     return is_disturbance(fault.kind) && !has_trigger(fault) && fault.at >= sim::Time{0};
   };
-  return "Kafka " + plan.version + (!has_moved && model::has_any(plan.faults, is_timed) ? ", one moment" : "");
+  return "Kafka " + plan.version + (plan.config.is_kraft() ? ", KRaft" : ", ZooKeeper") +
+         (!has_moved && model::has_any(plan.faults, is_timed) ? ", one moment" : "");
 }
 
 std::string score_text(const sim::Outcome& outcome) { return score_of_checks(outcome.checks); }

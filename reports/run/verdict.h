@@ -36,7 +36,7 @@ struct VerdictLine {
 // is room, and is otherwise left out. So is any empty text.
 VerdictLine verdict_line(std::vector<std::string> findings, const std::string& reassurance, const std::string& harms);
 
-// Ends the line of a verdict with what it is about: "Kafka 3.9", or "Kafka 3.9, one moment" if the faults did not move.
+// Ends the line of a verdict with what it is about: "Kafka 3.9, KRaft", and ", one moment" if the faults did not move.
 std::string scope_text(const sim::Plan& plan, bool has_moved);
 
 inline constexpr std::string_view kNoLimit = "no limit was set";

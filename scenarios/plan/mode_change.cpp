@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "model/invariants/invariant.h"
 #include "scenarios/json/decode.h"
 #include "scenarios/json/value_tree.h"
 #include "scenarios/plan/apply_key.h"
@@ -82,6 +83,27 @@ void change_mode(const LoadOptions& options, Value& root, sim::Plan::Notes& note
   for (Member& part : cluster.members) {
     if (part.key == "down" || part.key == "ephemeral") std::erase_if(part.value.items, is_other_server);
   }
+}
+
+bool fits_kraft_too(const Value& root, const LoadOptions& options, const Source& source) {
+  const auto read = [&](const Value& scenario) {
+    Problems problems(source);
+    sim::Plan plan = read_plan(scenario, "", problems, options);
+    return problems.finish(std::move(plan));
+  };
+  const auto idle_keys = [](const Result<sim::Plan>& result) {
+    return std::ranges::count(result.warnings, "no-effect", &Problem::code);
+  };
+  Value other = root;
+  member_in(member_in(other, "cluster"), "mode") = tree_of_json(R"("kraft")");
+  const Result<sim::Plan> kraft = read(other);
+  if (!kraft.value || (idle_keys(kraft) > 0 && idle_keys(kraft) > idle_keys(read(root)))) return false;
+  const auto applies = [](model::InvariantId id) { return model::applies_in(model::row_of(id).modes, true); };
+  return std::ranges::all_of(kraft.value->exposes, applies) &&
+         std::ranges::none_of(kraft.value->expectations, [&](const sim::Expectation& row) {
+           return row.form == sim::Expectation::Form::violates ? !applies(row.invariant)
+                                                               : needs_other_mode(row, kraft.value->config);
+         });
 }
 
 std::vector<std::string> keep_portable_expectations(const Value& original, const LoadOptions& options,

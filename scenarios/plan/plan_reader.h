@@ -30,6 +30,7 @@ struct LoadOptions {
   bool takes_session = false;              // the caller runs the plan as it is, so the file may be a saved session
   std::optional<ServedEdits> served = {};  // load_scenario() makes the scenario a new session
   bool is_for_kafka = false;               // the model will not run the plan, so the file may have Kafka's own parts
+  bool needs_mode = false;                 // load_scenario() sets Plan::Origins::lacks_mode
 };
 // `file_name` is for messages; Plan::file gets its last component. With errors among `problems` the plan is of no use.
 // "lesson" is not looked into.

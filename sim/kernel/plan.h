@@ -274,6 +274,7 @@ struct Plan {
     bool needs_its_times = false;  // `test` does not move the faults of a lesson, or of a scenario with a seed
     bool allows_losses = false;    // a test of the protocol asks only whether a loss breaks an invariant
     bool allows_outages = false;   // a lesson or a finding: of the harms without a limit, only a loss fails it
+    bool lacks_mode = false;       // the file means ZooKeeper only because it has no "mode", so it cannot pass
     bool has_no_budget = false;    // no proof or remedy is skipped for its cost (sim/run/budget.h)
     std::vector<IgnoredSetting> ignored;
   } origins;

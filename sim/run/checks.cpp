@@ -192,6 +192,12 @@ void keep_checks_of_moment(const Plan& plan, std::vector<Check>& checks) {
   });
 }
 
+void add_mode_check(const Plan& plan, std::vector<Check>& checks) {
+  if (!plan.origins.lacks_mode) return;
+  checks.insert(checks.begin(), undecided_check("mode", R"(the file has no "mode", so it has run with ZooKeeper)",
+                                                R"(add "mode": "zookeeper" or "kraft" to "cluster", or give --mode)"));
+}
+
 std::vector<Check> checks_of(const Plan& plan, const Outcome& outcome) {
   std::vector<Check> checks;
   checks.reserve(outcome.expectations.size() + outcome.invariants.size());
@@ -206,6 +212,7 @@ std::vector<Check> checks_of(const Plan& plan, const Outcome& outcome) {
       checks.push_back(std::move(check));
   }
   keep_checks_of_moment(plan, checks);
+  add_mode_check(plan, checks);
   return checks;
 }
 

@@ -27,6 +27,9 @@ void name_cure_of_open_harms(const Plan& plan, Outcome& outcome);
 // must hold at every moment: the limits, the guards on records, and the invariants. Both engines use this rule.
 void keep_checks_of_moment(const Plan& plan, std::vector<Check>& checks);
 
+// Puts an undecided check first if Plan::Origins::lacks_mode. Both engines use this rule.
+void add_mode_check(const Plan& plan, std::vector<Check>& checks);
+
 // Returns the checks of the ledger, the expectations, the faults and the invariants. An invariant that the run has not
 // exercised is required only if the plan exposes it. Faults of the boot are listed only if they had no effect.
 std::vector<Check> checks_of(const Plan& plan, const Outcome& outcome);
