@@ -269,6 +269,7 @@ def reasons(run: Run) -> Iterator[str]:
     yield from run.get("session", {}).get("problems", ())
     if "failing_loss" in run:
         yield run["failing_loss"]
+    yield from run.get("problems", ())
     for row in run.checks.values():
         if run["session"]["strict"] and row["state"] == "broken" and not row["allowed"]:
             yield row["text"]

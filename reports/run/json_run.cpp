@@ -157,6 +157,12 @@ void write_run(JsonWriter& json, const JsonRun& run) {
   if (plan.config.has_application()) write_session(json, plan, outcome);
   if (const auto loss = std::ranges::find_if(outcome.checks, sim::is_loss_check); loss != outcome.checks.end())
     json.member("failing_loss", sentence_of(*loss));
+  std::vector<std::string> problems;
+  for (const sim::Check& check : outcome.checks) {
+    const bool is_of_run = check.subject <= sim::Check::Subject::harm && !plan.config.has_application();
+    if (is_of_run && prevents_pass(check) && !is_loss_check(check)) problems.push_back(sentence_of(check));
+  }
+  json.list("problems", problems);
   write_losses(json, plan, outcome);
   write_expectations(json, plan, outcome);
   json.list("dropped_expectations", plan.notes.dropped_expectations);
