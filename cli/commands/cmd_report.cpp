@@ -51,13 +51,10 @@ int report_command(const ReportArguments& arguments) {
   if (arguments.out == "-") return print(page.html) ? kGood : kUsage;
   const std::optional<std::string> out = write_output(arguments.out, own, name + ".html", page.html);
   if (!out) return kUsage;
-  const bool has_passed = page.outcome.verdict == sim::Verdict::passed;
   std::string word(reports::word_of(page.outcome));
   if (word == "PASS" && one.plan.expectations.empty()) word += fmt::format(" ({})", reports::kNoLimit);
-  return print(fmt::format("{}  {}  {} events, {} KB; open it in a browser\n", *out,
-                           has_passed || page.outcome.failing_loss > 0
-                               ? word
-                               : "FAIL (" + std::string(sim::name_of(page.outcome.verdict)) + ")",
+  if (word == "FAIL") word += fmt::format(" ({})", sim::text_of(page.outcome.verdict));
+  return print(fmt::format("{}  {}  {} events, {} KB; open it in a browser\n", *out, word,
                            reports::grouped(page.outcome.events), reports::grouped(page.html.size() / 1024)))
              ? kGood
              : kUsage;

@@ -191,8 +191,8 @@ fault of the network, `application` names the real clients.
 The verdict lists checks on the application, each held, broken or not visible. The session fails if
 the command, --check or an expectation fails, or if records are lost. With --strict, every broken
 check fails it. An expectation such as 'records_duplicated <= 10' allows a harm. The session is
-vacuous if no fault met the application, or if the simulation fell a second behind the clock. run,
-why and report replay the saved session.
+undecided if no fault met the application, or if the simulation fell a second behind the clock.
+run, why and report replay the saved session.
 
 --drill runs the command without a failure, and then strictly under each standard failure that
 applies: crash, zombie, no-reply, outage, exit, coordinator, kill-before-commit, kill-after-commit,
@@ -200,7 +200,7 @@ kill-while-writing, restart, rebalance. The command and --check share an empty f
 FENCEPOST_DIR, and FENCEPOST_FED names a file with the fed values for --check.
 
 Transactions, SASL, TLS, the new group protocol, and calls that alter topics or delete groups are
-refused, which makes the session vacuous. docs/reference/applications.md has all rules and limits.
+refused, which leaves the session undecided. docs/reference/applications.md has all the rules.
 docs/guide/applications.md has an example and the pytest fixture.
 
 Examples:

@@ -159,7 +159,7 @@ struct GateStages {
         const std::optional<reports::TestedScenario> decided = is_stale ? renewed(one.file) : one;
         if (!decided) {
           result.stale_findings.push_back(one.name);
-          show(fmt::format("VACUOUS  {} is stale, also with {} other seeds\n", one.name, kRenewalSeeds));
+          show(fmt::format("UNDECIDED  {} is stale, also with {} other seeds\n", one.name, kRenewalSeeds));
           continue;
         }
         if (!reports::is_good(*decided)) return fail_scenario(stage, *decided);
@@ -269,7 +269,7 @@ struct GateStages {
           sim::Check::Subject::expectation,  0, name, sim::CheckState::undecided, "no run exercised it",
           "check its fact, nodes and topics"};
       result.scenarios.push_back(gate_entry(run.invariants, name, {idle}, 0));
-      show("VACUOUS  No run exercised your invariant " + name + ". Check its fact, nodes and topics.\n");
+      show("UNDECIDED  No run exercised your invariant " + name + ". Check its fact, nodes and topics.\n");
     }
   }
 };

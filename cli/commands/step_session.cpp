@@ -72,7 +72,7 @@ std::string StepSession::opening() const {
       reports::one_line(machine_->plan().file), outcome.seed, reports::grouped(outcome.events),
       reports::counted(static_cast<std::int64_t>(outcome.faults.size()), "fault"),
       reports::seconds_text(machine_->plan().begins.us), reports::seconds_text(machine_->plan().until.us),
-      sim::name_of(outcome.verdict), is_kraft ? "leader_change" : "controller_elected");
+      sim::text_of(outcome.verdict), is_kraft ? "leader_change" : "controller_elected");
 }
 
 std::string StepSession::prompt() const {

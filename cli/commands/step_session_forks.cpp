@@ -25,7 +25,7 @@ std::string verdict_of(const sim::Plan& plan, const sim::Outcome& outcome) {
   for (std::size_t i = 0; i < outcome.invariants.size(); ++i) {
     if (outcome.invariants[i].broken) broken.emplace_back(model::invariants()[i].name);
   }
-  std::string text = fmt::format("{}, {}", sim::name_of(outcome.verdict), reports::score_text(outcome));
+  std::string text = fmt::format("{}, {}", sim::text_of(outcome.verdict), reports::score_text(outcome));
   if (!broken.empty()) text += "; broken: " + reports::joined(broken, ", ");
   for (const std::string& harm : reports::harms_in_brief(plan, outcome, 0)) text += "; " + harm;
   return text;

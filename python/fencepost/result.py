@@ -280,7 +280,7 @@ def reasons(run: Run) -> Iterator[str]:
             yield f"{row['name']} was never exercised"
     for row in run["expectations"]:
         if not row["decided"]:
-            yield f"expected {row['text']}; never decided{row['found'] and ': '}{row['found']}"
+            yield f"expected {row['text']}; undecided{row['found'] and ': '}{row['found']}"
         elif not row["met"]:
             yield f"expected {row['text']}; found: {row['found'] or 'none'}"
     for row in run["faults"]:

@@ -38,14 +38,14 @@ Table faults_table() {
   Table table{"faults",
               "The faults that a scenario can inject. A fault happens \"at\" a time, or \"when\" a fact is emitted or "
               "a state becomes true. \"when\" also sees the boot, before 0 s, unless \"since\" names a later time. A "
-              "fault without any effect makes the run vacuous. In a window such as \"10s..25s\", the seed draws the "
+              "fault without any effect leaves the run undecided. In a window such as \"10s..25s\", the seed draws the "
               "time. --fault takes the same words without the punctuation, and needs no time: 'crash b1 at 10s for "
               "20s', 'cut b1 from b2,b3', 'delay b1 by 100ms'. For \"when\", give --fault the JSON.",
               {}};
   for (const sim::FaultTraits& row : scenarios::all_faults()) {
     const std::string undone = row.undoing.empty() ? "Takes no \"for\"." : fmt::format("\"for\" {}.", row.undoing);
     table.rows.push_back({std::string(row.name), std::string(row.description),
-                          fmt::format("{} Vacuous if {}. Example: {}", undone, row.vacuous_if, example_of(row))});
+                          fmt::format("{} No effect if {}. Example: {}", undone, row.vacuous_if, example_of(row))});
   }
   table.rows.push_back({"isolate", R"(A "cut" between these nodes and all other nodes.)",
                         R"("for" heals the cut. Example: {"at": "10s", "isolate": "b1", "for": "20s"})"});

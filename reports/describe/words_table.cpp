@@ -21,7 +21,7 @@ constexpr auto kResultTerms = std::to_array<std::pair<const char*, const char*>>
     {"PASS WITH LOSS", "A verdict: the run passed, and lost acknowledged records as its scenario expects."},
     {"LOST", "A verdict: every invariant held, but acknowledged records were lost, and no expectation names them."},
     {"FAIL", "A verdict: an invariant was broken, or an expectation was not met."},
-    {"VACUOUS", "A verdict: a fault had no effect, or a required check is undecided."},
+    {"UNDECIDED", "A verdict: a fault had no effect, or a required check is undecided."},
     {"BAD", "A verdict: the scenario could not be loaded."},
     {"moment", "One run, with one of the times at which the faults may strike."},
     {"race", "A further run, in which the fault strikes while a write is in flight."},

@@ -74,6 +74,7 @@ std::string range_sentence(const sim::Plan& plan, const sim::Summary& summary, s
   constexpr std::string_view kOne = "1 records were";
   if (const std::size_t at = text.starts_with("Up to ") ? 6 : 0; text.compare(at, kOne.size(), kOne) == 0)
     text.replace(at, kOne.size(), "1 record was");
+  if (text.ends_with(" 1 records failed") || text == "1 records failed") text.erase(text.rfind("s failed"), 1);
   if (needs_race) text += " in a race";
   const bool is_estimate = !summary.estimates.empty();
   if (range.find(" to ") != std::string::npos && (!is_estimate || sim::is_ranked_by_sample(harm)))

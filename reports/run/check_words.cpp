@@ -18,7 +18,7 @@ std::string sentence_of(const sim::Check& check, const std::string& moment) {
       check.reason + (moment.empty() ? "" : " (" + moment + ")") + (check.cure.empty() ? "" : "; ") + check.cure;
   const bool is_decided = check.state != sim::CheckState::undecided;
   if (check.subject == expectation)
-    return "expected " + check.name + (text.empty() ? "" : is_decided ? "; found: " : "; never decided: ") + text;
+    return "expected " + check.name + (text.empty() ? "" : is_decided ? "; found: " : "; undecided: ") + text;
   if (check.subject == fault) return fmt::format("\"{}\" {}", check.name, text);
   if (check.subject != invariant) return text;
   if (!is_decided) return check.name + " " + text;

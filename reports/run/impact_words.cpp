@@ -90,7 +90,9 @@ std::string harm_clause(const model::ClusterConfig& config, const Episode& episo
       return fmt::format("{} read {} of {} again{}", readers(), counted(episode.records, "record"),
                          harmed_partitions(config, episode), by);
     case EpisodeKind::records_failed:
-      return (config.is_real(episode.clients.back()) ? "At least " : "") + records("record", "given up");
+      return fmt::format("{}{} of {} failed in {}{}", config.is_real(episode.clients.back()) ? "At least " : "",
+                         counted(episode.records, "record"), client_names(config, episode),
+                         harmed_partitions(config, episode), by);
     case EpisodeKind::records_duplicated:
       return records("record", "duplicated");
     case EpisodeKind::records_reordered:
@@ -303,7 +305,7 @@ std::vector<Episode> worst_harms(const sim::Impact& impact) {
 }
 
 std::string harm_in_brief(const model::ClusterConfig& config, const Episode& episode) {
-  constexpr auto kWords = std::to_array<std::string_view>({"committed metadata lost", " lost", " skipped", " given up",
+  constexpr auto kWords = std::to_array<std::string_view>({"committed metadata lost", " lost", " skipped", " failed",
                                                            " duplicated", " read again", " out of order", " stopped",
                                                            " stopped", "the consumers' lag grew", " were slow",
                                                            " were slow", "", "an ISR was below its minimum", ""});

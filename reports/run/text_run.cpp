@@ -299,7 +299,8 @@ std::string text_of_tally(const sim::Summary& summary) {
     if (run.verdict != sim::Verdict::passed) ++others[run.verdict];
   }
   std::vector<std::string> parts{grouped(static_cast<std::uint64_t>(count_passed(summary))) + " passed"};
-  for (const auto& [verdict, count] : others) parts.push_back(fmt::format("{} {}", grouped(count), name_of(verdict)));
+  for (const auto& [verdict, count] : others)
+    parts.push_back(fmt::format("{} {}", grouped(count), sim::text_of(verdict)));
   std::string text = fmt::format("{}: {}", counted(std::ssize(runs), "seed"), joined(parts, ", "));
   const auto append = [&](std::int64_t sim::RunResult::*lost, std::string_view cause) {
     const sim::RunResult& worst = *std::ranges::max_element(runs, {}, lost);

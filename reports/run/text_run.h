@@ -37,7 +37,7 @@ std::string text_of_run(const sim::Plan& plan, const sim::Outcome& outcome, cons
 
 // "seed 7  PASS  4 of 4 expectations · 6,152 events, fingerprint 53de64a7…": one line for one of many seeds.
 std::string text_of_seed(const sim::Outcome& outcome, const TextOptions& options);
-// "100 seeds: 97 passed, 2 not met, 1 vacuous; 12 lost acknowledged records by design, at most 200 (seed 7)"
+// "100 seeds: 97 passed, 2 not met, 1 undecided; 12 lost acknowledged records by design, at most 200 (seed 7)"
 std::string text_of_tally(const sim::Summary& summary);
 
 }  // namespace reports

@@ -41,7 +41,7 @@ std::string bug_loss_text(std::int64_t lost, std::int64_t to_bugs) {
 
 std::string_view word_of(sim::Verdict verdict, bool has_loss, bool is_expected) {
   if (verdict == sim::Verdict::passed) return !has_loss ? "PASS" : is_expected ? "PASS WITH LOSS" : "LOST";
-  return verdict == sim::Verdict::undecided ? "VACUOUS" : "FAIL";
+  return verdict == sim::Verdict::undecided ? "UNDECIDED" : "FAIL";
 }
 
 std::string_view word_of(const sim::Outcome& outcome) {

@@ -19,7 +19,7 @@ std::string_view loss_standing(bool is_expected, bool settings_allow_it);
 // "1 acknowledged record lost to a Kafka bug", "41 acknowledged records, 1 of them lost to a Kafka bug"
 std::string bug_loss_text(std::int64_t lost, std::int64_t to_bugs);
 
-// PASS, FAIL, VACUOUS. A run that lost records never reads PASS alone: it is PASS WITH LOSS if the
+// PASS, FAIL, UNDECIDED. A run that lost records never reads PASS alone: it is PASS WITH LOSS if the
 // scenario allows the loss, and LOST if only the loss fails it.
 std::string_view word_of(sim::Verdict verdict, bool has_loss, bool is_expected);
 std::string_view word_of(const sim::Outcome& outcome);

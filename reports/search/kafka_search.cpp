@@ -31,9 +31,9 @@ std::string text_of_played_finding(const sim::Discovery& found, const std::strin
 }
 
 std::string text_without_finding(const sim::SearchRecord& record, const std::string& tried) {
-  if (sim::is_undecided(record)) return "VACUOUS  No play reached its end. The search made " + tried + ".\n";
+  if (sim::is_undecided(record)) return "UNDECIDED  No play reached its end. The search made " + tried + ".\n";
   if (sim::is_vacuous(record))
-    return "VACUOUS  Nothing exercised " + one_line(record.invariant) + " in " + tried + ".\n";
+    return "UNDECIDED  Nothing exercised " + one_line(record.invariant) + " in " + tried + ".\n";
   return fmt::format(
       "NOT FOUND  Nothing {}{} in {}.\nThis is not a proof. --runs makes more plays, and --seed others.\n{}",
       record.known.empty() ? "" : "else ", one_line(record.goal), tried, text_of_coverage(record));

@@ -241,16 +241,17 @@ std::string text_of_search(const sim::SearchRecord& record,
   }
   text += text_of_known_hits(record);
   if (findings.empty() && record.unconfirmed_runs > 0) {
-    text += "VACUOUS  On a smaller cluster, " + grouped(static_cast<std::uint64_t>(record.unconfirmed_runs)) + " of " +
-            tried_words(record) + " reached the goal, but the scenario itself did not when it was tried with such " +
+    text += "UNDECIDED  On a smaller cluster, " + grouped(static_cast<std::uint64_t>(record.unconfirmed_runs)) +
+            " of " + tried_words(record) +
+            " reached the goal, but the scenario itself did not when it was tried with such " +
             "faults. It may need other timing, so search again with another --seed.\n";
   } else if (findings.empty() && sim::is_vacuous(record)) {
     const model::Invariant* row = model::find_invariant(record.invariant);
-    text += "VACUOUS  None of " + tried_words(record) + " exercised " +
+    text += "UNDECIDED  None of " + tried_words(record) + " exercised " +
             one_line(joined(sim::asked_invariants(record), " or ")) + "." +
             (row == nullptr ? "" : " It needs a run in which " + std::string(row->precondition) + ".") + "\n";
   } else if (findings.empty() && sim::is_undecided(record)) {
-    text += "VACUOUS  None of " + tried_words(record) + " " + missed_goal(record) + ".\n";
+    text += "UNDECIDED  None of " + tried_words(record) + " " + missed_goal(record) + ".\n";
   } else if (findings.empty()) {
     text += record.schedules > 0 ? exhaustive_ending(record) : random_ending(record);
     if (record.goal.starts_with("breaks")) text += text_of_coverage(record);

@@ -32,7 +32,7 @@ std::string title_of(const TestedScenario& scenario, const sim::WorstCheck& chec
     return scenario.name + ": " + check.name +
            (check.state == sim::CheckState::undecided ? " not exercised" : " broken");
   }
-  return scenario.name + (check.state == sim::CheckState::undecided ? ": never decided" : ": expectation not met");
+  return scenario.name + (check.state == sim::CheckState::undecided ? ": undecided" : ": expectation not met");
 }
 
 std::vector<Annotation> annotations_of(const TestedScenario& scenario) {

@@ -68,7 +68,7 @@ const sim::RunResult& largest_loss(const TestedScenario& scenario);
 
 bool is_good(const TestedScenario& scenario);
 int exit_of(const TestedScenario& scenario);
-// "PASS", "PASS WITH LOSS", "LOST", "FAIL", "VACUOUS", "BAD", or KafkaTest::bug
+// "PASS", "PASS WITH LOSS", "LOST", "FAIL", "UNDECIDED", "BAD", or KafkaTest::bug
 std::string_view word_of(const TestedScenario& scenario);
 // "passed", "safety violated", "not met", "vacuous", "bad"
 std::string_view verdict_of(const TestedScenario& scenario);

@@ -33,7 +33,7 @@ inline constexpr auto kHarmMeasures = [] {
       {"metadata_lost_us", passes, "time with lost metadata", Sufferer::cluster, "committed metadata was lost for {}"},
       {"records_lost", fails, "records lost", Sufferer::producer, "{} records were lost"},
       {"records_skipped", fails, "records skipped", Sufferer::consumer, "{} records were skipped"},
-      {"records_failed", fails, "records given up", Sufferer::producer, "{} records were given up"},
+      {"records_failed", fails, "records failed", Sufferer::producer, "{} records failed"},
       {"records_duplicated", passes, "records duplicated", Sufferer::producer, "{} records were duplicated"},
       {"records_read_again", passes, "records read again", Sufferer::consumer, "{} records were read again"},
       {"records_reordered", passes, "records out of order", Sufferer::producer, "{} records were written out of order"},

@@ -21,7 +21,10 @@ enum class Verdict : std::uint8_t {
   bad_input,       // one of several files cannot be loaded
   internal_error,  // the ledger does not balance, which is a bug of this program
 };
-std::string_view name_of(Verdict verdict);  // as in JSON
+std::string_view name_of(Verdict verdict);  // as in JSON, where `undecided` is "vacuous"
+inline std::string_view text_of(Verdict verdict) {
+  return verdict == Verdict::undecided ? "undecided" : name_of(verdict);
+}
 
 struct Check {
   // The comments say what `row` indexes.

@@ -13,7 +13,7 @@ constexpr auto kExitCodes = std::to_array<ExitCode>({
     {kGood, "good", "every scenario passed, or the command did its work"},
     {kViolated, "violated", "a safety invariant was broken, or the model does not reproduce a recording"},
     {kNotMet, "not met", "an expectation or a liveness invariant was not met, or records did not arrive"},
-    {kUndecided, "vacuous", "a fault had no effect, or a required check is undecided"},
+    {kUndecided, "undecided", "a fault had no effect, or a required check is undecided"},
     {kNondeterminism, "nondeterminism", "two runs of the same scenario and seed differ"},
     {kBudgetOver, "budget over", "a search found nothing, but did not try every schedule"},
     {kUsage, "usage", "the command line is wrong, or the output cannot be written"},

@@ -60,7 +60,7 @@ def test_text():
     result = run("test", "s")
     lines = [re.split("  +", line) for line in result.out.splitlines() if not line.startswith(" ")]
     same([(line[0].strip(), line[1].strip()) for line in lines[:-1]],
-         [("BAD", "s/a/bad.json"), ("PASS", "s/b/green.json"), ("FAIL", "s/red.json"), ("VACUOUS", "s/vacuous.json")])
+         [("BAD", "s/a/bad.json"), ("PASS", "s/b/green.json"), ("FAIL", "s/red.json"), ("UNDECIDED", "s/vacuous.json")])
     same(result.out.splitlines()[-1], "1 passed, 3 failed")
     same(result.returncode, 65)
     line, _ = line_of("s/red.json", RED)

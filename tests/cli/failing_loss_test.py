@@ -63,7 +63,7 @@ def test_in_flight_with_acks_0():
     for fault in ("pause b1 at 10s", "isolate b1 at 10s", "hang_disk b1 at 10s", "delay b1 by 5s at 10s"):
         asked = f"run -q --rate 2/s --acks 0 --fault '{fault} for 5s' --until 14s"
         has(ask(PLACE, asked), "PASS no limit was set")
-        has(ask(PLACE, f"{asked} --expect 'records_lost == 0'", 12), "never decided")
+        has(ask(PLACE, f"{asked} --expect 'records_lost == 0'", 12), "undecided")
     # The cut is over, but TCP repeats the records only later.
     ask(PLACE, "run -q --rate 2/s --acks 0 --fault 'cut p1 from b1 at 10s for 8s' --until 19s")
 
@@ -91,7 +91,7 @@ def test_queued_with_acks_0():
     cluster = "--mode zookeeper --kafka-version 2.6 --partitions 1 --set replica.lag.time.max.ms=10000"
     faults = "--fault 'cut b2 from b1 at 5s for 40s' --fault 'pause zookeeper at 14s for 11s'"
     asked = f"run -q {cluster} --rate 2/s --acks 0 {faults} --expect 'records_lost == 0'"
-    has(ask(PLACE, f"{asked} --until 24s", 12), "never decided")
+    has(ask(PLACE, f"{asked} --until 24s", 12), "undecided")
     ask(PLACE, f"{asked} --until 60s")
 
 

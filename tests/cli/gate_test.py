@@ -31,8 +31,8 @@ def test_own_invariants():
     rules += json.loads(source("tests/random/own-invariants.jsonc"))
     rules.append({"name": "misspelt", "acknowledged(p11)": {"at_most": 9}, "always": True})
     ended = PLACE.run("test", "--protocol", "--invariants", PLACE.write("rules.json", json.dumps(rules)), timeout=900)
-    others = [line for line in ended.out.splitlines()[:-1] if line.startswith(("FAIL", "VACUOUS", "never"))]
-    same(others, ["VACUOUS  No run exercised your invariant misspelt. Check its fact, nodes and topics."])
+    others = [line for line in ended.out.splitlines()[:-1] if line.startswith(("FAIL", "UNDECIDED", "never"))]
+    same(others, ["UNDECIDED  No run exercised your invariant misspelt. Check its fact, nodes and topics."])
     same(ended.returncode, 12)
 
 

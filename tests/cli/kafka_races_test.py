@@ -15,7 +15,7 @@ def test_races():
     same((result.returncode, len(PLACE.read("calls").splitlines())), (12, 6))
     has(result.text, "no run met that race", "use acks=all, or raise --rate", "--moment 2.900101s")
     same(json.loads(PLACE.read("script.json"))["steps"][0]["at_us"], 2_900_101)
-    has(ran(window, "--acks", "1", findings=appends).text, "race 3 VACUOUS", "The worst race")
+    has(ran(window, "--acks", "1", findings=appends).text, "race 3 UNDECIDED", "The worst race")
     for arguments, play, code in (
         (["--acks", "1"], {}, 12),  # no write to aim at
         (["--acks", "1"], with_loss(1, appends), 11),

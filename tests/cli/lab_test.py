@@ -331,7 +331,7 @@ def test_commands():
             if words[1] == "why":
                 same((shown.returncode, shown.err), (0, ""))
                 has(shown.out, "why ")
-            elif not re.search(r"^(PASS|PASS WITH LOSS|LOST|FAIL|VACUOUS)  ", shown.out, re.M):
+            elif not re.search(r"^(PASS|PASS WITH LOSS|LOST|FAIL|UNDECIDED)  ", shown.out, re.M):
                 raise AssertionError(command + "\n" + shown.out + shown.err)
             fingerprints.update(re.findall(r"^fingerprint (\w+)", shown.out, re.M))
         same(fingerprints, set(member(name, "checked")["runs"].values()))

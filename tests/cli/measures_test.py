@@ -150,7 +150,7 @@ def test_nothing_to_lose():
     for words in (["run", *refusing], ["test", *zombie]):
         done = PLACE.run(*words, "--rate=5/s", "--never=record_lost")
         same(done.returncode, 12)
-        has(done.out, "never decided")
+        has(done.out, "undecided")
     same(PLACE.run("find", *refusing, "--rate=5/s", "--lost", "--runs=5").returncode, 12)
 
 

@@ -199,7 +199,7 @@ def test_later_behaviour():
         for name, since in later.items():
             is_left_out = version < since
             same(
-                (f"{name} (since {since})" in result.text, f"VACUOUS {name}" in result.text),
+                (f"{name} (since {since})" in result.text, f"UNDECIDED {name}" in result.text),
                 (is_left_out, not is_left_out),
             )
             same(PLACE.run("test", name, "--kafka-version", version).returncode, 11 if is_left_out else 0)

@@ -104,7 +104,7 @@ def test_renewal():
     place.write(file, json.dumps({**finding, "seed": seed}))
     # The failing scenario ends the gate before its long searches.
     ended = place.run("test", "--protocol", place.write("failing.json", "no scenario"))
-    same(re.findall(r"VACUOUS  (\w+) is stale", ended.out), ["b"])
+    same(re.findall(r"UNDECIDED  (\w+) is stale", ended.out), ["b"])
     has(ended.out, "saved findings: 4 scenarios", "1 failed, 1 stale\n")
     has(place.run("test", "--protocol", "failing.json", "--defect", RACY_FINDING).out, "FAIL  saved findings")
 

@@ -144,7 +144,7 @@ def test_describe():
     text = ask(PLACE, f"run -v {QUESTIONS}/queue-full.json") + ask(PLACE, f"why {QUESTIONS}/no-commit.json")
     names = set(re.findall(r"\b(?:[a-z]+\.){2,}[a-z]+|\b\w*_\w+|KAFKA-\d+|gap-[a-z-]+", text.replace(ROOT, "")))
     assert len(names) > 8
-    for name in sorted(names | {"crash", "gap-no-rebootstrap", "VACUOUS", "acks", "'leader(t-2)'", "isr_eviction"}):
+    for name in sorted(names | {"crash", "gap-no-rebootstrap", "UNDECIDED", "acks", "'leader(t-2)'", "isr_eviction"}):
         ask(PLACE, f"describe {name}")
     has(ask(PLACE, "describe settings min.insync.replicas"), "topic, default 1")
     has(ask(PLACE, "describe crsh", 64), '"crash"')

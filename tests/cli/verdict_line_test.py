@@ -18,7 +18,7 @@ CRASH = "--rate 2/s --fault 'crash b1 at 10s'"
 def verdicts(line):
     """Returns each verdict's line with its indented rest."""
     text = PLACE.run(*shlex.split(line)).out.replace("·\n", "·")
-    found = re.findall(r"^(?:seed \d+  )?((?:PASS|LOST|FAIL|VACUOUS) .*)", text, re.M)
+    found = re.findall(r"^(?:seed \d+  )?((?:PASS|LOST|FAIL|UNDECIDED) .*)", text, re.M)
     assert found, text
     return [" ".join(one.split()) for one in found]
 

@@ -22,7 +22,7 @@ def first_failure(program: Path, defect: str) -> str:
         command += ["--kafka-version", version, "--mode", mode]
         with subprocess.Popen(command, cwd=folder, stdout=subprocess.PIPE, text=True) as suite:
             assert suite.stdout is not None
-            first = next((line for line in suite.stdout if line.startswith(("FAIL", "VACUOUS"))), "")
+            first = next((line for line in suite.stdout if line.startswith(("FAIL", "UNDECIDED"))), "")
             suite.send_signal(signal.SIGTERM)
             return first + suite.stdout.read().partition("  Kafka's logs")[0]
 

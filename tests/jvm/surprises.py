@@ -20,7 +20,7 @@ from surprising_scenarios import draw_scenario, features, is_playable, select
 
 DRAWS_PER_PLAY = 20
 SCENARIOS_PER_SEED = 1_000_000
-VACUOUS, INVALID = 12, 65
+UNDECIDED, INVALID = 12, 65
 
 
 def write_scenario(out: Path, number: int) -> Path:
@@ -37,7 +37,7 @@ def run_in_model(program: Path, out: Path, number: int) -> set[str]:
         sys.exit(f"{file}: the model ended with exit code {ran.returncode}\n{ran.stderr}")
     file.unlink()
     scenario, result = draw_scenario(number), json.loads(ran.stdout)
-    if ran.returncode in (VACUOUS, INVALID) or not is_playable(scenario, result):
+    if ran.returncode in (UNDECIDED, INVALID) or not is_playable(scenario, result):
         return set()
     return features(scenario, result)
 

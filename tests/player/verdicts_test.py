@@ -130,4 +130,4 @@ def test_short_pass() -> None:
     result = played(story(LIMIT, without=("seed",)), "-q", "--kafka-version", "4.4", findings=reports)
     same((len((result.out + result.err).splitlines()), "Kafka 4.4.0" in result.out), (3, True))
     same(["not observed" in played(NAME, *options).text for options in ([], ["-v"])], [False, True])
-    has(played(NAME, failure="it hangs", findings={"release": "4.4.7"}).text, "VACUOUS", "Kafka 4.4.7")
+    has(played(NAME, failure="it hangs", findings={"release": "4.4.7"}).text, "UNDECIDED", "Kafka 4.4.7")

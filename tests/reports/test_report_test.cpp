@@ -148,7 +148,7 @@ TEST_CASE("each verdict has its word and its exit code") {
   CHECK(judged(sim::Verdict::passed) == "PASS 0");
   CHECK(judged(sim::Verdict::safety_violated) == "FAIL 10");
   CHECK(judged(sim::Verdict::not_met) == "FAIL 11");
-  CHECK(judged(sim::Verdict::undecided) == "VACUOUS 12");
+  CHECK(judged(sim::Verdict::undecided) == "UNDECIDED 12");
   CHECK(reports::exit_of(bad_scenario()) == 65);
 }
 

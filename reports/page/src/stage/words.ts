@@ -32,5 +32,5 @@ export function verdictOf(data: RunData): { tone: Tone; text: string } | undefin
   if (!data.hasExpectations && data.verdict !== 'FAIL') return undefined;
   if (data.verdict === 'PASS') return { tone: 'good', text: '✔ PASS' };
   if (data.verdict === 'FAIL') return { tone: 'bad', text: '✖ FAIL' };
-  return { tone: 'warn', text: `${data.verdict === 'VACUOUS' ? '?' : '!'} ${data.verdict}` };
+  return { tone: 'warn', text: `${data.verdict === 'UNDECIDED' ? '?' : '!'} ${data.verdict}` };
 }
