@@ -6,6 +6,7 @@
 #include "cli/load.h"
 #include "cli/paths.h"
 #include "cli/standard_input.h"
+#include "reports/text/words.h"
 #include "scenarios/json/json_value.h"
 #include "scenarios/json/source.h"
 #include "scenarios/loader.h"
@@ -40,6 +41,19 @@ ScenarioFile load_file(const std::string& path, const RunArguments& arguments) {
   for (const scenarios::Problem& problem : loaded.errors) file.problems.push_back(problem_of(problem));
   for (const scenarios::Problem& problem : loaded.warnings) file.problems.push_back(problem_of(problem));
   return file;
+}
+
+std::string name_of_question(const RunArguments& arguments) {
+  return arguments.edits.faults.empty() ? "no fault" : reports::joined(arguments.edits.faults, "; ");
+}
+
+reports::TestedScenario untested_scenario(const ScenarioFile& file, const RunArguments& arguments) {
+  const bool has_file = !file.path.empty();
+  return {.file = has_file ? file.path : file.name,
+          .name = has_file ? file.name : name_of_question(arguments),
+          .problems = file.problems,
+          .is_verbose = arguments.verbose,
+          .has_file = has_file};
 }
 
 ScenarioFile load_file_and_lesson(const std::string& path) {

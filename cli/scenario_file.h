@@ -32,4 +32,9 @@ std::string text_of_file(const std::string& path);
 
 reports::EntryPlaces places_of(const std::string& path, const std::string& text);
 
+// Names a scenario that has no file: its typed faults.
+std::string name_of_question(const RunArguments& arguments);
+// Returns the entry of a test's report, which still lacks the runs.
+reports::TestedScenario untested_scenario(const ScenarioFile& file, const RunArguments& arguments);
+
 }  // namespace cli

@@ -126,6 +126,7 @@ reports_sources = with_nodes + with_rules + files(
   'test/github.cpp',
   'test/junit.cpp',
   'test/kafka_text.cpp',
+  'test/limit_table.cpp',
   'test/test_report.cpp',
   'text/colour.cpp',
   'text/escape.cpp',

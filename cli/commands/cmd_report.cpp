@@ -7,6 +7,7 @@
 #include "cli/own_files.h"
 #include "cli/paths.h"
 #include "cli/question.h"
+#include "cli/scenario_file.h"
 #include "cli/standard_input.h"
 #include "cli/targets.h"
 #include "reports/page/page.h"
@@ -47,6 +48,7 @@ int report_command(const ReportArguments& arguments) {
     one.plan = with_story_end(std::move(one.plan));
   }
   print_notes(one.plan);
+  if (one.path.empty() && one.plan.title.empty()) one.plan.title = name_of_question(arguments.run);
   const reports::Page page = reports::page_of(one.plan, repeat, arguments.has_curtain, range);
   if (arguments.out == "-") return print(page.html) ? kGood : kUsage;
   const std::optional<std::string> out = write_output(arguments.out, own, name + ".html", page.html);

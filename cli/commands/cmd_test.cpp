@@ -64,18 +64,20 @@ void add_answer(const RunArguments& run, Question& question, const reports::Entr
                 reports::TestedScenario& scenario) {
   const sim::Plan& plan = question.loaded.plan;
   sim::Summary& summary = question.summary;
-  if (summary.worst.has_figures && (plan.origins.has_typed_faults || has_windows(plan))) {
+  const bool has_passed = summary.worst.verdict == sim::Verdict::passed;
+  const auto has_cause = [&](const sim::Check& check) {
+    return check.state == sim::CheckState::broken && reports::has_limit_row(plan, check);
+  };
+  const bool has_answer = run.verbose && (plan.origins.has_typed_faults || has_windows(plan));
+  if (summary.worst.has_figures && (has_answer || model::has_any(summary.worst.checks, has_cause))) {
     const sim::Plan worst = worst_plan(question);
+    sim::prove_causes(worst, summary.worst);
+    scenario.cause = reports::cause_of_worst_row(worst, summary.worst);
     reports::TextOptions options = answer_options(run, question);
-    // A CI log needs only the figures of a pass.
-    const bool is_brief = summary.worst.verdict == sim::Verdict::passed && !run.verbose;
-    options.is_quiet |= is_brief;
-    options.explains_worst = !is_brief;
     options.columns -= 2;
     options.range = &summary;
-    if (options.explains_worst || summary.has_one_run()) sim::prove_causes(worst, summary.worst);
-    scenario.answer = reports::text_of_answer(worst, summary.worst, options);
-    if (!options.is_quiet) scenario.race_command = options.race_command;
+    if (has_answer) scenario.answer = reports::text_of_harms(worst, summary.worst, options);
+    if (has_answer && has_passed) scenario.race_command = options.race_command;
   }
   scenario.repeat = command_for("run", run, question, summary.worst_moment);
   const sim::RunResult& loss = reports::worst_loss_of(summary);
@@ -126,7 +128,7 @@ std::optional<std::vector<reports::TestedScenario>> test_files(const RunArgument
       print_problems(load_plan(path, run).errors);
       return std::nullopt;
     }
-    scenarios.push_back({path.empty() ? file.name : path, file.name, file.problems});
+    scenarios.push_back(untested_scenario(file, run));
     if (!file.plan) continue;
     if (!change_plan(run, *file.plan)) return std::nullopt;
     note_side_effects(path, run, *file.plan);

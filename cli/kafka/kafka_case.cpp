@@ -98,7 +98,7 @@ std::optional<KafkaCase> read_case(const std::string& path, const RunArguments& 
     return std::nullopt;
   }
   KafkaCase one{.path = path, .settings = run.settings};
-  one.tested = {path.empty() ? file.name : path, file.name, file.problems};
+  one.tested = untested_scenario(file, run);
   if (!file.plan) {
     std::erase_if(one.tested.problems, [](const auto& problem) { return problem.code == "not-modelled"; });
     return one;

@@ -215,7 +215,7 @@ std::string text_of_checks(const sim::Plan& plan, const sim::Outcome& outcome, c
   return text;
 }
 
-std::string text_of_answer(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options) {
+std::string text_of_harms(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options) {
   const bool is_range = options.range != nullptr && !options.range->has_one_run();
   const sim::Impact& impact = outcome.impact;
   std::string text;
@@ -224,7 +224,7 @@ std::string text_of_answer(const sim::Plan& plan, const sim::Outcome& outcome, c
                0, options.columns, 0);
   if (is_range) {
     append_parts(text, range_sentences(plan, *options.range), ". ", 0, options.columns, 0);
-    if (options.explains_worst) lines = worst_run_lines(plan, outcome, options.is_quiet);
+    lines = worst_run_lines(plan, outcome, options.is_quiet);
     if (!lines.empty()) lines.front().insert(0, "The worst run: ");
     const std::string said = joined(lines, " ");
     std::ranges::copy_if(options.range->caveats, std::back_inserter(caveats),
@@ -240,7 +240,11 @@ std::string text_of_answer(const sim::Plan& plan, const sim::Outcome& outcome, c
   lines.insert(lines.end(), caveats.begin(), caveats.end());
   std::erase(lines, "");
   for (const std::string& line : lines) text += with_broken_lines(one_line(line) + "\n", options.columns);
-  return text + text_of_checks(plan, outcome, options);
+  return text;
+}
+
+std::string text_of_answer(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options) {
+  return text_of_harms(plan, outcome, options) + text_of_checks(plan, outcome, options);
 }
 
 }  // namespace reports

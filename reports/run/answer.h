@@ -16,6 +16,8 @@ namespace reports {
 
 // If TextOptions::range is set, `outcome` is its worst run.
 std::string text_of_answer(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options);
+// The first part of the answer: the setup, the harms, their causes and the notes.
+std::string text_of_harms(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options);
 // The last part of the answer: a line for each limit, and for each other check that prevents a pass.
 std::string text_of_checks(const sim::Plan& plan, const sim::Outcome& outcome, const TextOptions& options);
 

@@ -24,7 +24,6 @@ struct TextOptions {
   bool is_quiet = false;                // -q: only the harms, the verdict, and what qualifies them
   const sim::Summary* range = nullptr;  // the run is the worst of these
   std::string race_command{};           // a whole line, if the worst run of the range is a race
-  bool explains_worst = true;           // the answer about a range tells the causes in its worst run
 };
 
 // The lines of the timeline after TextOptions::shown_until and up to `until`. The run may still be under way.

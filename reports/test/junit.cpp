@@ -11,7 +11,7 @@ namespace {
 
 // Not the name alone: two folders may have a scenario of the same name.
 std::string class_of(const TestedScenario& scenario) {
-  const std::string& file = scenario.file;
+  const std::string& file = scenario.label();
   return file.ends_with(".json") ? file.substr(0, file.size() - 5) : file;
 }
 
@@ -97,7 +97,7 @@ JunitSuite suite_of(const TestedScenario& scenario) {
     own.result = JunitResult::skipped;
     own.message = "known bug of Kafka: " + figures_of(scenario);
   }
-  JunitSuite suite{scenario.file, {own}};
+  JunitSuite suite{scenario.label(), {own}};
   for (const GateFinding& finding : scenario.findings)
     suite.cases.push_back({"findings", finding.file, finding.file, 1, JunitResult::skipped, "", finding.sentence});
   suite.properties.emplace_back("title", scenario.title);

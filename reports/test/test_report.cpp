@@ -58,22 +58,40 @@ std::vector<std::string> in_natural_order(const std::set<std::string>& caveats) 
   return sorted;
 }
 
+// The table shows a limit that has held or is broken, unless there is a step to take.
+std::string check_lines_of(const TestedScenario& scenario, std::size_t columns) {
+  std::string text;
+  const std::vector<sim::WorstCheck>& checks = scenario.summary.checks;
+  for (std::size_t i = 0; i < checks.size(); ++i) {
+    const sim::WorstCheck& check = checks[i];
+    const bool is_in_rows = i < scenario.is_in_rows.size() && scenario.is_in_rows[i];
+    if (!prevents_pass(check) || (is_in_rows && check.state == sim::CheckState::broken && check.cure.empty())) continue;
+    text += text_of_check(check, scenario.file, is_single(scenario) ? "" : moment_text(check.moment), columns);
+  }
+  return text;
+}
+
+std::vector<std::string> shown_caveats(const TestedScenario& scenario) {
+  std::vector<std::string> caveats = in_natural_order(scenario.summary.caveats);
+  if (!scenario.is_verbose)
+    std::erase_if(caveats, [&](const std::string& one) { return std::ranges::contains(scenario.hints, one); });
+  return caveats;
+}
+
 std::string details(const TestedScenario& scenario, std::size_t columns) {
   std::string text;
   if (scenario.kafka && scenario.kafka->is_in_suite && is_good(scenario)) return text;
   for (const FileProblem& problem : scenario.problems) text += text_of(problem, 2);
-  text += indented(scenario.answer);
+  text += indented(text_of_limit_rows(scenario.rows, is_single(scenario)) + check_lines_of(scenario, columns - 2));
+  const auto add_line = [&](const std::string& line) {
+    text += with_broken_lines("  " + one_line(line) + "\n", columns);
+  };
   if (scenario.answer.empty()) {
-    if (!scenario.is_bad()) text += with_broken_lines("  " + one_line(scenario.assumptions) + "\n", columns);
-    if (scenario.expects_harms && !is_single(scenario)) text += text_of_spread(scenario.summary, columns);
-    for (const std::string& caveat : in_natural_order(scenario.summary.caveats))
-      text += with_broken_lines("  " + one_line(caveat) + "\n", columns);
-    for (const sim::WorstCheck& check : scenario.summary.checks) {
-      if (prevents_pass(check))
-        text += indented(
-            text_of_check(check, scenario.file, is_single(scenario) ? "" : moment_text(check.moment), columns - 2));
-    }
+    std::ranges::for_each(scenario.cause, add_line);
+    if (scenario.is_verbose && !scenario.is_bad()) add_line(scenario.assumptions);
+    std::ranges::for_each(shown_caveats(scenario), add_line);
   }
+  text += indented(scenario.answer);
   if (scenario.kafka && !is_good(scenario)) {
     for (const std::string& fault : scenario.kafka->requested_faults) text += "  requested: " + one_line(fault) + "\n";
   }
@@ -85,9 +103,9 @@ std::string details(const TestedScenario& scenario, std::size_t columns) {
   return text + indented(scenario.race_command);
 }
 
-// An answer has the harms.
+// The table has the harms.
 VerdictLine shown_line(const TestedScenario& scenario) {
-  if (scenario.answer.empty()) return verdict_line_of(scenario);
+  if (scenario.rows.empty() || scenario.kafka) return verdict_line_of(scenario);
   std::vector<std::string> findings{score_text(scenario.summary)};
   count_dropped(scenario.dropped_expectations, findings);
   if (!is_single(scenario)) findings.push_back(passed_text(scenario.summary));
@@ -102,8 +120,8 @@ std::string headline(const TestedScenario& scenario, const VerdictLine& line, bo
   width = std::max({width, word.size(), is_in_suite ? std::string_view("not seen").size() : 0});
   std::string text = paint(word, ink_of_word(word), colour) + std::string(width + 2 - word.size(), ' ');
   const std::string scope = scenario.scope.empty() || is_in_suite ? "" : " · " + scenario.scope;
-  append_parts(text, one_line(is_in_suite ? scenario.name : scenario.file) + "  " + line.text + scope, " · ", width + 4,
-               columns, width + 2);
+  append_parts(text, one_line(is_in_suite ? scenario.name : scenario.label()) + "  " + line.text + scope, " · ",
+               width + 4, columns, width + 2);
   return text;
 }
 
@@ -195,13 +213,19 @@ void add_summary(TestedScenario& scenario, const sim::Plan& plan, sim::Summary s
   scenario.scope = scope_text(plan, !summary.has_one_run() && has_windows(plan));
   scenario.assumptions = assumptions_sentence(plan);
   scenario.dropped_expectations = plan.notes.dropped_expectations;
-  scenario.expects_harms =
-      std::ranges::count(plan.expectations, sim::Expectation::Form::harm, &sim::Expectation::form) > 0;
+  for (const sim::Check& check : summary.checks) scenario.is_in_rows.push_back(has_limit_row(plan, check));
+  if (plan.origins.has_typed_faults || has_windows(plan) || std::ranges::contains(scenario.is_in_rows, true))
+    scenario.rows = limit_rows(plan, summary, scenario.file);
   if (!scenario.kafka)
     scenario.harm_text = joined(harms_in_brief(plan, summary.worst, lost_with_reason(summary.worst)), ", ");
   // A test of Kafka has its own notes about races.
-  for (const std::string& line : scenario.kafka ? note_lines(plan) : answer_notes(plan, worst_harms_of(summary)))
-    summary.caveats.insert(scenario.notes.emplace_back("note: " + line));
+  if (!scenario.kafka) {
+    for (const std::string& line : permitted_harm_notes(plan, worst_harms_of(summary)))
+      scenario.hints.push_back("note: " + line);
+  }
+  scenario.notes = scenario.hints;
+  for (const std::string& line : note_lines(plan)) scenario.notes.push_back("note: " + line);
+  summary.caveats.insert_range(scenario.notes);
   // Entries may share a line, and the plan has them in the order of the file.
   std::map<Subject, std::multimap<std::int32_t, std::int32_t>> unused;
   unused[Subject::expectation].insert(places.expectations.begin(), places.expectations.end());
@@ -306,7 +330,7 @@ std::string quiet_text_of_scenario(const TestedScenario& scenario, bool colour, 
                                    std::size_t width) {
   if (!is_good(scenario)) return text_of_scenario(scenario, colour, columns, width);
   const bool is_in_suite = scenario.kafka && scenario.kafka->is_in_suite;
-  std::vector<std::string> notes(scenario.summary.caveats.begin(), scenario.summary.caveats.end());
+  std::vector<std::string> notes = shown_caveats(scenario);
   for (const FileProblem& problem : scenario.problems) notes.push_back("warning: " + sentence_of(problem));
   if (is_in_suite) notes.clear();
   if (!is_alone && notes.empty() && word_of(scenario) == "PASS") return "";

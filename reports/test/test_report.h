@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "reports/run/verdict.h"
+#include "reports/test/limit_table.h"
 #include "reports/text/file_problem.h"
 #include "sim/kernel/plan.h"
 #include "sim/run/experiment/summary.h"
@@ -39,7 +40,7 @@ struct KafkaTest {
 // A file, and the summary of its runs.
 struct TestedScenario {
   std::string file{};  // as given or found
-  std::string name{};  // the file without folders and extension
+  std::string name{};  // the file without folders and extension; without a file, the faults
   std::vector<FileProblem> problems{};
   sim::Summary summary{};
   std::vector<std::int32_t> columns{};  // by Summary::checks, from 1; 0 or missing: unknown
@@ -48,14 +49,19 @@ struct TestedScenario {
   std::vector<std::string> notes{};                 // those caveats of the summary that follow from the settings alone
   std::vector<std::string> dropped_expectations{};  // by --mode
   std::string harm_text{};                          // of the worst run
-  bool expects_harms = false;                       // only then does the text show the spread
-  std::string answer{};              // whole lines, if faults have moved or are words (reports/run/answer.h)
+  std::vector<LimitRow> rows{};                     // empty if the verdict's line says enough
+  std::vector<bool> is_in_rows{};                   // by Summary::checks
+  std::vector<std::string> cause{};                 // of the worst row
+  std::vector<std::string> hints{};                 // those notes that cannot change the verdict
+  std::string answer{};                             // for -v: whole lines about all runs (reports/run/answer.h)
+  bool is_verbose = false, has_file = true;
   std::string repeat{}, why_lost{};  // commands for the worst run and for the worst loss
   std::string race_command{};        // a whole line, if the worst run is a race
   std::vector<GateFinding> findings{};
   std::optional<KafkaTest> kafka{};
   sim::Check decided_by = sim::broken_load_check();  // of the worst run, unless that shows only a known bug
 
+  const std::string& label() const { return has_file ? file : name; }
   bool is_known_bug() const { return kafka && kafka->bug == "known"; }
   bool is_bad() const { return summary.runs.empty(); }  // there are errors among the problems
 };

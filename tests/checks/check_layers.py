@@ -74,7 +74,7 @@ ROOMS = {
     "tools/audit": ["tools/audit/search"],
     "tools/audit/findings": ["model", "sim/kernel", "sim/run", "sim/search", "scenarios/json", "scenarios/plan",
                              "scenarios/write", "tools/remedies", "tools/audit/search", "tools/audit"],
-    "tools/audit/report": ["model", "reports/text", "tools/remedies", "tools/audit/search"],
+    "tools/audit/report": ["model", "reports/text", "reports/run", "tools/remedies", "tools/audit/search"],
     "tools/cluster_files/yaml": ["model", "scenarios/json"],
     "tools/cluster_files": ["model", "scenarios", "scenarios/json", "scenarios/plan", "tools/audit",
                             "scenarios/write", "sim/kernel", "sim/run", "tools/audit/findings",

@@ -75,7 +75,8 @@ class AuditText {
 
   std::string head() const {
     constexpr std::size_t kFilesShown = 12;
-    std::string text = one_line(verdict_of(audit_, context_.rule)) + "\n" + paragraph(gate_line(audit_, context_.rule));
+    std::string text =
+        one_line(headline_of(audit_, context_.rule)) + "\n" + paragraph(gate_line(audit_, context_.rule));
     if (audit_.runs > 0) text += paragraph(release_line(audit_)) + paragraph(cluster_line(audit_));
     text += labelled("Read: ", one_line(files_text(audit_, is_whole_ ? audit_.files.size() : kFilesShown)));
     for (const std::string& sentence : audit_.not_understood) text += labelled("Not understood: ", sentence);
@@ -229,7 +230,7 @@ std::string markdown_of_audit(const sim::Audit& audit, const AuditContext& conte
   const auto item = [](const char* label, const std::string& words) {
     return words.empty() ? "" : fmt::format("- **{}** {}\n", label, markdown_words(words));
   };
-  std::string text = "## Kafka audit\n\n**" + markdown_words(verdict_of(audit, context.rule)) + "**\n\n";
+  std::string text = "## Kafka audit\n\n**" + markdown_words(headline_of(audit, context.rule)) + "**\n\n";
   text += item("Gate:", gate_line(audit, context.rule));
   for (const std::string& sentence : audit.not_understood) text += item("Not understood:", sentence);
   if (!audit.understood_command.empty())

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include <utility>
+#include "reports/run/verdict.h"
 #include "reports/text/words.h"
 #include "tools/audit/report/finding_words.h"
 
@@ -100,6 +101,10 @@ std::string verdict_of(const sim::Audit& audit, sim::AuditRule rule) {
   if (!audit.advice.empty()) text += " The brokers' defaults would put a new topic at risk.";
   for (const std::string& sentence : audit.scope) text += " " + sentence;
   return text;
+}
+
+std::string headline_of(const sim::Audit& audit, sim::AuditRule rule) {
+  return fmt::format("{}  {}", word_of(audit_verdict(audit, rule), false, false), verdict_of(audit, rule));
 }
 
 std::string gate_line(const sim::Audit& audit, sim::AuditRule rule) {

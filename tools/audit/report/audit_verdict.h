@@ -10,6 +10,8 @@ namespace reports {
 
 // "Survives the loss of any one broker or rack. No setting to change." Unless the audit fails, its scope follows.
 std::string verdict_of(const sim::Audit& audit, sim::AuditRule rule);
+// The same after PASS, FAIL or UNDECIDED.
+std::string headline_of(const sim::Audit& audit, sim::AuditRule rule);
 // Says why the audit does not pass, and which input is missing. It is empty for a pass that needs no explanation.
 std::string gate_line(const sim::Audit& audit, sim::AuditRule rule);
 // Whether input that was not understood leaves the audit undecided.

@@ -1,0 +1,100 @@
+#include "reports/test/limit_table.h"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <bitset>
+
+#include "reports/run/harm_table.h"
+#include "reports/run/impact_words.h"
+#include "reports/run/mechanism_words.h"
+#include "reports/run/verdict.h"
+#include "reports/text/escape.h"
+#include "sim/run/losses.h"
+
+namespace reports {
+namespace {
+
+std::size_t harm_of_row(const sim::Plan& plan, const sim::Check& check) {
+  return check.subject == sim::Check::Subject::harm ? check.row : plan.expectations[check.row].harm;
+}
+
+std::string limit_of_row(const sim::Plan& plan, const sim::Check& check, const std::string& path) {
+  const sim::HarmMeasure& harm = sim::kHarmMeasures.at(harm_of_row(plan, check));
+  if (check.subject == sim::Check::Subject::harm) return harm.is_time() ? "must end (default)" : "== 0 (default)";
+  const std::string bound = check.name.substr(harm.name().size() + 1);
+  return prevents_pass(check) && check.line > 0 ? fmt::format("{} ({}:{})", bound, one_line(path), check.line) : bound;
+}
+
+std::string mark_of_row(sim::CheckState state) {
+  return state == sim::CheckState::held ? "held" : state == sim::CheckState::broken ? "BROKEN" : "undecided";
+}
+
+}  // namespace
+
+bool has_limit_row(const sim::Plan& plan, const sim::Check& check) {
+  return check.subject == sim::Check::Subject::harm ||
+         (check.subject == sim::Check::Subject::expectation &&
+          plan.expectations[check.row].form == sim::Expectation::Form::harm);
+}
+
+std::vector<LimitRow> limit_rows(const sim::Plan& plan, const sim::Summary& summary, const std::string& path) {
+  const sim::Harms medians = medians_of(summary), worst = worst_harms_of(summary);
+  std::vector<LimitRow> rows;
+  std::bitset<sim::kHarmMeasures.size()> has_row;
+  const auto add = [&](std::string mark, std::size_t harm, std::string limit) {
+    has_row.set(harm);
+    const bool is_estimate = !summary.estimates.empty() && medians.at(harm).is_exact();
+    rows.push_back({std::move(mark), std::string(sim::kHarmMeasures.at(harm).name()),
+                    (is_estimate ? "about " : "") + harm_text(harm, medians.at(harm)), harm_text(harm, worst.at(harm)),
+                    std::move(limit)});
+  };
+  for (const sim::CheckState state : {sim::CheckState::broken, sim::CheckState::undecided, sim::CheckState::held}) {
+    for (const sim::Check& check : summary.checks) {
+      if (check.state == state && has_limit_row(plan, check))
+        add(mark_of_row(state), harm_of_row(plan, check), limit_of_row(plan, check, path));
+    }
+  }
+  for (std::size_t harm = 0; harm < sim::kEpisodeKinds; ++harm) {
+    if (!has_row[harm] && worst.at(harm).value > 0 && !adds_nothing(worst, harm)) add("", harm, "none");
+  }
+  return rows;
+}
+
+std::string text_of_limit_rows(const std::vector<LimitRow>& rows, bool has_one_run) {
+  if (rows.empty()) return "";
+  std::vector<LimitRow> all{{"", "harm", "median", has_one_run ? "found" : "worst", "limit"}};
+  all.append_range(rows);
+  const auto width = [&](std::string LimitRow::* cell) {
+    return (std::ranges::max(all, {}, [&](const LimitRow& row) { return (row.*cell).size(); }).*cell).size();
+  };
+  const std::size_t harms = width(&LimitRow::harm), medians = width(&LimitRow::median),
+                    worsts = width(&LimitRow::worst);
+  std::string text;
+  for (const LimitRow& row : all) {
+    text += fmt::format("{:<11}{:<{}}{}  {:>{}}  {}\n", row.mark, row.harm, harms,
+                        has_one_run ? "" : fmt::format("  {:>{}}", row.median, medians), row.worst, worsts, row.limit);
+  }
+  return text;
+}
+
+std::vector<std::string> cause_of_worst_row(const sim::Plan& plan, const sim::Outcome& worst) {
+  const auto is_broken_row = [&](const sim::Check& check) {
+    return has_limit_row(plan, check) && check.state == sim::CheckState::broken;
+  };
+  const auto row = std::ranges::find_if(worst.checks, is_broken_row);
+  if (row == worst.checks.end()) return {};
+  const std::size_t harm = harm_of_row(plan, *row);
+  std::vector<sim::Episode> episodes = worst.impact.episodes;
+  std::erase_if(episodes, [&](const sim::Episode& one) { return static_cast<std::size_t>(one.kind) != harm; });
+  const std::optional<sim::Episode> episode =
+      episodes.empty() ? worst_wait(worst.impact) : std::ranges::min(episodes, sim::is_worse);
+  if (!episode) return {};
+  std::vector lines{episode_sentence(plan, worst, *episode)};
+  if (!counts_records(episode->kind)) lines.append_range(phase_lines(plan, *episode));
+  if (episode->kind == sim::EpisodeKind::records_lost && lost_with_reason(worst) > 0)
+    lines.push_back("  " + losses_text(plan, worst));
+  return lines;
+}
+
+}  // namespace reports
