@@ -161,6 +161,7 @@ export const IMPACT: Record<string, Table> = {
     '{part} had no reachable leader {period}{aside?}': '{}에 {} 연결 가능한 리더가 없었습니다 {}',
     '{part} had no leader in the metadata {period}{aside?}': '{} 메타데이터에 {} 리더가 없었습니다 {}',
     '{part} [was|were] below min.insync.replicas {period}{aside?}': '{}의 ISR이 {} min.insync.replicas보다 작았습니다 {}',
+    '{records} of {who} failed{in} by {time}{aside?}': '{3}까지 {2} {1}의 {0}: 포기 {4}',
     '{records} of {who} [was|were] {fate}{in} by {time}{aside?}': '{4}까지 {3} {1}의 {0}: {2} {5}',
     '{who} read {records} of {part} again by {time}{aside?}': '{0}가 {3}까지 {2}의 {1}를 다시 읽었습니다 {4}',
     '{who} skipped {records} of {part} by {time}{aside?}': '{0}가 {3}까지 {2}의 {1}를 건너뛰었습니다 {4}',
