@@ -147,9 +147,9 @@ StoryParting story_parting(const Plan& plan, const CausalRun& a, const CausalRun
   Time when{INT64_MAX};
   for (std::size_t n = 0; n < plan.config.node_count(); ++n) {
     const auto node = model::node_id(n);
-    static const NodeStory kSilent;
-    const NodeStory& one = in_a.contains(node) ? in_a.at(node) : kSilent;
-    const NodeStory& two = in_b.contains(node) ? in_b.at(node) : kSilent;
+    static const NodeStory kNoStory;
+    const NodeStory& one = in_a.contains(node) ? in_a.at(node) : kNoStory;
+    const NodeStory& two = in_b.contains(node) ? in_b.at(node) : kNoStory;
     std::size_t i = 0;
     while (i < one.texts.size() && i < two.texts.size() && one.texts[i] == two.texts[i]) ++i;
     StoryParting parting;

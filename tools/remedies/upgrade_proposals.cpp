@@ -63,7 +63,7 @@ std::vector<Proposal> upgrade_proposals(const Symptom& symptom) {
   if (could_use_feature && plan.rules->kraft.eligible_leader_replicas)
     found.push_back(proposal_of(Remedy::eligible_leader_replicas, {eligible_replicas_option()}));
 
-  const std::string &newest = model::profiles().back().version, &newest_in_mode = newest_release_in_mode(plan).version;
+  const std::string newest = model::profiles().back().version, newest_in_mode = newest_release_in_mode(plan).version;
   std::string oldest_client = newest;
   for (const auto& [place, release] : java_releases(symptom))
     oldest_client = std::min(oldest_client, release.empty() ? plan.version : release, is_older);
