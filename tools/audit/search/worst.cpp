@@ -81,7 +81,11 @@ ByHarm<Damage> damage_in(const Plan& plan, const Attempt& attempt, const Outcome
   damage[Harm::records_lost].amount.value = records_lost(plan, outcome, model::Acks::all);
   damage[Harm::acks1_records_lost].amount.value = records_lost(plan, outcome, model::Acks::leader);
   const std::optional<Time> repair = first_repair(plan, attempt);
-  const Stop stop = longest_stop(outcome.impact.producers.front().waits);
+  const ProducerFigures& producer = outcome.impact.producers.front();
+  const Stop stop = longest_stop(producer.waits);
+  // A slow disk holds up each write of any cluster, but the writes still arrive one by one.
+  const auto is_slow_disk = [](const Failure& failure) { return failure.fault.kind == FaultKind::slow_disk; };
+  if (model::has_any(attempt.failures, is_slow_disk) && producer.silence.lasted * 2 < stop.length()) return damage;
   // The time between two records is no refusal.
   if (stop.length() <= plan.config.producers.front().interval * 2) return damage;
   const bool waits = repair && stop.from < *repair && *repair <= stop.until;
