@@ -194,10 +194,10 @@ constexpr const char* kTestHelp = R"(
 Runs the given scenarios, and all scenarios in the given folders and their subfolders. It skips
 hidden files and *.schema.json, and lists other files that are not scenarios.
 
-A scenario fails if it breaks an invariant, misses an expectation, loses a record that it does not
-allow, has a fault without effect (it is "vacuous"), or cannot be loaded. The last line is
-"N passed, N failed". The command exits with the code of the worst scenario. From worst to best, the
-codes are 65, 10, 11, 12 and 0.
+A scenario fails if it breaks an invariant, misses an expectation or cannot be loaded. Unless a
+limit allows it, it also fails if a record is lost, fails or is skipped, or if writes or reads never
+resume. A fault without effect leaves it undecided. The last line is "N passed, N failed". The
+command exits with the code of the worst scenario. From worst to best, that is 65, 10, 11, 12, 0.
 
 The limits must hold, and no record may be lost, at 20 moments, just after a heartbeat, and in races
 with a write in flight. Faults with exact times move together, and the other expectations
@@ -254,7 +254,7 @@ void add_test_options(Options& options, TestArguments& test) {
       true;
   add_quiet(options, test.run);
   add_colour(options);
-  options.add({"--verbose,-v", &test.run.verbose, "", "explain the worst run of a pass too, and print the speed"});
+  options.add({"--verbose,-v", &test.run.verbose, "", "add the setup, the ranges, all notes and the speed"});
 }
 
 // The cluster of --from depends on the version, so this comes before choose_scenario().

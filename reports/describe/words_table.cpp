@@ -16,11 +16,12 @@ namespace {
 
 constexpr auto kResultTerms = std::to_array<std::pair<const char*, const char*>>({
     {"PASS",
-     "A verdict: every invariant and expectation held, and every fault had an effect. It limits no harm unless an "
-     "expectation does."},
+     "A verdict: every invariant and expectation held, every fault had an effect, and every record arrived, except as "
+     "a "
+     "limit allows."},
     {"PASS WITH LOSS", "A verdict: the run passed, and lost acknowledged records as its scenario expects."},
     {"LOST", "A verdict: every invariant held, but acknowledged records were lost, and no expectation names them."},
-    {"FAIL", "A verdict: an invariant was broken, or an expectation was not met."},
+    {"FAIL", "A verdict: an invariant was broken, an expectation was not met, or records did not arrive."},
     {"UNDECIDED", "A verdict: a fault had no effect, or a required check is undecided."},
     {"BAD", "A verdict: the scenario could not be loaded."},
     {"moment", "One run, with one of the times at which the faults may strike."},

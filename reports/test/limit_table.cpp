@@ -11,17 +11,21 @@
 #include "reports/run/verdict.h"
 #include "reports/text/escape.h"
 #include "sim/run/losses.h"
+#include "sim/run/record_guards.h"
 
 namespace reports {
 namespace {
 
 std::size_t harm_of_row(const sim::Plan& plan, const sim::Check& check) {
-  return check.subject == sim::Check::Subject::harm ? check.row : plan.expectations[check.row].harm;
+  return check.subject == sim::Check::Subject::harm ? check.row
+                                                    : limited_harm(plan.expectations[check.row]).value_or(0);
 }
 
 std::string limit_of_row(const sim::Plan& plan, const sim::Check& check, const std::string& path) {
   const sim::HarmMeasure& harm = sim::kHarmMeasures.at(harm_of_row(plan, check));
   if (check.subject == sim::Check::Subject::harm) return harm.is_time() ? "must end (default)" : "== 0 (default)";
+  const bool is_guard = plan.expectations[check.row].form == sim::Expectation::Form::never;
+  if (is_guard) return one_line(check.name);
   const std::string bound = check.name.substr(harm.name().size() + 1);
   return prevents_pass(check) && check.line > 0 ? fmt::format("{} ({}:{})", bound, one_line(path), check.line) : bound;
 }
@@ -34,8 +38,7 @@ std::string mark_of_row(sim::CheckState state) {
 
 bool has_limit_row(const sim::Plan& plan, const sim::Check& check) {
   return check.subject == sim::Check::Subject::harm ||
-         (check.subject == sim::Check::Subject::expectation &&
-          plan.expectations[check.row].form == sim::Expectation::Form::harm);
+         (check.subject == sim::Check::Subject::expectation && limited_harm(plan.expectations[check.row]));
 }
 
 std::vector<LimitRow> limit_rows(const sim::Plan& plan, const sim::Summary& summary, const std::string& path) {
@@ -49,10 +52,12 @@ std::vector<LimitRow> limit_rows(const sim::Plan& plan, const sim::Summary& summ
                     (is_estimate ? "about " : "") + harm_text(harm, medians.at(harm)), harm_text(harm, worst.at(harm)),
                     std::move(limit)});
   };
+  std::vector<sim::Check> checks(summary.checks.begin(), summary.checks.end());
+  std::erase_if(checks, [&](const sim::Check& check) { return !has_limit_row(plan, check); });
+  std::ranges::stable_sort(checks, {}, [&](const sim::Check& check) { return harm_of_row(plan, check); });
   for (const sim::CheckState state : {sim::CheckState::broken, sim::CheckState::undecided, sim::CheckState::held}) {
-    for (const sim::Check& check : summary.checks) {
-      if (check.state == state && has_limit_row(plan, check))
-        add(mark_of_row(state), harm_of_row(plan, check), limit_of_row(plan, check, path));
+    for (const sim::Check& check : checks) {
+      if (check.state == state) add(mark_of_row(state), harm_of_row(plan, check), limit_of_row(plan, check, path));
     }
   }
   for (std::size_t harm = 0; harm < sim::kEpisodeKinds; ++harm) {
@@ -79,12 +84,12 @@ std::string text_of_limit_rows(const std::vector<LimitRow>& rows, bool has_one_r
 }
 
 std::vector<std::string> cause_of_worst_row(const sim::Plan& plan, const sim::Outcome& worst) {
-  const auto is_broken_row = [&](const sim::Check& check) {
-    return has_limit_row(plan, check) && check.state == sim::CheckState::broken;
-  };
-  const auto row = std::ranges::find_if(worst.checks, is_broken_row);
-  if (row == worst.checks.end()) return {};
-  const std::size_t harm = harm_of_row(plan, *row);
+  std::size_t harm = sim::kHarmMeasures.size();  // their order is that of their gravity
+  for (const sim::Check& check : worst.checks) {
+    if (has_limit_row(plan, check) && check.state == sim::CheckState::broken)
+      harm = std::min(harm, harm_of_row(plan, check));
+  }
+  if (harm == sim::kHarmMeasures.size()) return {};
   std::vector<sim::Episode> episodes = worst.impact.episodes;
   std::erase_if(episodes, [&](const sim::Episode& one) { return static_cast<std::size_t>(one.kind) != harm; });
   const std::optional<sim::Episode> episode =

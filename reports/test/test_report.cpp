@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "reports/run/answer.h"
 #include "reports/run/assumptions.h"
 #include "reports/run/check_words.h"
 #include "reports/run/harm_table.h"
@@ -58,14 +59,14 @@ std::vector<std::string> in_natural_order(const std::set<std::string>& caveats) 
   return sorted;
 }
 
-// The table shows a limit that has held or is broken, unless there is a step to take.
+// The table says all about a limit that has held or is broken.
 std::string check_lines_of(const TestedScenario& scenario, std::size_t columns) {
   std::string text;
   const std::vector<sim::WorstCheck>& checks = scenario.summary.checks;
   for (std::size_t i = 0; i < checks.size(); ++i) {
     const sim::WorstCheck& check = checks[i];
     const bool is_in_rows = i < scenario.is_in_rows.size() && scenario.is_in_rows[i];
-    if (!prevents_pass(check) || (is_in_rows && check.state == sim::CheckState::broken && check.cure.empty())) continue;
+    if (!prevents_pass(check) || (is_in_rows && check.state == sim::CheckState::broken)) continue;
     text += text_of_check(check, scenario.file, is_single(scenario) ? "" : moment_text(check.moment), columns);
   }
   return text;
@@ -88,10 +89,16 @@ std::string details(const TestedScenario& scenario, std::size_t columns) {
   };
   if (scenario.answer.empty()) {
     std::ranges::for_each(scenario.cause, add_line);
+    if (!scenario.summary.estimates.empty() || scenario.summary.has_met_budget)
+      add_line("Tried " + runs_text(scenario.summary) + ".");
     if (scenario.is_verbose && !scenario.is_bad()) add_line(scenario.assumptions);
     std::ranges::for_each(shown_caveats(scenario), add_line);
   }
   text += indented(scenario.answer);
+  for (const sim::Check& check : scenario.summary.checks) {
+    if (check.subject == Subject::harm && check.state == sim::CheckState::broken)
+      add_line(scenario.cause.empty() ? check_text(check) : check.cure);
+  }
   if (scenario.kafka && !is_good(scenario)) {
     for (const std::string& fault : scenario.kafka->requested_faults) text += "  requested: " + one_line(fault) + "\n";
   }
@@ -105,7 +112,8 @@ std::string details(const TestedScenario& scenario, std::size_t columns) {
 
 // The table has the harms.
 VerdictLine shown_line(const TestedScenario& scenario) {
-  if (scenario.rows.empty() || scenario.kafka) return verdict_line_of(scenario);
+  if (scenario.rows.empty()) return verdict_line_of(scenario);
+  if (scenario.kafka) return {verdict_line_of(scenario).text, {}};
   std::vector<std::string> findings{score_text(scenario.summary)};
   count_dropped(scenario.dropped_expectations, findings);
   if (!is_single(scenario)) findings.push_back(passed_text(scenario.summary));
@@ -213,9 +221,15 @@ void add_summary(TestedScenario& scenario, const sim::Plan& plan, sim::Summary s
   scenario.scope = scope_text(plan, !summary.has_one_run() && has_windows(plan));
   scenario.assumptions = assumptions_sentence(plan);
   scenario.dropped_expectations = plan.notes.dropped_expectations;
-  for (const sim::Check& check : summary.checks) scenario.is_in_rows.push_back(has_limit_row(plan, check));
-  if (plan.origins.has_typed_faults || has_windows(plan) || std::ranges::contains(scenario.is_in_rows, true))
-    scenario.rows = limit_rows(plan, summary, scenario.file);
+  bool needs_table = plan.origins.has_typed_faults || has_windows(plan);
+  for (const sim::Check& check : summary.checks) {
+    // A guard may cover only some records, so its own line says what it has found.
+    const bool is_guard =
+        check.subject == Subject::expectation && plan.expectations[check.row].form == sim::Expectation::Form::never;
+    scenario.is_in_rows.push_back(has_limit_row(plan, check) && !is_guard);
+    needs_table |= has_limit_row(plan, check) && (!is_guard || prevents_pass(check));
+  }
+  if (needs_table) scenario.rows = limit_rows(plan, summary, scenario.file);
   if (!scenario.kafka)
     scenario.harm_text = joined(harms_in_brief(plan, summary.worst, lost_with_reason(summary.worst)), ", ");
   // A test of Kafka has its own notes about races.
