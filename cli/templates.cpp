@@ -175,6 +175,8 @@ constexpr std::string_view kUpgrade = R"json({
       "fact": "not_enough_replicas", "node": "b2", "partition": "t-0"
     },
     {"fact": "records_failed", "node": "p1"},
+    {"note": "Without these two limits, the harms would fail the test.", "harm": "records_failed", "at_least": 0},
+    {"harm": "writes_stopped", "at_least": "0s"},
     {"never": "records_acknowledged"}
   ]
 }

@@ -85,7 +85,9 @@ AppliedOptions apply_options(const LoadOptions& options, Value& root, Problems& 
 // Until release 0.8.0, only an audit marked its findings. Those of a search have a seed, and a story that it has
 // written.
 bool is_finding(const Value& root, const sim::Plan& plan) {
-  if (root.find("finding") != nullptr) return true;
+  const bool catches_defect =
+      std::ranges::contains(plan.expectations, sim::Expectation::Form::catches, &sim::Expectation::form);
+  if (root.find("finding") != nullptr || catches_defect) return true;
   if (root.find("seed") == nullptr || plan.title.empty()) return false;
   return plan.story.ends_with(". " + plan.title + ".") || plan.story.contains(". " + plan.title + ": ") ||
          plan.story.starts_with("A search of Kafka's code found this failure: ");

@@ -76,6 +76,10 @@ void add_unlimited_harms(const Plan& plan, bool has_waited, Outcome& outcome) {
     if (kHarmMeasures.at(harm).is_time() && !has_waited) {
       check.state = CheckState::undecided;
       check.cure = "choose an end with --until";
+    } else if (plan.origins.has_stand_ins) {
+      check.state = CheckState::undecided;
+      check.reason += ", but with a stand-in for an unknown setting";
+      check.cure = "write its value";
     }
     add_default_check(std::move(check), outcome.checks);
   }
