@@ -14,7 +14,7 @@ COMPARED = r"(?<![=!<>]= )(?<![<>] )"
 OFFENCES = {
     "makes a pass without checks": re.compile(rf"{COMPARED}(?<!sim::)\b(sim::)?Verdict::passed\b"),
     "makes an exit code without checks": re.compile(r"exit_code\(\s*(sim::)?Verdict::|<(sim::)?Verdict>\("),
-    "names the number of a verdict": re.compile(r"(exit\w*|CommandResult)\b[^;{}]*?(?<![\w.])1[0-4](?![\w.])"),
+    "names the number of a verdict": re.compile(r"(exit\w*|CommandResult)\b[^;{},]*?(?<![\w.])1[0-4](?![\w.,])"),
 }
 RETURNED_NUMBER = re.compile(r"(\breturn|[?:]) 1[0-4]( :|;)")
 
@@ -28,7 +28,9 @@ def offences_in(path, code):
 
 def test_other_folders_choose_no_verdict():
     paths = [path for layer in LAYERS for kind in ("*.cpp", "*.h") for path in Path(ROOT, layer).rglob(kind)]
-    sources = {path.relative_to(ROOT).as_posix(): path.read_text() for path in paths if "node_modules" not in path.parts}
+    sources = {
+        path.relative_to(ROOT).as_posix(): path.read_text() for path in paths if "node_modules" not in path.parts
+    }
     offenders = {path for path, code in sources.items() if offences_in(path, code)}
     assert "sim/verdict/check.cpp" in offenders
     assert [path for path in offenders if not path.startswith("sim/verdict/")] == []

@@ -7,7 +7,8 @@ from assertions import has, same
 from place import Place
 
 PLACE = Place()
-FILE = """{"cluster": {"topics": {"t": {"partitions": 2, "config": {"min.insync.replicas": 2}}}}, "until": "40s",
+FILE = """{"cluster": {"mode": "zookeeper", "topics": {"t": {"partitions": 2, "config": {"min.insync.replicas": 2}}}},
+           "until": "40s",
            "clients": [{"producer": "p1", "rate": "0.5/s"}], "faults": [{"at": "10s", "crash": "b2"}]}"""
 COMMANDS = ["run", "run -q", "run --seeds 1:2", "test", "why --no-remedies", "why -q --no-remedies"]
 REPORTS = ["run --format json", "test -q", *(f"test --format {form}" for form in ("json", "junit", "github"))]
@@ -25,7 +26,7 @@ def test_one_line():
             "Kafka 3.9, KRaft, 3 brokers, 3 partitions \u00d7 3 replicas, acks=1, 2 records/s.",
         ),
     ]:
-        for command in COMMANDS:
+        for command in (f"{one} -v" if one == "test" else one for one in COMMANDS):
             text = PLACE.run(*shlex.split(f"{command} {question}")).out
             same((command, text.count(line), text.count(" 3 brokers")), (command, 1, 1))
 
@@ -44,7 +45,7 @@ def test_notes():
 
 
 def test_permitted_harms():
-    """A passed limit says if the settings permit its harm, and is silent otherwise"""
+    """With -v, a passed limit says if the settings permit its harm, and is silent otherwise"""
     for harm, setting, note in [
         ("lost", "acks=1", "with acks=1"),
         ("lost", "unclean.leader.election.enable=true", "with unclean.leader.election.enable=true"),
@@ -54,13 +55,14 @@ def test_permitted_harms():
         ("failed", "retries=1", "with retries=1"),
         ("skipped", "auto.offset.reset=latest", "with auto.offset.reset=latest"),
     ]:
-        line = f"test -q --rate 2/s --fault 'pause b1 at 10s for 2s' --expect 'records_{harm} == 0'"
+        line = f"test -v --rate 2/s --fault 'pause b1 at 10s for 2s' --expect 'records_{harm} == 0'"
         has(ask(PLACE, f"{line} --set {setting}"), note)
         assert "note" not in ask(PLACE, line)
+    assert "note" not in ask(PLACE, f"{line.replace(' -v', '')} --set {setting}")
 
 
 def test_guarded_producer():
     """A guard on one producer gets no note about another producer"""
     PLACE.write("two.json", FILE.replace('"0.5/s"}', '"0.5/s"}, {"producer": "p2", "acks": 1, "rate": "0.5/s"}'))
-    has(ask(PLACE, "test two.json --seed 1 --never 'record_lost producer=p2'"), "with acks=1")
-    assert "note:" not in ask(PLACE, "test two.json --seed 1 --never 'record_lost producer=p1'")
+    has(ask(PLACE, "test -v two.json --seed 1 --never 'record_lost producer=p2'"), "with acks=1")
+    assert "note:" not in ask(PLACE, "test -v two.json --seed 1 --never 'record_lost producer=p1'")

@@ -19,9 +19,8 @@ def test_empty_brokers():
     ask(PLACE, f"{line} --fault 'cut controllers from b4,b5 at 9s for 5s'", UNDECIDED)
     ask(PLACE, f"{line} --fault 'crash b5 at 9s' --fault 'crash b2 at 12s'")
     ask(PLACE, f"{line} --fault 'crash b5 at 9s' --combined --controllers 5")
-    PLACE.write(
-        "zk.json", json.dumps({"cluster": {"topics": {"t": {"partitions": [[2]]}}}, "clients": [{"producer": "p"}]})
-    )
+    cluster = {"mode": "zookeeper", "topics": {"t": {"partitions": [[2]]}}}
+    PLACE.write("zk.json", json.dumps({"cluster": cluster, "clients": [{"producer": "p"}]}))
     for broker, code in (("b1", HELD), ("b3", UNDECIDED)):  # b1 is the controller
         ask(PLACE, f"run zk.json --never record_lost --fault 'crash {broker} at 9s'", code)
 

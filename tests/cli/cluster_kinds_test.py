@@ -73,7 +73,7 @@ def test_folder_of_outputs():
     has(read("all.json"), "main.tf sets brokers", "b9.properties.bak holds settings or topics, but is hidden")
     for words in ['"brokers": 3,', '"version": "4.1"', '"acks": 1', '"orders"']:
         has(read("all.json"), words)
-    same(run("run", "all.json").returncode, 12)
+    same(run("run", "all.json", "--expect", "records_failed >= 0").returncode, 12)
 
 
 @pytest.mark.long

@@ -23,7 +23,8 @@ def restarting(seed):
     }
     scenario["cluster"]["config"]["offsets.topic.num.partitions"] = draw.randint(1, 5)
     scenario["faults"].append({"at": f"{draw.randint(4000, 8000)}ms", "crash": "r", "for": "3s"})
-    scenario["expect"] = [{"harm": "records_lost", "at_least": 0}]  # the drawn producer may use acks=1
+    # The drawn producer may use acks=1 and short timeouts, and the consumer may jump to the end.
+    scenario["expect"] = [{"harm": f"records_{harm}", "at_least": 0} for harm in ("lost", "failed", "skipped")]
     return scenario
 
 
@@ -69,7 +70,8 @@ def test_partition_of_group():
         code, units = 0, group.encode("utf-16-be")
         for i in range(0, len(units), 2):
             code = (code * 31 + int.from_bytes(units[i : i + 2], "big")) % 2**32
-        scenario = {"cluster": {"topics": {"t": [[1]]}}, "clients": [{"consumer": "r"}], "until": "2s"}
+        cluster = {"mode": "zookeeper", "topics": {"t": [[1]]}}
+        scenario = {"cluster": cluster, "clients": [{"consumer": "r"}], "until": "2s"}
         _, facts = run_traced(PLACE, scenario, "--set", f"group.id={group}", "--set", "offsets.topic.num.partitions=50")
         same(
             named(facts, "commit_loaded")[0]["partition"], f"__consumer_offsets-{min(code, 2**32 - code) % 2**31 % 50}"
@@ -89,7 +91,8 @@ def test_size_of_topic():
     ):
         key = f"offsets.topic.{name}"
         for written, options in ((value, []), (1, ["--set", f"{key}={value}"])):
-            scenario["cluster"] = {"brokers": 3, "topics": {"t": [[1]], **listed}, "config": {key: written}}
+            scenario["cluster"] = {"mode": "zookeeper", "topics": {"t": [[1]], **listed}, "config": {key: written}}
+            scenario["cluster"]["brokers"] = 3
             ended = PLACE.run("run", PLACE.write("s.json", json.dumps(scenario)), *options)
             same((key, value, ended.returncode, ended.err.count("warning")), (key, value, 0, int(used is not None)))
             if used:

@@ -35,7 +35,7 @@ def test_limit_holds_at_every_moment():
     has(ask(PLACE, f"run {CRASH} {TIGHT}"), "one moment")
     for seeds in ("", "--seeds 1:8"):
         text = ask(PLACE, f"test {CRASH} {TIGHT} {seeds}", 11)
-        found = re.search(r"found: [\d.]+ s", text)[0]
+        found = "found: " + re.search(r"([\d.]+ s) <= ", text)[1]
         has(ask(PLACE, re.search(r"again: \S+ (.*) 0 passed", text)[1], 11), found)
 
 
@@ -66,7 +66,7 @@ def test_other_expectations():
     """An expectation about a time is judged at the written times, and only there"""
     elected = {"fact": "became_leader", "node": "b2", "after": "17s", "before": "17.5s"}
     story = scenario_file(expect=[elected, "writes_stopped <= 10s"])
-    has(ask(PLACE, f"test {story}"), "2 of 2 expectations", "moments")
+    has(ask(PLACE, f"test -v {story}"), "2 of 2 expectations", "moments")
     ask(PLACE, f"test {scenario_file(expect=[{**elected, 'node': 'b3'}, 'writes_stopped <= 10s'])}", 11)
 
 

@@ -129,7 +129,7 @@ def test_errors():
     has(alone, "p1 gave up waiting for an answer (logged as REQUEST_TIMED_OUT).")
     has(ask(PLACE, f"{run} 'cut b2 from b1 at 10s for 40s'"), "was answered with REQUEST_TIMED_OUT for other requests.")
     has(ask(PLACE, f"{run} 'crash b1 at 10s'"), "p1 lost a connection (logged as NETWORK_EXCEPTION).")
-    has(ask(PLACE, f"{run} 'crash b1 at 10s' --set retries=0"), "raised NETWORK_EXCEPTION")
+    has(ask(PLACE, f"{run} 'crash b1 at 10s' --set retries=0", 11), "raised NETWORK_EXCEPTION")
     has(ask(PLACE, f"{run} 'crash b1,b2 at 10s for 20s'"), "was answered with NOT_LEADER_OR_FOLLOWER")
 
 
@@ -148,7 +148,7 @@ def test_capped_minimum():
     """A minimum that Kafka caps at the number of replicas can be met"""
     line = "run --rate 5/s --fault 'crash b1 at 10s for 20s' --set min.insync.replicas=4"
     has(ask(PLACE, line), "min.insync.replicas=4 needs all of them")
-    has(ask(PLACE, f"{line} --kafka-version 3.5"), "cannot meet min.insync.replicas=4")
+    has(ask(PLACE, f"{line} --kafka-version 3.5", 11), "cannot meet min.insync.replicas=4")
 
 
 def test_roles():

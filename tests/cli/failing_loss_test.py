@@ -39,7 +39,8 @@ def test_loss_with_acks_0():
     lost = ask_json(PLACE, f"run {silent}")["impact"]["harms"]["records_lost"]
     for command in ("run", "test", "run -q", "test -q"):
         text = ask(PLACE, f"{command} {silent}", 11)
-        has(text, "LOST ", f"{lost} records were lost", f"expect 'records_lost <= {lost}'")
+        found = f"records_lost {lost} == 0" if "test" in command else f"{lost} records were lost"
+        has(text, "LOST ", found, f"expect 'records_lost <= {lost}'")
         assert "acknowledged record" not in text
         has(ask(PLACE, f"{command} {silent} --expect 'records_lost <= {lost}'"), "PASS WITH LOSS")
         ask(PLACE, f"{command} {silent} --expect 'records_lost <= {lost - 1}'", 11)
@@ -55,7 +56,8 @@ def test_cause_with_acks_0():
 def test_late_with_acks_0():
     """Records with acks=0 that only arrive late are no loss"""
     text = ask(PLACE, "test --rate 5/s --acks 0 --fault 'delay b1 by 3s at 10s for 5s'")
-    has(text, "PASS command line", "No record was lost")
+    has(text, "PASS delay b1 by 3s")
+    assert "records_lost" not in text
 
 
 def test_in_flight_with_acks_0():
@@ -121,7 +123,7 @@ def test_any_number():
     """A limit without an upper bound allows every loss, and holds without one"""
     ask(PLACE, f"test {LOSS} --expect 'records_lost >= 0'")
     ask(PLACE, "test --rate 5/s --fault 'crash brokers at 10s' --until 30s --seed 1 --expect 'records_lost >= 0'")
-    PLACE.write("idle.json", json.dumps({"cluster": {"topics": {"t": [[1]]}}}))
+    PLACE.write("idle.json", json.dumps({"cluster": {"mode": "kraft", "topics": {"t": [[1]]}}}))
     ask(PLACE, "test idle.json --expect 'records_lost >= 0'")
     ask(PLACE, "test idle.json --expect 'records_lost == 0'", 12)
 

@@ -72,7 +72,7 @@ def test_later_release():
         for arguments in ([NAME, "--kafka-version", version], [changed(cluster={**cluster, "version": version})]):
             result = played(*arguments, recording=recording)
             same((result.returncode, json.loads(PLACE.read("script.json"))["version"]), (0, version))
-            has(result.text, f"Kafka {version}, one moment")
+            has(result.text, f"Kafka {version}, KRaft, one moment")
         same(searcher.find(["none"], "--runs", "1", "--kafka-version", version).scripts[0]["version"], version)
         played(changed(faults=[f"upgrade cluster to {version} at 5s"], expect=[]), "--kafka-version", "3.9")
         same(json.loads(PLACE.read("script.json"))["steps"][0]["release"], version)

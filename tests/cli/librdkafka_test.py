@@ -13,7 +13,7 @@ PLACE = Place()
 
 def with_client(**client):
     return {
-        "cluster": {"topics": {"t": {"partitions": 7}}},
+        "cluster": {"mode": "zookeeper", "topics": {"t": {"partitions": 7}}},
         "clients": [{"library": "librdkafka", **client}],
         "until": "3s",
     }

@@ -147,7 +147,7 @@ def test_nothing_to_lose():
     """A guard against losses and a search for losses need acknowledged records that are safe"""
     refusing = ["--replicas=1", "--set=min.insync.replicas=2", "--kafka-version=3.5"]
     zombie = ["--acks=1", "--until=15s", "--fault=cut b1 from brokers controllers at 10s"]
-    for words in (["run", *refusing], ["test", *zombie]):
+    for words in (["run", *refusing, "--until=30s"], ["test", *zombie]):
         done = PLACE.run(*words, "--rate=5/s", "--never=record_lost")
         same(done.returncode, 12)
         has(done.out, "undecided")
@@ -186,7 +186,8 @@ def test_one_number():
     """The text gives the tested total beside the longest episode, and no time for a recovery that never came"""
     pauses = ["pause b1 at 10s for 4s", "pause b1 at 20s for 3s", "--partitions=1"]
     has(text("run", *pauses), "stopped for 4.0 s (7.0 s in total)", "In total, writes stopped for 7.0 s")
-    has(text("test", *pauses, "--expect=writes_stopped <= 5s"), "in total (the longest episode took 4.0")
+    has(text("run", *pauses, "--expect=writes_stopped <= 5s"), "in total (the longest episode took 4.0")
+    has(text("test", *pauses, "--expect=writes_stopped <= 5s"), "7.013 s <= 5 s", "Writes stopped for 4.0 s")
     has(text("run", "crash brokers at 10s", "--seeds=1:2"), "recovery not recovered not recovered")
     assert "sent" not in text("run", "--until=5s")
 

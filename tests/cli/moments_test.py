@@ -37,7 +37,7 @@ def test_every_moment_counts():
     """A limit that one exact time meets with every seed fails without that time"""
     limit = "--expect 'writes_stopped <= 41s'"
     ask(PLACE, f"run {SMALL} --fault 'cut b2 from b1 at 10s for 60s' {limit} --seeds 1:5")
-    has(ask(PLACE, f"test {CUT} {limit}", 11), "Tried 21 moments")
+    has(ask(PLACE, f"test -v {CUT} {limit}", 11), "Tried 21 moments")
     text = ask(PLACE, f"run {CUT} {limit}", 11)
     again = re.search(r"again: \S+ (.*) the worst:", text)[1]
     run = ask_json(PLACE, again)

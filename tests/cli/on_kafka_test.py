@@ -81,7 +81,7 @@ def test_pass():
     """A pass leaves no folder, and -v names what was not observed"""
     result = played(NAME, "-v")
     same((result.returncode, PLACE.exists("rehearsals")), (0, False))
-    has(result.text, "8 of 8 expectations · ", "invariants held on Kafka's code", "Kafka 4.4.0, one moment")
+    has(result.text, "8 of 8 expectations · ", "invariants held on Kafka's code", "Kafka 4.4.0, KRaft, one moment")
     unobserved = sorted(row["name"] for row in saved("findings")["invariants"] if row["state"] == "unobserved")
     has(result.text, f"the situation: {', '.join(unobserved)} 1 passed")
 

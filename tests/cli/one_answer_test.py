@@ -59,14 +59,18 @@ def test_named_guard():
 
 
 def test_order():
-    """A run, a range and a test give the assumptions, the harm, its cause and each limit, in this order"""
+    """A run and a range give the assumptions, the harm, its cause and each limit; a test begins with its table"""
     parts = ["Kafka 3.9, KRaft, 3 brokers, 3 partitions", "3 replicas, acks=all", "stopped for", "the crash of b1"]
     parts += ["BROKEN expected writes_stopped <= 1 s", "held expected records_lost == 0;"]
     limits = "--expect 'writes_stopped <= 1s' --expect 'records_lost == 0'"
-    for command, after in (("run --seed 1", "FAULT"), ("run --seeds 1:3", "FAIL"), ("test --seeds 1:3", "again")):
+    for command, after in (("run --seed 1", "FAULT"), ("run --seeds 1:3", "FAIL")):
         text = ask(PLACE, f"{command} --rate 2/s --fault 'crash b1' {limits}", 11)
         places = [text.index(part) for part in [*parts, after]]
         same(places, sorted(places))
+    text = ask(PLACE, f"test --seeds 1:3 --rate 2/s --fault 'crash b1' {limits}", 11)
+    rows = ["FAIL crash b1", "median worst limit", "BROKEN writes_stopped", "held records_lost 0 0 == 0", "no_leader"]
+    places = [text.index(part) for part in [*rows, "because of the crash of b1", "again:"]]
+    same(places, sorted(places))
 
 
 def test_worst_moment():
@@ -75,7 +79,7 @@ def test_worst_moment():
     worst = ask_json(PLACE, f"run {line}")["scenarios"][0]["harms"]["writes_stopped_us"]
     assert worst["worst_seed"] != 1
     text = ask(PLACE, f"test {line}", 11)
-    has(text, f"found: {worst['worst'] // 1000 / 1000:.3f} s", f"again: ./fencepost run --seed {worst['worst_seed']} ")
+    has(text, f"{worst['worst'] // 1000 / 1000:.3f} s <= 1 s", f"again: ./fencepost run --seed {worst['worst_seed']} ")
 
 
 def test_ranges_say_what_runs_say():
@@ -92,7 +96,8 @@ def test_ranges_say_what_runs_say():
 
 def test_last_line_and_width():
     """Without a limit, the verdict's line says so, and only a command exceeds the width"""
-    for line in (f"run {DEAD}", f"run -q {DEAD}", f"run {DEAD} --seeds 1:2", f"run {RANGE} --fault 'crash b1'"):
+    dead = f"{DEAD} --until 60s"
+    for line in (f"run {dead}", f"run -q {dead}", f"run {dead} --seeds 1:2", f"run {RANGE} --fault 'crash b1'"):
         # The verdict may go on in indented lines.
         verdict = re.search(r"^(PASS|2 seeds:) .*(\n  .*)*", "\n".join(lines_of(line)), re.M)[0]
         has(" ".join(verdict.split()), "no limit was set")
@@ -120,8 +125,12 @@ def test_healthy_again():
 
 
 def test_failed_records_are_not_called_safe():
-    """An answer with records that were given up denies only the loss of acknowledged records"""
-    has(ask(PLACE, f"run {RANGE} --fault 'crash brokers for 150s'"), "given up", "No acknowledged record was lost.")
+    """An answer with failed records denies only the loss of acknowledged records"""
+    has(
+        ask(PLACE, f"run {RANGE} --fault 'crash brokers for 150s'", 11),
+        "records failed",
+        "No acknowledged record was lost.",
+    )
 
 
 def test_why_without_harm():

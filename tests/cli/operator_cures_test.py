@@ -82,7 +82,8 @@ def test_outage_as_price():
 def test_follower_reads():
     """The latency of follower reads is explained and cured, and reads from the leader get neither"""
     selector = {"replica.selector.class": "org.apache.kafka.common.replica.RackAwareReplicaSelector"}
-    cluster = {"racks": {"a": [1], "b": [2], "c": [3]}, "config": selector, "topics": {"t": [[1, 2, 3]]}}
+    racks = {"a": [1], "b": [2], "c": [3]}
+    cluster = {"mode": "zookeeper", "racks": racks, "config": selector, "topics": {"t": [[1, 2, 3]]}}
 
     def question(rack, limit):
         clients = [{"producer": "p1", "rate": "20/s"}, {"consumer": "app", "config": {"client.rack": rack}}]

@@ -281,7 +281,7 @@ def test_other_rules():
 def test_mixed_versions():
     """A recording of a rolling upgrade is not supported, because mixed versions are not modelled"""
     found = judged(changed(SKIPPED, lambda r: r["faults"][-1].update(version="4.4.0")))
-    same((found["status"], found["outcome_agrees"], found["exit"]), ("not_supported", False, 0))
+    same((found["status"], found["outcome_agrees"], found["exit"]), ("not_supported", False, 12))
     has(found["reason"], "mixed versions are not modelled")
 
 

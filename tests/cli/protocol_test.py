@@ -15,6 +15,7 @@ from small_gate import flawed_build, small_installation
 
 PLACE = Place()
 RACY_FINDING = "newer-broker-epoch-refused"  # only some seeds exercise it
+MAY_FAIL = ("--expect", "records_failed >= 0")  # an old producer does not retry
 PAUSE = {"at": "10s", "pause": "b2", "for": "15s"}
 
 
@@ -57,7 +58,7 @@ def test_old_releases():
     faults = [{"at": "10s", "cut": [["b1"], ["b2", "b3"]], "for": "4s"}, {"at": "13s", "crash": "b1", "for": "30s"}]
     file = scenario(faults, "70s", "zookeeper")
     for version in ("1.1", "2.0.0", "2.8.0"):
-        only_defect_breaks("acked-record-not-lost", "commits-alone", file, "--kafka-version", version)
+        only_defect_breaks("acked-record-not-lost", "commits-alone", file, "--kafka-version", version, *MAY_FAIL)
 
 
 def test_coverage():

@@ -44,7 +44,9 @@ def test_phases():
 
 def test_unfinished_wait():
     """A wait that outlasts the run says so, and names the client's error"""
-    has(ask(PLACE, f"{RUN} --fault 'crash b2,b3 at 10s'"), "still waiting for enough in-sync", "NOT_ENOUGH_REPLICAS")
+    has(
+        ask(PLACE, f"{RUN} --fault 'crash b2,b3 at 10s'", 11), "still waiting for enough in-sync", "NOT_ENOUGH_REPLICAS"
+    )
     assert "still waiting" not in ask(PLACE, f"{RUN} --fault 'crash b2,b3 at 10s for 20s'")
 
 
@@ -93,7 +95,7 @@ def test_targets():
 def test_options():
     """Options set the controllers, combined nodes and the latency"""
     ask(PLACE, f"{RUN} --controllers 5 --fault 'crash c1,c2 at 10s' --expect 'no_controller <= 9s'")
-    has(ask(PLACE, f"{RUN} --combined --fault 'crash b1,b2 at 10s'"), "quorum has no majority")
+    has(ask(PLACE, f"{RUN} --combined --fault 'crash b1,b2 at 10s'", 11), "quorum has no majority")
     has(ask(PLACE, f"{RUN} --combined --controllers 5", 64), "--brokers 5")
     has(ask(PLACE, f"{RUN} --controllers 5 --mode zookeeper"), "no effect in ZooKeeper mode")
     ask(PLACE, f"{RUN} --racks 3 --latency 40ms --expect 'write_median >= 80ms'")
@@ -141,7 +143,7 @@ def test_describe():
     known = {row["name"].lower() for row in ask_json(PLACE, "describe errors")["errors"]}
     codes = re.search(r"enum class ErrorCode.*?};", source("model/errors.h"), re.S)[0]
     same(set(re.findall(r"(\w+) =", codes)) - known, {"none"})
-    text = ask(PLACE, f"run -v {QUESTIONS}/queue-full.json") + ask(PLACE, f"why {QUESTIONS}/no-commit.json")
+    text = ask(PLACE, f"run -v {QUESTIONS}/queue-full.json", 11) + ask(PLACE, f"why {QUESTIONS}/no-commit.json")
     names = set(re.findall(r"\b(?:[a-z]+\.){2,}[a-z]+|\b\w*_\w+|KAFKA-\d+|gap-[a-z-]+", text.replace(ROOT, "")))
     assert len(names) > 8
     for name in sorted(names | {"crash", "gap-no-rebootstrap", "UNDECIDED", "acks", "'leader(t-2)'", "isr_eviction"}):

@@ -13,9 +13,8 @@ SMALL = "--rate 1/s --partitions 1"
 @pytest.mark.long
 def test_moments() -> None:
     """A limit gets all its moments, however long the runs are"""
-    has(
-        ask(PLACE, f"test {SMALL} --fault 'crash b2 for 20s' --expect 'writes_stopped <= 15s' --until 3h"), "21 moments"
-    )
+    line = f"test -v {SMALL} --fault 'crash b2 for 20s' --expect 'writes_stopped <= 15s' --until 3h"
+    has(ask(PLACE, line), "21 moments")
 
 
 @pytest.mark.parametrize("until", ["1h", pytest.param("12h", marks=pytest.mark.long)])

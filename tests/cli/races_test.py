@@ -19,7 +19,7 @@ NO_LOSS, NO_COPY = "--never record_lost", "--expect 'records_duplicated == 0'"
 def test_hazards():
     """acks=1 loses a record and a plain retry duplicates one, in both modes and also with --seeds"""
     for mode in ("kraft", "zookeeper"):
-        line = f"test {CRASH} --mode {mode} --seeds 1:2"
+        line = f"test -v {CRASH} --mode {mode} --seeds 1:2"
         has(ask(PLACE, f"{line} --acks 1 {NO_LOSS}", 11), "1 record was lost in a race")
         has(ask(PLACE, f"{line} --set enable.idempotence=false {NO_COPY}", 11), "duplicated in a race")
         has(ask(PLACE, f"{line} {NO_LOSS} {NO_COPY}"), "Tried 3 moments and 2 races")
@@ -62,7 +62,7 @@ def test_later_changes():
         command, run = repeated(ended.out)
         has(command, "--rate 2/s", "--shift-writes")
         same((run["exit"], run["impact"]["harms"][harm]), (11, 1))
-        has(ask(PLACE, line), "2 races")  # safe settings
+        has(ask(PLACE, f"{line} -v"), "2 races")  # safe settings
 
 
 @pytest.mark.long

@@ -34,6 +34,7 @@ def test_rolling():
     """A restart that does not wait for the broker before it costs writes, and one that waits does not"""
     scenario = {
         "cluster": {
+            "mode": "zookeeper",
             "network": "100Mbit/s",
             "topics": {"t": {"partitions": [[3, 1, 2]], "config": {"min.insync.replicas": 2}}},
         },
@@ -74,6 +75,7 @@ def test_keys():
             "clients": [{"producer": "p1", "keys": ["alice", "bob", "carol"], "count": 30}],
             "faults": [{"at": "0s", "crash": "leader(t-9)"}],
             "until": "130s",
+            "expect": ["records_failed >= 1"],
         }
     )
     same(("alice" in text, "bob" in text), (True, False))

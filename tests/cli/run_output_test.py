@@ -86,7 +86,7 @@ def test_loss_in_test():
     has(run(*once, "--format", "github").out, "::error file=losing.json,", "title=losing%3A records lost")
     has(run(*once, "--format", "junit").out, '<property name="lost by design" value="200"/>')
     lost = json.loads(run(*once, "--format", "json").out)["scenarios"][0]["lost"]
-    same(lost, {"records": 200, "seed": 1, "kind": "exact"})
+    same(lost, {"records": 200, "seed": 1, "kind": "exact", "causes": ["acks"]})
 
 
 def test_loss_on_page():

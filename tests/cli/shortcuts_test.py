@@ -26,7 +26,7 @@ def many_topics(name, odd=None, **cluster):
 
 
 def found(text):
-    return float(re.search(r"found: ([\d.]+) s", text)[1])
+    return float(re.search(r"(?:found: |(?:BROKEN|held) \w+ (?:about )?[\d.]+ s )([\d.]+) s", text)[1])
 
 
 def events_in(text):
@@ -92,7 +92,7 @@ def test_odd_client():
     has(text, SAMPLE)
     # Without that client, the sample would be far off, and every moment would have to run on the whole cluster.
     assert int(re.search(r"and (\d+) runs? on all", text)[1]) < 10, text
-    assert float(re.search(r"Writes stopped for up to ([\d.]+) s", text)[1]) > 15, text
+    assert float(re.search(r"writes_stopped about [\d.]+ s ([\d.]+) s", text)[1]) > 15, text
 
 
 @pytest.mark.long
@@ -124,7 +124,7 @@ def test_never_thinned():
         f"{many_topics('narrow.json', network='100MB/s')} {CRASH}",
     ):
         text = PLACE.run("test", *shlex.split(line)).out
-        has(text, "Tried 2")
+        assert re.search(r"of 2\d runs passed", text), text
         assert "sample" not in text, text
 
 

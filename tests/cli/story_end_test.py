@@ -29,7 +29,7 @@ def end_of(run):
 def test_every_command_has_the_length():
     """Without an end, each command gives the length that a long run measures"""
     wanted = first_stop(ask(PLACE, f"run {PAUSE} --until 3m"))
-    for command in ("run", "run -q", "test --seed 1", "why --no-remedies", "compare --set-b linger.ms=1"):
+    for command in ("run", "run -q", "test -v --seed 1", "why --no-remedies", "compare --set-b linger.ms=1"):
         text = ask(PLACE, f"{command} {PAUSE}")
         has(text, wanted)
         assert not re.search("never resum|still (stopped|waiting)", text), text
@@ -39,7 +39,7 @@ def test_every_command_has_the_length():
 def test_range():
     """A range has the lengths of the long runs, and its worst run is the longest"""
     wanted = first_stop(ask(PLACE, f"run {WINDOW} --until 4m"))
-    for command in ("run", "test", "compare --set-b linger.ms=1"):
+    for command in ("run", "test -v", "compare --set-b linger.ms=1"):
         has(ask(PLACE, f"{command} {WINDOW}"), wanted)
     longest = wanted.split()[-2]
     has(ask(PLACE, f"run {WINDOW}"), f"for {longest} s from ")
@@ -61,8 +61,8 @@ def test_late_loss():
     """A loss that follows the faults counts for a limit, and is undecided at an earlier end"""
     lost = ask_json(PLACE, f"run {LATE_LOSS} --until 10m")["impact"]["harms"]["records_lost"]
     assert lost > 0
-    for command in ("run", "test"):
-        has(ask(PLACE, f"{command} {LATE_LOSS} --expect 'records_lost == 0'", 11), f"found: {lost}")
+    for command, found in (("run", f"found: {lost}"), ("test", f"BROKEN records_lost {lost} == 0")):
+        has(ask(PLACE, f"{command} {LATE_LOSS} --expect 'records_lost == 0'", 11), found)
     has(ask(PLACE, f"test {LATE_LOSS} --expect 'records_lost == 0' --until 85s", 12), "no leader", "later --until")
 
 
@@ -97,15 +97,16 @@ def test_chosen_end():
     """The user's end stays, whether an option or the file gives it"""
     PLACE.write("ends.json", json.dumps({"cluster": CLUSTER, "clients": [{"producer": "p1"}], "until": "60s"}))
     for question in (f"{PAUSE} --until 60s", f"ends.json {PAUSE}"):
-        for command in ("run", "test --seed 1", "why --no-remedies", "compare --set-b linger.ms=1"):
+        for command in ("run", "test -v --seed 1", "why --no-remedies", "compare --set-b linger.ms=1"):
             has(ask(PLACE, f"{command} {question}"), "still stopped when the run ended at 60 s")
 
 
 def test_bound():
     """A story that never ends is cut off half an hour after its last fault, and leaves an open limit undecided"""
-    text = ask(PLACE, f"run {DEAD} --expect 'writes_stopped <= 1h'", 12)
+    allowed = "--expect 'records_failed >= 0' --expect 'reads_stopped >= 0s'"
+    text = ask(PLACE, f"run {DEAD} {allowed} --expect 'writes_stopped <= 1h'", 12)
     has(text, "still stopped when the run ended at 1810 s", 'give "crash b1, b2" an end')
-    ask(PLACE, f"run {DEAD} --expect 'writes_stopped <= 20m'", 11)
+    ask(PLACE, f"run {DEAD} {allowed} --expect 'writes_stopped <= 20m'", 11)
 
 
 def test_new_writes_no_end():

@@ -15,9 +15,10 @@ def library(name: str) -> Json:
 
 
 def run_traced(place: Any, scenario: Json, *options: str) -> tuple[Json, list[Json]]:
-    """The result and the facts of a run that must pass, but may lose records."""
+    """The result and the facts of a run that must pass, although its records need not arrive."""
     file = place.write("s.json", json.dumps(scenario))
-    ended = place.run("run", file, "--format", "json", "--trace", "trace.jsonl", "--expect=records_lost >= 0", *options)
+    allowed = [f"--expect=records_{harm} >= 0" for harm in ("lost", "failed", "skipped")]
+    ended = place.run("run", file, "--format", "json", "--trace", "trace.jsonl", *allowed, *options)
     assert ended.returncode == 0, (json.dumps(scenario), ended.err, ended.out[:1000])
     lines = place.read("trace.jsonl").splitlines()
     return json.loads(ended.out), [json.loads(line) for line in lines if '"fact":' in line]

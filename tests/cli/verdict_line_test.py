@@ -34,7 +34,7 @@ def test_three_parts(commands):
     for question in (LOSS, *limits, "zombie-leader", failing):
         for command in commands:
             for line in verdicts(f"{command} {question}"):
-                assert re.sub(r" · Kafka [\d.]+(, one moment)?$", "", line).count(" · ") <= 2, line
+                assert re.sub(r" · Kafka [\d.]+, \w+(, one moment)?$", "", line).count(" · ") <= 2, line
 
 
 def test_no_limit():
@@ -42,7 +42,8 @@ def test_no_limit():
     for line in (f"run {CRASH}", f"run -v {CRASH}", f"run {CRASH} --seeds 1:2", "run --rate 2/s --fault 'crash b1'"):
         for verdict in verdicts(line):
             assert verdict.startswith("PASS no limit was set · "), verdict
-    same(verdicts(f"test {CRASH}"), ["PASS command line no limit was set · 23 of 23 runs passed · Kafka 3.9"])
+    wanted = "PASS crash b1 at 10s no limit was set · 23 of 23 runs passed · Kafka 3.9, KRaft"
+    same(verdicts(f"test {CRASH}"), [wanted])
     assert "no limit" not in verdicts(f"run {CRASH} --never record_lost")[0]
 
 

@@ -111,7 +111,7 @@ def test_acks_0():
     none_lost, append_time = ["--expect", "records_lost == 0"], ["--set", "log.message.timestamp.type=LogAppendTime"]
     for more in ([], append_time):
         output = played(11, "power_loss leader(t-0) at 9.9s for 20s", *more)
-        has(output, 'no broker stored 6 records ("9a", "9b",', "BROKEN 6 records were lost")
+        has(output, 'no broker stored 6 records ("9a", "9b",', "6 records were lost; to allow that")
         # The cut ends after the program, and TCP repeats the records some seconds later.
         played(0, "cut application from leader(t-0) at 9.9s for 14s", *none_lost, *more)
     played(0, "power_loss leader(t-0) at 9.9s for 20s", "--expect", "records_lost <= 6")

@@ -109,7 +109,7 @@ def answer_to(program: str, folder: Path, seed: int, size: str) -> Answer:
     limit_ms = round(true_ms * (dice.uniform(0.97, 1.03) if is_near else 2 ** dice.uniform(-1, 1)))
     words += ["--expect", f"{name} <= {limit_ms}ms"]
     code, text = ask(program, words)
-    found = re.search(rf"expected {name} <= .*; found: ([\d.]+) s", text)
+    found = re.search(rf" {name} .* ([\d.]+) s  <= ", text)
     error = abs(float(found[1]) * 1000 - true_ms) / true_ms if found else 1.0
     is_right = code == (PASSED if true_ms <= limit_ms else NOT_MET) and error <= 0.05
     wrong = f"question {seed}: the worst case is {true_ms} ms\n{file.read_text()}\ntest {shlex.join(words)}\n{text}"

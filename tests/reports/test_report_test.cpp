@@ -55,6 +55,7 @@ TestedScenario red_scenario() {
   sim::Outcome outcome = zombie_outcome();
   judge_promises(outcome);
   break_promise(outcome, 0);
+  outcome.verdict = sim::Verdict::safety_violated;
   TestedScenario scenario = tested(zombie_plan(), "zombie", {outcome});
   scenario.repeat = "fencepost run dir/zombie.json --seed 42";
   return scenario;
@@ -134,7 +135,7 @@ TEST_CASE("the worst of many seeds counts, with the first seed that came to it")
   CHECK(scenario.summary.checks[1].moment.seed == 1);
   CHECK(scenario.summary.checks[1].reason == "never happened: the run ends before it");
   CHECK(reports::figures_of(scenario) ==
-        "not met · 0 of 1 expectation · 1 of 4 seeds passed (also: 157 records given up, writes stopped for 19.3 s "
+        "not met · 0 of 1 expectation · 1 of 4 seeds passed (also: 157 records failed, writes stopped for 19.3 s "
         "(at least 33.6 s in total) (seed 2))");
 }
 
@@ -186,6 +187,7 @@ TEST_CASE("a promise that a scenario wants exposed and is not makes it vacuous, 
 TEST_CASE("a broken promise that no check shows still is a failure in every format") {
   TestedScenario scenario = green_scenario();
   scenario.summary.worst.verdict = sim::Verdict::safety_violated;
+  scenario.decided_by = sim::decided_check("", false, sim::Verdict::safety_violated);
   CHECK(reports::text_of_test({scenario}, false).find("0 passed, 1 failed") != std::string::npos);
   CHECK(
       reports::github_of_test({scenario}).starts_with("::error file=dir/awake.json,line=1,col=1,title=awake::safety "));
@@ -201,8 +203,8 @@ TEST_CASE("the JSON of a test names every check with its place") {
   CHECK(json["failed"] == 2);
   const auto& red = json["scenarios"][2];
   CHECK(red["name"] == "zombie");
-  CHECK(red["verdict"] == "not met");
-  CHECK(red["exit"] == 11);
+  CHECK(red["verdict"] == "safety violated");
+  CHECK(red["exit"] == 10);
   CHECK(red["seeds"] == tests::Json({42, 42}));
   CHECK(red["expectations"][0]["met"] == true);
   CHECK(red["expectations"][1]["met"] == false);

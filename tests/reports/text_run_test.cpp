@@ -133,7 +133,8 @@ TEST_CASE("a passed run has nothing to complain about") {
   reports::TextOptions wide = plain();
   wide.columns = 200;
   CHECK(reports::text_of_run(plan, outcome, wide)
-            .find("\nPASS  1 of 1 expectation · the invariants held · Kafka 3.9, one moment\n") != std::string::npos);
+            .find("\nPASS  1 of 1 expectation · the invariants held · Kafka 3.9, ZooKeeper, one moment\n") !=
+        std::string::npos);
   wide.is_verbose = true;
   const std::string text = reports::text_of_run(plan, outcome, wide);
   CHECK(text.find("\n2 invariants exercised, all held (") != std::string::npos);

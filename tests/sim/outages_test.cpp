@@ -147,6 +147,19 @@ TEST_CASE("what was never due is not missing") {
   CHECK(text.find("\nThe cluster is healthy throughout.") != std::string::npos);
 }
 
+TEST_CASE("a run that keeps only totals has the stops that a limit measures") {
+  const sim::Plan plan = plan_of(R"e({
+    "cluster": {"topics": {"t": {"partitions": [[1, 2, 3], [2, 3, 1]]}}},
+    "clients": [{"producer": "p1", "rate": "20/s", "keys": 10, "config": {"linger.ms": 200}}],
+    "faults": [{"at": "10s", "pause": "b1", "for": "40s"}, {"at": "60s", "crash": "b2"}],
+    "until": "100s"})e");
+  const sim::Outcome whole = sim::run(plan, {.keep_figures = true}),
+                     totals = sim::run(plan, {.keep_figures = true, .totals_only = true});
+  const sim::Ranges& stops = totals.impact.producers[0].waits.stops;
+  CHECK(stops.all().size() >= 2);
+  CHECK(stops.count() == whole.impact.harms[sim::harm_index("writes_stopped_us")].value);
+}
+
 TEST_CASE("the longest silence of a client is told with its beginning and its cause, a slow pace has none") {
   const sim::Plan plan = plan_of(R"e({
     "cluster": {"topics": {"t": {"partitions": [[1, 2, 3]]}, "slow": {"partitions": [[2, 3]]}}},
