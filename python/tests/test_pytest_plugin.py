@@ -101,7 +101,7 @@ def test_lost_records_that_nobody_allows_fail(repository):
 
 
 def test_a_limit_of_the_model_is_a_warning(repository):
-    cluster = {"topics": {"t": [[1]]}}
+    cluster = {"mode": "zookeeper", "topics": {"t": [[1]]}}
     scenario = {"cluster": cluster, "clients": [{"producer": "p1"}], "faults": ["hang_disk b1 at 5s for 2s"], "seed": 1}
     result = repository({"noted.json": json.dumps(scenario)})
     result.assert_outcomes(passed=1, warnings=1)
@@ -129,7 +129,7 @@ def test_reports_and_markers_know_scenarios(repository, pytester):
 
 
 def test_a_pass_with_a_long_name_or_a_window_gives_no_warning(repository):
-    window = '{"cluster": {}, "faults": [{"at": "1s..2s", "crash": "b2"}], "until": "5s"}'
+    window = '{"cluster": {"mode": "kraft"}, "faults": [{"at": "1s..2s", "crash": "b2"}], "until": "5s"}'
     repository({"long" * 20 + ".json": GREEN, "window.json": window}, "-W", "error").assert_outcomes(passed=2)
 
 

@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 from check_sources import strip
+
 from place import ROOT
 
 LAYERS = ("model", "sim", "scenarios", "reports", "playground", "kafka", "tools", "cli")

@@ -3,6 +3,7 @@
 import json
 
 import pytest
+
 from assertions import has
 from place import Place
 
