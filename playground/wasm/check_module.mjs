@@ -3,8 +3,8 @@
 //   node playground/wasm/check_module.mjs            compares the module's results with dist/results.json
 //   node playground/wasm/check_module.mjs PROGRAM    compares them with the native program, and prints them as JSON
 //
-// The first form does not depend on the native model. It skips a scenario that has changed since the results were
-// stored, because the module may not know the scenario's new keys.
+// The first form does not depend on the native model. A scenario that has changed since the results were stored must
+// only run, because the playground offers its new text.
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -120,13 +120,15 @@ function compareWithStored(engine, paths) {
   /** @type {{ scenarios: Record<string, Result | undefined> }} */
   const stored = JSON.parse(read('playground/dist/results.json').toString());
   const unchanged = paths.filter((path) => stored.scenarios[path]?.text === hashOf(read(path)));
-  const checks = unchanged.map((path) => isSame(path, runInModule(engine, path), stored.scenarios[path]));
+  const checks = paths.map((path) => {
+    const result = runInModule(engine, path);
+    return !unchanged.includes(path) || isSame(path, result, stored.scenarios[path]);
+  });
   const format = /DATA_FORMAT = (\d+)/.exec(read('reports/page/src/engine/requests.ts').toString())?.[1];
   checks.push(isSame('the data format', engine.format, Number(format)));
   checks.push(isSame('whether any scenario has a stored result', unchanged.length > 0, true));
   const failed = checks.filter((passed) => !passed).length;
-  const skipped = paths.length - unchanged.length;
-  console.log(`${checks.length - failed} passed, ${failed} failed${skipped > 0 ? `, ${skipped} skipped` : ''}`);
+  console.log(`${checks.length - failed} passed, ${failed} failed`);
   return failed === 0;
 }
 
