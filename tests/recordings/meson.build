@@ -1,4 +1,5 @@
-# What a real cluster did under faults, and the model with it.
+# What a real cluster did under faults, and the model with it. z26-move-controller has nothing to compare, because its
+# clock was set back.
 conformance_recordings = [
   'd01-follower-returns-throttled',
   'd04-follower-returns-throttled-zk',
@@ -104,7 +105,6 @@ conformance_recordings = [
   'z18-boot-together',
   'z20-preferred-after-crash',
   'z23-retrying-leader-crash',
-  'z26-move-controller',
 ]
 
 foreach name : conformance_recordings
