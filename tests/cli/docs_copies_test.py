@@ -26,4 +26,5 @@ def test_compose_file() -> None:
 def test_ci_line() -> None:
     """The tutorial's line for CI is a command of its transcripts"""
     line = blocks_of("docs/tutorial.md", "sh")[0]
-    has("".join(blocks_of("docs/tutorial.md", "console")), f"$ {line}Survives the loss of any one broker. No setting")
+    wanted = f"$ {line}PASS  Survives the loss of any one broker. No setting"
+    has("".join(blocks_of("docs/tutorial.md", "console")), wanted)
