@@ -110,6 +110,12 @@ Value with_time_limit(Value scenario, const std::vector<std::size_t>& harms) {
   return scenario;
 }
 
+Value without_failed_records(Value scenario) {
+  add_limit(sim::harm_index("records_failed"), "at_most", integer_value(0), scenario);
+  allow_weaker_producers(plan_of_tree(scenario).value(), model::Acks::all, scenario);
+  return scenario;
+}
+
 Shrunk with_limit_of_goal(Shrunk finding, const sim::Goal& goal, std::size_t fixed_faults) {
   using Kind = sim::Goal::Kind;
   Value& scenario = finding.scenario;

@@ -19,6 +19,9 @@ Value with_loss_limit(Value scenario, model::Acks acks);
 // comparison, so their losses are allowed.
 Value with_time_limit(Value scenario, const std::vector<std::size_t>& harms);
 
+// Forbids failed records, and allows the losses of producers without acks=all.
+Value without_failed_records(Value scenario);
+
 // Adds the limit of a search's goal. A broken invariant needs none, but allows the losses that break no invariant. If
 // the goal is a loss, the faults after the first `fixed_faults` get ends, because no cure keeps records readable while
 // their replicas stay down.

@@ -275,3 +275,31 @@ def test_short_repair():
     same(float(re.search(r"no leader +([\d.]+) s, past the repair", text)[1]) > 10, True)
     has(text, "Assumed: Machines return after 5 s")
     same("NO LEADER" in text or "WRITES STOP" in text, False)
+
+
+def audit_of_producer(name, settings):
+    folder = write_nodes(PLACE, name, "abc")
+    write_topics(PLACE, f"{folder}/topics.txt", {"t": (TWO, ["1,2,3"])})
+    PLACE.write(f"{folder}/producer.properties", "bootstrap.servers=b1:9092\nacks=all\n" + settings)
+    return audit(PLACE, "--from", folder, "--kafka-version", "3.9", "--controller-racks", "a,b,c", "--pairs", "1")
+
+
+@pytest.mark.parametrize(
+    ("key", "settings", "default"),
+    [
+        ("delivery.timeout.ms", "delivery.timeout.ms=5000\nrequest.timeout.ms=2000\n", 120000),
+        ("retries", "retries=0\n", 2147483647),
+    ],
+)
+def test_producer_that_gives_up_during_a_failover_fails(key, settings, default):
+    result = audit_of_producer(key, settings)
+    finding = found(result, "RECORDS FAIL after one failure")
+    assert (result["exit"], finding["harm"], finding["avoidable"]) == (10, "records_failed", True)
+    assert [(source["key"], source["line"]) for source in finding["sources"]] == [(key, 3)]
+    assert finding["fix"] == f"Kafka's default for {key}."
+    assert PLACE.run("test", finding["scenario"]).returncode == 11
+    assert PLACE.run("test", finding["scenario"], "--set", f"{key}={default}").returncode == 0
+
+
+def test_producer_that_outlasts_a_failover_passes():
+    assert audit_of_producer("patient", "delivery.timeout.ms=30000\nrequest.timeout.ms=2000\n")["exit"] == 0

@@ -57,8 +57,10 @@ inline constexpr const char* kReplicasKey = "replicas";
 inline constexpr const char* kStorageKey = "storage";
 inline constexpr const char* kIsrKey = "Isr";
 
-// Whether a key of Kafka is a timeout or an interval. A flush setting is a matter of durability instead.
+// Whether a key of Kafka is a timeout, an interval or a producer's number of retries, which also limits how long it
+// tries. A flush setting is a matter of durability instead.
 inline bool is_timeout(std::string_view key) {
+  if (key == "retries" || key == "message.send.max.retries") return true;
   return (key.ends_with(".ms") || key.ends_with(".seconds")) && key.find("flush") == std::string_view::npos;
 }
 

@@ -126,6 +126,7 @@ bool is_sound(const sim::Fix& fix) {
 std::optional<sim::Fix> sound_change_for(const FoundRisk& found, const AuditInput& input, Surveyor& surveyor) {
   const sim::Risk& risk = found.finding.risk;
   FixTrial trial = trial_of(*found.in, found.partitions, risk, input);
+  if (risk.cause == sim::RiskCause::impatient_producer) return default_timeouts_for(trial, found, surveyor);
   trial.fix = use_sound_settings(risk, trial.partitions, input, trial.cluster);
   trial.fix.is_of_quorum = sim::is_of_quorum(risk.cause);
   if (!trial.fix.remedies.empty()) {

@@ -99,6 +99,16 @@ sim::AuditCell quorum_evidence_of(const ChosenAttempt& choice, model::Duration r
   return {{}, failure_words(*choice.attempt), file_name_for("no-controller", text), text};
 }
 
+sim::AuditCell failed_records_evidence_of(const ChosenAttempt& choice, model::Duration repair) {
+  const sim::Plan plan = sim::plan_of(choice.of->probe.plan, *choice.attempt, repair, false);
+  const std::string text = probe_text(choice, "has a producer that gives up records",
+                                      without_failed_records(scenario_of(plan, choice.of->probe.scenario)));
+  return {{},
+          failure_words(*choice.attempt),
+          file_name_for("failed-" + plan.config.topics.front().name.substr(0, 16), text),
+          text};
+}
+
 sim::AuditCell lasting_evidence_of(const ChosenAttempt& choice, model::Duration repair) {
   const bool is_lost = choice.attempt->loses_metadata;
   sim::Plan plan = sim::plan_of(choice.of->probe.plan, *choice.attempt, repair, false);

@@ -27,5 +27,7 @@ sim::AuditCell quorum_evidence_of(const ChosenAttempt& choice, model::Duration r
 
 // The same for an attempt that loses the metadata, or from which the cluster never recovers.
 sim::AuditCell lasting_evidence_of(const ChosenAttempt& choice, model::Duration repair);
+// The same for an attempt in which the producer gives up records.
+sim::AuditCell failed_records_evidence_of(const ChosenAttempt& choice, model::Duration repair);
 
 }  // namespace scenarios

@@ -20,7 +20,7 @@ namespace {
 bool waits_for_one_broker(const TriedProbe& tried) {
   return std::any_of(tried.risks.begin(), tried.risks.end(), [&](const auto& row) {
     const sim::Risk& risk = row.first;
-    if (risk.effect == sim::Effect::loss || risk.failures > 1 || !sim::is_finding(risk)) return false;
+    if (risk.effect <= sim::Effect::failed_records || risk.failures > 1 || !sim::is_finding(risk)) return false;
     const sim::Attempt& likeliest = tried.attempts[row.second.front()];
     if (likeliest.failures.empty()) return true;
     const sim::Failure& failure = likeliest.failures.front();

@@ -41,6 +41,7 @@ std::vector<std::pair<std::string, std::string>> suspects_of(const sim::AuditFin
     case quorum_in_rack:
     case small_quorum:
       return {{"controller.quorum.voters", ""}, {"controller.quorum.bootstrap.servers", ""}};
+    case impatient_producer:
     case kafka_bug:
     case last_replica_standing:
     case partial_cut:

@@ -126,7 +126,8 @@ std::map<GroupKey, Group> groups_in(const AuditCases& cases, const AuditInput& i
     for (const auto& [p, presence] : partitions) {
       const std::string& topic = config.topic_of(p).name;
       // Brokers write the offsets themselves, always with acks=all.
-      if (risk.cause == sim::RiskCause::acks && topic == sim::kConsumerOffsets) continue;
+      if (sim::is_of_producer(risk.cause) && topic == sim::kConsumerOffsets) continue;
+      if (risk.cause == sim::RiskCause::impatient_producer && !input.has_producer) continue;
       if ((presence.releases & judges) == 0 && needs_fewer_failures(presences, risk, p)) continue;
       const int by_release = (presence.releases & judges) == judges ? 0 : 1;
       Group& group = groups[{risk, presence.releases == 0 ? 2 : by_release,
@@ -237,7 +238,7 @@ TriedProbe own_probe(const TriedProbe& tried, model::PartitionId partition, cons
 
 // The loss of the quorum alone may stop no write, but then the crash of a leader does.
 std::int32_t stopping_machines(const sim::Risk& risk, const std::vector<ChosenAttempt>& witnesses) {
-  if (risk.effect == sim::Effect::loss || risk.cause == sim::RiskCause::never_recovers) return 0;
+  if (risk.effect <= sim::Effect::failed_records || risk.cause == sim::RiskCause::never_recovers) return 0;
   std::int32_t fewest = INT32_MAX;
   for (const ChosenAttempt& witness : witnesses) {
     const bool needs_crash =
@@ -261,9 +262,10 @@ void describe_witness(const std::vector<ChosenAttempt>& witnesses, const AuditIn
   const sim::RiskCause cause = finding.risk.cause;
   const bool is_lasting = cause == sim::RiskCause::lost_metadata || cause == sim::RiskCause::never_recovers;
   const model::Duration repair = surveyor.options().repair;
-  sim::AuditCell cell = is_lasting                 ? lasting_evidence_of(likeliest, repair)
-                        : sim::is_of_quorum(cause) ? quorum_evidence_of(likeliest, repair)
-                                                   : evidence_of(likeliest, harm, repair, runs);
+  sim::AuditCell cell = is_lasting                                    ? lasting_evidence_of(likeliest, repair)
+                        : cause == sim::RiskCause::impatient_producer ? failed_records_evidence_of(likeliest, repair)
+                        : sim::is_of_quorum(cause)                    ? quorum_evidence_of(likeliest, repair)
+                                                                      : evidence_of(likeliest, harm, repair, runs);
   finding.failures = failure_words(*likeliest.attempt);
   finding.file = std::move(cell.file);
   finding.scenario = std::move(cell.scenario);

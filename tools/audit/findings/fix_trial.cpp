@@ -52,7 +52,7 @@ bool adds_risk(const sim::Fix& fix, const std::function<bool(const sim::Risk&)>&
 bool removes(const sim::Fix& fix, const sim::Risk& risk) {
   const auto stays = [&](const auto& row) { return sim::is_same_harm(row.first, risk); };
   const auto replaces = [&](const sim::Risk& other) {
-    return sim::is_finding(other) && other.cause != sim::RiskCause::acks &&
+    return sim::is_finding(other) && !sim::is_of_producer(other.cause) &&
            (other.effect == sim::Effect::loss) == (risk.effect == sim::Effect::loss) &&
            sim::is_of_quorum(other.cause) == sim::is_of_quorum(risk.cause) &&
            other.failures <= std::min(risk.failures, 1);

@@ -59,6 +59,7 @@ std::vector<Remedies> remedies_for(const sim::Risk& risk) {
     case sim::RiskCause::unexplained:
       return {usual_remedies(), {newer_kafka}, usual_and(newer_kafka)};
     case sim::RiskCause::acks:
+    case sim::RiskCause::impatient_producer:
     case sim::RiskCause::partial_cut:
     case sim::RiskCause::two_replicas_down:
       break;
@@ -92,7 +93,7 @@ std::optional<sim::Fix> best_change(const FoundRisk& found, const AuditInput& in
   const sim::Risk& risk = found.finding.risk;
   if (risk.cause == sim::RiskCause::acks) return fix_of_acks();
   const auto is_new_harm = [](const sim::Risk& other) {
-    return sim::is_finding(other) && other.cause != sim::RiskCause::acks && other.failures < 2;
+    return sim::is_finding(other) && !sim::is_of_producer(other.cause) && other.failures < 2;
   };
   // A partition that is out of service hides its other risks, which its repair does not cause.
   const auto is_worse_harm = [&](const sim::Risk& other) {
@@ -160,7 +161,7 @@ std::optional<sim::Fix> all_fixes_together(const std::vector<FoundRisk>& finding
   std::vector<bool> partitions(input.releases[worst.release].plan.config.partitions.size());
   for (const FoundRisk& found : findings) {
     const sim::RiskCause cause = found.finding.risk.cause;
-    if (!found.finding.fix || sim::is_of_quorum(cause) || cause == sim::RiskCause::acks) continue;
+    if (!found.finding.fix || sim::is_of_quorum(cause) || sim::is_of_producer(cause)) continue;
     Remedies own;
     for (const sim::Remedy remedy : found.finding.fix->remedies) {
       const sim::Remedy asked = remedy == sim::Remedy::spread_replicas ? sim::Remedy::more_replicas : remedy;

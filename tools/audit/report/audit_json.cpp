@@ -69,7 +69,7 @@ void write_topic_kind(JsonWriter& json, const sim::TopicKind& kind, const std::s
 
 void write_audit_finding(JsonWriter& json, const sim::AuditFinding& finding, const sim::Audit& audit,
                          const AuditContext& context) {
-  constexpr auto kEffects = std::to_array<const char*>({"loss", "no_writes", "no_leader"});
+  constexpr auto kEffects = std::to_array<const char*>({"loss", "records_failed", "no_writes", "no_leader"});
   const auto text_or_null = [&](const char* name, const std::string& text) {
     json.key(name);
     text.empty() ? json.null() : json.value(text);

@@ -34,6 +34,7 @@ std::string harm_words(const sim::Risk& risk) {
   if (risk.cause == sim::RiskCause::lost_metadata) return "lose the cluster's metadata";
   if (risk.cause == sim::RiskCause::never_recovers) return "cause an outage that the repair does not end";
   if (risk.effect == sim::Effect::loss) return "lose acknowledged records";
+  if (risk.effect == sim::Effect::failed_records) return "make the producer give up records";
   return sim::is_of_quorum(risk.cause) ? "stop the controller quorum" : "stop writes";
 }
 

@@ -54,6 +54,8 @@ std::string own_cause_of(const sim::AuditFinding& finding) {
       return "The storage is ephemeral, so a broker that restarts has lost its disk.";
     case RiskCause::acks:
       return "The producer does not use acks=all, so a leader answers before its followers have the records.";
+    case RiskCause::impatient_producer:
+      return "The producer gives up records before a new leader has taken over.";
     case RiskCause::unclean_election:
       return "An unclean election makes a replica the leader although it lacks records.";
     case RiskCause::leader_alone:
@@ -143,7 +145,7 @@ std::string risk_text(const sim::Risk& risk, std::int64_t partitions) {
 std::vector<std::string> risks_left(const sim::Fix& fix) {
   std::map<sim::Risk, std::int64_t> largest;
   for (const auto& [risk, partitions] : fix.after) {
-    if (!sim::is_finding(risk) || sim::is_of_quorum(risk.cause) || risk.cause == RiskCause::acks) continue;
+    if (!sim::is_finding(risk) || sim::is_of_quorum(risk.cause) || sim::is_of_producer(risk.cause)) continue;
     std::int64_t& count = largest[{risk.failures, risk.effect, {}}];
     count = std::max(count, partitions);
   }
@@ -321,6 +323,7 @@ std::string heading_of(const sim::AuditFinding& finding) {
   const sim::Risk& risk = finding.risk;
   if (risk.cause == RiskCause::lost_metadata) return "METADATA LOST after " + failures_text(risk);
   if (risk.cause == RiskCause::never_recovers) return "NO RECOVERY after " + failures_text(risk);
+  if (risk.effect == Effect::failed_records) return "RECORDS FAIL after " + failures_text(risk);
   if (risk.effect == Effect::loss)
     return risk.failures == 0 ? "DATA LOSS without any failure" : "DATA LOSS after " + failures_text(risk);
   const bool is_quorum = sim::is_of_quorum(risk.cause);
@@ -346,7 +349,7 @@ std::string subject_of(const sim::AuditFinding& finding, const sim::Audit& audit
 }
 
 std::string cause_of(const sim::AuditFinding& finding) {
-  if (finding.fix && !finding.fix->timeouts.empty())
+  if (finding.fix && !finding.fix->timeouts.empty() && !sim::is_of_producer(finding.risk.cause))
     return "The cause is a changed timeout: with Kafka's defaults, the audit finds no such harm.";
   std::string text = own_cause_of(finding);
   if (finding.risk.cause == RiskCause::lost_metadata) return text + " Topics can vanish with all their records.";
@@ -417,7 +420,9 @@ std::string cost_of(const sim::Fix& fix) {
     // One cause of a loss by two failures can hide another, so only the partitions that had no such loss count.
     if (risk.failures == 2 && risk.effect == Effect::loss)
       more = std::min(more, partitions - most_losing_by_several(fix.before));
-    if (more <= 0 || sim::is_of_quorum(risk.cause) || (risk.failures == 2 && was_worse)) continue;
+    if (more <= 0 || sim::is_of_quorum(risk.cause) || risk.effect == Effect::failed_records ||
+        (risk.failures == 2 && was_worse))
+      continue;
     // These are tried only on some partitions, so more replicas can uncover them.
     if (risk.failures > 2 || risk.cause == RiskCause::two_replicas_down) continue;
     // The runs before a change of the quorum may have tried only racks.
@@ -427,7 +432,7 @@ std::string cost_of(const sim::Fix& fix) {
         sim::is_finding(risk) ? risk_text(risk, more) : remedies::price_of(Remedy::min_insync_replicas);
     if (!std::ranges::contains(parts, text)) parts.push_back(text);
   }
-  return as_sentence(parts.empty() ? "none in the runs" : joined(parts, "; "));
+  return as_sentence(parts.empty() ? "the runs showed none" : joined(parts, "; "));
 }
 
 std::vector<std::string> gains_of(const sim::ShorterTimeout& timeout) {

@@ -69,7 +69,7 @@ std::vector<std::string> manual_steps(const sim::Audit& audit, std::size_t most)
 
 std::string advice_title(const sim::AuditFinding& finding) {
   const sim::Risk& risk = finding.risk;
-  return fmt::format("The next topic with the brokers' defaults can {} {}",
+  return fmt::format("A new topic with the brokers' defaults can {} {}",
                      risk.effect == sim::Effect::loss ? "lose records" : "refuse writes",
                      risk.failures == 0 ? "without any failure" : "after " + failures_text(risk));
 }

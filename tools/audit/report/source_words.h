@@ -14,7 +14,7 @@ std::string sources_text(const std::vector<sim::SourceLine>& sources);
 std::vector<std::string> manual_steps(const sim::Audit& audit, std::size_t most);
 // Introduces the command of the patch. Empty: there is no patch.
 std::string patch_sentences(const sim::Audit& audit);
-// "The next topic with the brokers' defaults can lose records after one failure"
+// "A new topic with the brokers' defaults can lose records after one failure"
 std::string advice_title(const sim::AuditFinding& finding);
 // Names at most `most` of the files on which the verdict rests, and their common folder once.
 std::string files_text(const sim::Audit& audit, std::size_t most);

@@ -85,7 +85,7 @@ struct Audit {
 // Whether so many failures do harm that a repair does not end, or the finding needs no failure at all.
 inline bool does_lasting_harm(const AuditFinding& finding, std::int32_t failures) {
   const Risk& risk = finding.risk;
-  const bool lasts = risk.effect == Effect::loss || risk.cause == RiskCause::never_recovers;
+  const bool lasts = risk.effect <= Effect::failed_records || risk.cause == RiskCause::never_recovers;
   return risk.failures == 0 || (lasts && risk.failures <= failures);
 }
 

@@ -6,13 +6,14 @@
 
 namespace sim {
 
-enum class Effect : std::uint8_t { loss, no_writes, no_leader };  // in the order of a report
+enum class Effect : std::uint8_t { loss, failed_records, no_writes, no_leader };  // in the order of a report
 
 enum class RiskCause : std::uint8_t {
   only_replica,
   shrunken_isr,  // the cluster is in that state before anything fails
   ephemeral_storage,
-  acks,  // the producer does not wait for the followers
+  acks,                // the producer does not wait for the followers
+  impatient_producer,  // it gives records up before a failover has ended
   unclean_election,
   leader_alone,           // the leader acknowledged records while it was the only member of the ISR
   shared_rack,            // one rack holds several replicas
@@ -31,10 +32,13 @@ enum class RiskCause : std::uint8_t {
 constexpr bool is_of_quorum(RiskCause cause) {
   return cause == RiskCause::quorum_in_rack || cause == RiskCause::small_quorum || cause == RiskCause::lost_metadata;
 }
+constexpr bool is_of_producer(RiskCause cause) {
+  return cause == RiskCause::acks || cause == RiskCause::impatient_producer;
+}
 // Whether the cause is a setting of the topic, of its servers or of its producer, or the state of its replicas.
 constexpr bool is_of_setting(RiskCause cause) {
   using enum RiskCause;
-  return cause == only_replica || cause == shrunken_isr || cause == ephemeral_storage || cause == acks ||
+  return cause == only_replica || cause == shrunken_isr || cause == ephemeral_storage || is_of_producer(cause) ||
          cause == unclean_election || cause == leader_alone || cause == no_spare_replica;
 }
 

@@ -77,6 +77,13 @@ std::optional<Risk> outage_in(const Plan& probe, const Attempt& attempt, model::
   return Risk{failures, effect, is_shared ? RiskCause::shared_rack : RiskCause::no_spare_replica};
 }
 
+// Whether one broker crashes, and the cluster then takes writes again by itself.
+bool is_everyday_failover(const Attempt& attempt) {
+  const Damage& refused = attempt.damage[Harm::writes_refused];
+  return attempt.failures.size() == 1 && attempt.failures.front().fault.kind == FaultKind::crash &&
+         !involves_rack(attempt) && !refused.until_repair && !refused.is_endless();
+}
+
 std::vector<Risk> risks_shown_by(const Plan& probe, const Attempt& attempt, model::Duration repair, bool judges_acks1) {
   const auto failures = static_cast<std::int32_t>(attempt.failures.size());
   std::vector<Risk> risks;
@@ -93,6 +100,8 @@ std::vector<Risk> risks_shown_by(const Plan& probe, const Attempt& attempt, mode
   for (const RiskCause cause : attempt.loss_causes) risks.push_back({failures, Effect::loss, cause});
   if (judges_acks1 && attempt.damage[Harm::acks1_records_lost].amount.value > 0)
     risks.push_back({failures, Effect::loss, RiskCause::acks});
+  if (attempt.fails_records && is_everyday_failover(attempt))
+    risks.push_back({failures, Effect::failed_records, RiskCause::impatient_producer});
   if (failures < 2) {
     if (const std::optional<Risk> outage = outage_in(probe, attempt, repair)) risks.push_back(*outage);
   }
@@ -104,6 +113,7 @@ std::vector<Risk> risks_shown_by(const Plan& probe, const Attempt& attempt, mode
 
 // Whether `other` makes `risk` not worth telling.
 bool is_covered_by(const Risk& risk, const Risk& other) {
+  if (risk.effect == Effect::failed_records || other.effect == Effect::failed_records) return false;
   if (risk.cause == RiskCause::lost_metadata || risk.failures > 2)
     return other.cause == risk.cause && other.failures < risk.failures;
   // What no setting avoids must not hide what a setting may avoid, or what --tolerate asks about.

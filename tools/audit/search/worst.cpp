@@ -143,6 +143,7 @@ Weakened try_out(const Plan& probe, Attempt& attempt, const WorstOptions& option
   attempt.damage = damage_in(plan, attempt, outcome);
   attempt.loss_causes = loss_causes(plan, attempt.failures, weakening.acknowledgements, outcome);
   attempt.loses_metadata = outcome.impact.has_lost_metadata;
+  attempt.fails_records = outcome.impact.producers.front().failed > 0;
   attempt.lost_races = 0;
   const bool was_in_service = !attempt.failures.empty() && weakening.was_writable(attempt.failures.front().fault.at);
   attempt.never_recovers = !options.is_brief && attempt.failures.size() <= 2 && was_in_service &&

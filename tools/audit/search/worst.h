@@ -59,6 +59,7 @@ struct Attempt {
   std::set<RiskCause> loss_causes{};
   model::Duration without_controller{};  // the longest time
   bool loses_metadata = false, never_recovers = false;
+  bool fails_records = false;   // of the producer with acks=all
   bool was_repeated = false;    // with kRaceSeeds
   std::int32_t lost_races = 0;  // of kRaceSeeds, if the failure ends in a race and was repeated
 };
