@@ -22,6 +22,7 @@ struct Problem {
   std::string message;
   std::string hint;         // may be empty
   std::string source_line;  // the text of `line`, tabs as they are
+  bool is_about_unused_key = false;  // the model leaves the key out, or it belongs to the other mode
 };
 
 // orders.json:14:22: error[unknown-node]: "b4" is not a node; did you mean "b3"?

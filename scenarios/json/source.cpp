@@ -208,6 +208,12 @@ void Problems::warning_at_key(std::string_view code, const Member& at, std::stri
   warning(code, at.key_at, at.key_end, std::move(message), std::move(hint));
 }
 
+void Problems::unused_key(std::string_view code, Position at, std::size_t end, std::string message, std::string hint) {
+  if (!has_room_for_warning(warnings_, code)) return;
+  warning(code, at, end, std::move(message), std::move(hint));
+  warnings_.back().is_about_unused_key = true;
+}
+
 void Problems::add(Problem problem) {
   const bool is_error = problem.severity == Problem::Severity::error;
   if (is_error ? errors_.size() > kProblemsMax : !has_room_for_warning(warnings_, problem.code)) return;

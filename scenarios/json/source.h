@@ -61,6 +61,8 @@ class Problems {
   void warning(std::string_view code, Position at, std::size_t end, std::string message, std::string hint = {});
   void warning(std::string_view code, const Value& at, std::string message, std::string hint = {});
   void warning_at_key(std::string_view code, const Member& at, std::string message, std::string hint = {});
+  // Adds a warning with Problem::is_about_unused_key.
+  void unused_key(std::string_view code, Position at, std::size_t end, std::string message, std::string hint = {});
   void add(Problem problem);  // as it is
   // The file belongs to another program. finish() then keeps one error, which repeats no value of the file.
   void mark_as_foreign() { is_foreign_ = true; }

@@ -256,7 +256,8 @@ constexpr std::string_view kZooKeeperKeys[] = {
     "zookeeper.connection.timeout.ms", "zookeeper.session.timeout.ms"};
 
 Complaint no_effect(std::string_view key, std::string_view mode) {
-  return {true, true, "no-effect", "\"" + std::string(key) + "\" has no effect in " + std::string(mode) + " mode", {}};
+  return {true, true, "no-effect", "\"" + std::string(key) + "\" has no effect in " + std::string(mode) + " mode",
+          {},   {},   false,       true};
 }
 
 Complaint only_for_cluster(std::string_view key) {

@@ -20,6 +20,7 @@ struct Complaint {
   std::string hint;
   std::string hint_in_file = {};  // in the place of `hint`, where there is a file to write in; empty: the same
   bool is_applied = false;        // the value counts all the same
+  bool is_of_other_mode = false;
 };
 
 // "did you mean \"log.dirs\"?", for a key that brokers do not have. May be empty.

@@ -42,7 +42,9 @@ void apply_object(const Value& object, Owner&& owner, Problems& problems, std::s
     const Complaint complaint = apply_key(version, member.key, *text, owner);
     if (complaint.message.empty()) continue;
     const std::string& hint = complaint.hint_in_file.empty() ? complaint.hint : complaint.hint_in_file;
-    if (complaint.is_warning) {
+    if (complaint.is_of_other_mode || (complaint.code == "not-modelled" && complaint.is_about_key)) {
+      problems.unused_key(complaint.code, member.key_at, member.key_end, complaint.message, hint);
+    } else if (complaint.is_warning) {
       problems.warning_at_key(complaint.code, member, complaint.message, hint);
     } else if (complaint.is_about_key) {
       problems.error_at_key(complaint.code, member, complaint.message, hint);

@@ -177,10 +177,7 @@ void note_warnings(const std::vector<Problem>& warnings, ClusterKnowledge& knowl
                                        "unknown-version", "placeholder", "unknown-key"});
   std::vector<Problem> decisive = warnings;
   std::erase_if(decisive, [&](const Problem& warning) {
-    const bool is_about_key = warning.code == "not-modelled" && warning.message.starts_with('"');
-    // Kafka ignores a key of the other mode too.
-    const bool is_of_other_mode = warning.code == "no-effect" && warning.message.ends_with(" mode");
-    return is_about_key || is_of_other_mode || std::ranges::contains(kHarmless, warning.code);
+    return warning.is_about_unused_key || std::ranges::contains(kHarmless, warning.code);
   });
   for (const Problem& warning : few_of(std::move(decisive)))
     knowledge.not_understood.push_back(file_name_of(warning.file) + ": " + warning.message + ".");

@@ -170,8 +170,8 @@ class ClientReader {
       setting.value_place().error(complaint.code, complaint.message);
     } else {
       client_.unused[key] = sim::kUnknownValue;
-      setting.value_place().warning("not-modelled", '"' + key + "\" has a value that Fencepost cannot use",
-                                    "the limits that it could decide stay undecided");
+      setting.value_place().unused_key('"' + key + "\" has a value that Fencepost cannot use",
+                                       "the limits that it could decide stay undecided");
     }
   }
 

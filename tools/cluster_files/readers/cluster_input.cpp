@@ -61,6 +61,10 @@ void InputPlace::warning(std::string_view code, std::string message, std::string
   file->problems.warning(code, file->source.position(begin), end, std::move(message), std::move(hint));
 }
 
+void InputPlace::unused_key(std::string message, std::string hint) const {
+  file->problems.unused_key("not-modelled", file->source.position(begin), end, std::move(message), std::move(hint));
+}
+
 InputPlace place_in(Reading& file, std::string_view part) {
   const auto begin = static_cast<std::size_t>(part.data() - file.text.data());
   return {&file, begin, begin + part.size()};

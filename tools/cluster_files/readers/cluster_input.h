@@ -44,6 +44,7 @@ struct InputPlace {
   InputLine line() const;
   void error(std::string_view code, std::string message, std::string hint = {}) const;
   void warning(std::string_view code, std::string message, std::string hint = {}) const;
+  void unused_key(std::string message, std::string hint = {}) const;  // warns of a key that the model leaves out
 };
 // `part` is a view into the text of `file`.
 InputPlace place_in(Reading& file, std::string_view part);

@@ -259,8 +259,7 @@ void read_setting(const StatedSetting& setting, std::string_view version, bool i
   } else if (is_left_out || asks_for_nothing || is_without_effect(property.key)) {
     if (!std::ranges::contains(kPlaceKeys, property.key)) node.without_effect.push_back(property.key);
     if (!is_left_out) return;
-    setting.key_place().warning("not-modelled",
-                                "\"" + property.key + "\" is a real key of Kafka, but has no effect in the model");
+    setting.key_place().unused_key("\"" + property.key + "\" is a real key of Kafka, but has no effect in the model");
   } else if (!std::ranges::contains(kPlaceKeys, property.key)) {
     note_unknown(property, node, problems);
   }
