@@ -134,7 +134,7 @@ PlayedImpact played_impact(const sim::Plan& plan, const PlayedHistory& history, 
   keep_ledger(played.plan, history, faults, evidence, impact);
   measure_stops(config, evidence, faults, impact);
   played.records = harmed_records_in(evidence, config);
-  impact.episodes = unexplained_episodes(config, evidence, faults.empty() ? sim::kNoEnd : faults.front().from);
+  impact.episodes = unexplained_episodes(config, evidence, impact, faults.empty() ? sim::kNoEnd : faults.front().from);
   impact.harms = measure_harms(played.plan, evidence, faults, played.outcome);
   for (std::size_t i = 0; i < impact.harms.size(); ++i) {
     if (!is_measured_by_play(plan, i)) impact.harms[i] = {};

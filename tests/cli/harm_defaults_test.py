@@ -130,3 +130,17 @@ def test_missing_mode_hides_no_failure():
 def test_broken_limit_is_undecided_only_with_a_stand_in(origins, code):
     path = PLACE.write("origins.json", json.dumps(NO_MODE | {"origins": origins}))
     assert PLACE.run("test", path, "--mode", "zookeeper", *expecting("writes_stopped <= 1s")).returncode == code
+
+
+def test_wait_that_a_limit_counts_as_stopped_is_not_called_slow():
+    """After the cut, the producer waits for lost leaders, and then new leaders refuse its writes"""
+    racks = {"a": [1, 2, "c1"], "b": [3, 4, "c2"], "witness": ["c3"]}
+    topic = {"partitions": 4, "replicas": 4, "config": {"min.insync.replicas": 3}}
+    scenario = {
+        "cluster": {"version": "4.1", "brokers": 4, "racks": racks, "topics": {"t": topic}},
+        "clients": [{"producer": "p1", "rate": "2/s"}],
+        "faults": ["cut rack(a) from rack(b) at 10s for 2m", "power_loss rack(a) at 100s"],
+    }
+    text = PLACE.run("run", "-q", PLACE.write("sites.json", json.dumps(scenario)), "--seed", "1").out
+    assert "were slow" not in text
+    has(" ".join(text.split()), "writes were still stopped")

@@ -10,6 +10,7 @@
 #include "sim/run/impact/diagnosis.h"
 #include "sim/run/impact/node_logs.h"
 #include "sim/run/impact/periods.h"
+#include "sim/run/impact/stops.h"
 
 namespace sim {
 namespace {
@@ -249,10 +250,10 @@ class EpisodeFinder {
       return PhaseKind::slow_path <= phase.kind && phase.kind <= PhaseKind::disk_limit &&
              (phase.until - phase.from) * 2 >= episode.length();
     });
-    if (is_stall(periods) && !is_only_slowed) {
-      episode.kind = stopped(episode.kind);
-    } else if (has_growing_lag(periods, evidence_, outcome_.impact.series.step)) {
+    if ((is_only_slowed || !is_stall(periods)) && has_growing_lag(periods, evidence_, outcome_.impact.series.step)) {
       episode.kind = EpisodeKind::lag_growing;
+    } else if (!is_only_slowed && is_mostly_stopped(periods, plan_.config, outcome_.impact)) {
+      episode.kind = stopped(episode.kind);
     }
   }
 
@@ -388,14 +389,14 @@ std::vector<Episode> joined_episodes(std::vector<Episode> episodes, const std::v
 }
 
 std::vector<Episode> unexplained_episodes(const model::ClusterConfig& config, const Evidence& evidence,
-                                          Time first_fault) {
+                                          const Impact& impact, Time first_fault) {
   std::vector<Episode> episodes;
   for (const std::vector<Harmed>& periods : grouped_periods(evidence.harmed)) {
     Episode episode = outline_of(config, periods);
     if (is_client_wait(episode.kind)) {
       const bool is_early = episode.ended && episode.until < first_fault;
       if (is_early && follows_client_start(config, evidence, episode.from, episode.until)) continue;
-      if (is_stall(periods)) episode.kind = stopped(episode.kind);
+      if (is_mostly_stopped(periods, config, impact)) episode.kind = stopped(episode.kind);
     }
     episodes.push_back(std::move(episode));
   }

@@ -21,7 +21,7 @@ void add_episodes(const Plan& plan, const Evidence& evidence, const Forgotten& f
 // Returns the clients' episodes without causes or phases, for evidence that has nothing but the ledger's periods. A new
 // client's wait counts only if it lasts until `first_fault`.
 std::vector<Episode> unexplained_episodes(const model::ClusterConfig& config, const Evidence& evidence,
-                                          Time first_fault);
+                                          const Impact& impact, Time first_fault);
 // Takes the faults behind outages and silences from the episodes again.
 void name_triggers(const Plan& plan, Outcome& outcome);
 

@@ -1,22 +1,30 @@
 #include "sim/run/impact/stops.h"
 
 #include <algorithm>
-#include <map>
 
 #include "sim/run/impact/periods.h"
 
 namespace sim {
+namespace {
+
+// Returns nullptr for a node that is no client.
+template <typename Figures>
+auto* waits_of(model::NodeId node, const model::ClusterConfig& config, Figures& impact) {
+  const auto in = [](auto& clients, std::size_t i) { return i < clients.size() ? &clients[i].waits : nullptr; };
+  return config.is_producer(node) ? in(impact.producers, config.producer_index(node))
+                                  : in(impact.consumers, config.consumer_index(node));
+}
+
+}  // namespace
 
 void measure_stops(const model::ClusterConfig& config, const Evidence& evidence, std::span<const FaultPeriod> faults,
                    Impact& impact) {
-  std::map<model::NodeId, Waits*> clients;
-  for (std::size_t i = 0; i < impact.producers.size(); ++i) clients[config.producer_id(i)] = &impact.producers[i].waits;
-  for (std::size_t i = 0; i < impact.consumers.size(); ++i) clients[config.consumer_id(i)] = &impact.consumers[i].waits;
-  for (const auto& [node, waits] : clients) waits->stops = waits->stalls;
+  for (ProducerFigures& producer : impact.producers) producer.waits.stops = producer.waits.stalls;
+  for (ConsumerFigures& consumer : impact.consumers) consumer.waits.stops = consumer.waits.stalls;
   for (const std::vector<Harmed>& group : grouped_periods(evidence.harmed)) {
-    const auto client = clients.find(group.front().node);
-    if (client == clients.end() || counts_records(group.front().kind)) continue;
-    Ranges& stops = client->second->stops;
+    Waits* waits = waits_of(group.front().node, config, impact);
+    if (waits == nullptr || counts_records(group.front().kind)) continue;
+    Ranges& stops = waits->stops;
     if (is_warm_up(group, config, evidence, faults, impact)) {
       stops.remove(group.front().from.us, end_of_group(group).us);
     } else if (is_stall(group)) {
@@ -32,6 +40,13 @@ bool is_warm_up(std::span<const Harmed> group, const model::ClusterConfig& confi
          until != impact.application_end &&
          std::ranges::none_of(faults, [&](const FaultPeriod& fault) { return fault.from <= until; }) &&
          follows_client_start(config, evidence, group.front().from, until);
+}
+
+bool is_mostly_stopped(std::span<const Harmed> group, const model::ClusterConfig& config, const Impact& impact) {
+  const Waits* waits = waits_of(group.front().node, config, impact);
+  if (waits == nullptr) return is_stall(group);
+  const Time from = group.front().from, until = end_of_group(group);
+  return is_stall({waits->stops.count(from.us, until.us)}, until - from);
 }
 
 Stop longest_stop(const Waits& waits) {

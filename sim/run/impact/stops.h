@@ -19,6 +19,9 @@ void measure_stops(const model::ClusterConfig& config, const Evidence& evidence,
 bool is_warm_up(std::span<const Harmed> group, const model::ClusterConfig& config, const Evidence& evidence,
                 std::span<const FaultPeriod> faults, const Impact& impact);
 
+// Whether the client's stops cover at least half of such a group.
+bool is_mostly_stopped(std::span<const Harmed> group, const model::ClusterConfig& config, const Impact& impact);
+
 struct Stop {
   Time from, until;
   model::Duration length() const { return until - from; }
