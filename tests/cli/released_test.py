@@ -1,9 +1,10 @@
-"""What people have stored with commit 78bbe2f still opens.
+"""What people have stored with commits 78bbe2f and c759a251 still opens.
 
-The files of tests/released are those of that commit, and are never edited. Recordings are never edited either, so
+The files of tests/released are those of these commits, and are never edited. Recordings are never edited either, so
 the suite `conform` holds them.
 """
 
+import json
 import os
 
 from assertions import has, same
@@ -31,3 +32,17 @@ def test_sheet():
     same(PLACE.run("lab", "check", PLACE.write("right.json", sheet)).returncode, 0)
     wrong = sheet.replace('"2b": "no"', '"2b": "yes"')
     same(PLACE.run("lab", "check", PLACE.write("wrong.json", wrong)).returncode, 11)
+
+
+def test_cured_audit_finding_passes_although_records_fail():
+    finding = released("c759a251/lost-payments-94a757")
+    same(PLACE.run("test", finding).returncode, 11)
+    cured = PLACE.run("test", finding, "--set", "unclean.leader.election.enable=false", "--format", "json")
+    same(cured.returncode, 0)
+    assert json.loads(cured.out)["scenarios"][0]["harms"]["records_failed"]["worst"] > 0
+
+
+def test_cured_search_finding_passes():
+    finding = released("c759a251/lost-unclean-election-b47dd7")
+    same(PLACE.run("test", finding).returncode, 11)
+    same(PLACE.run("test", finding, "--replicas", "3", "--set", "min.insync.replicas=2").returncode, 0)
