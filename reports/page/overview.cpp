@@ -38,7 +38,8 @@ std::string records_headline(const sim::Impact& impact) {
   if (impact.has_lost_metadata) parts.emplace_back("Metadata is lost");
   add(harms[static_cast<std::size_t>(EpisodeKind::records_lost)], "lost");
   add(harms[static_cast<std::size_t>(EpisodeKind::records_skipped)], "skipped");
-  add(harms[static_cast<std::size_t>(EpisodeKind::records_failed)], "given up");
+  if (const std::int64_t failed = harms[static_cast<std::size_t>(EpisodeKind::records_failed)].value; failed > 0)
+    parts.push_back(counted(failed, "record") + " failed");
   add(harms[static_cast<std::size_t>(EpisodeKind::records_duplicated)], "duplicated");
   add(harms[static_cast<std::size_t>(EpisodeKind::records_read_again)], "read again");
   add(harms[static_cast<std::size_t>(EpisodeKind::records_reordered)], "out of order");

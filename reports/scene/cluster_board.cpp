@@ -202,7 +202,7 @@ Statement ClusterBoard::of_records(const ClusterView& view) const {
       std::ranges::count(plan_.config.producers, model::Acks::none, &model::ProducerConfig::acks) > 0;
   return {"", fmt::format("{} {} been {}{}.", counted(view.acknowledged, "record"),
                           view.acknowledged == 1 ? "has" : "have", has_unanswered ? "sent" : "acknowledged",
-                          view.failed > 0 ? fmt::format(", and {} given up", amount(view.failed)) : "")};
+                          view.failed > 0 ? fmt::format(", and {} failed", amount(view.failed)) : "")};
 }
 
 void ClusterBoard::add_awaited(sim::Time now, ClusterView& view) const {

@@ -27,7 +27,7 @@ constexpr auto kChangeRows = [] {
       {start_server, "starting a server that is down", kReactionTime, gentle_action},
       {replace_replicas, "moving the replicas of a broker that is gone", "replicas must be copied", gentle_action},
       {persistent_storage, "persistent storage", "persistent volumes", design, true},
-      {default_timeouts, "Kafka's default timeouts", "the problem for which they were changed can return", design},
+      {default_timeouts, "Kafka's default timeouts", "the problem that led to the change can return", design},
       {more_brokers, "more brokers", kMachines, design},
       {more_racks, "a third rack", kMachines, design},
       {spread_replicas, "replicas in different racks", "replicas must be copied", design},

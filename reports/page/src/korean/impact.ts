@@ -37,7 +37,7 @@ export const IMPACT: Record<string, Table> = {
   fate: {
     lost: '유실',
     skipped: '건너뜀',
-    '[given up|failed]': '포기',
+    failed: '실패',
     duplicated: '중복',
     'read again': '다시 읽음',
     '[written out of order|out of order|reordered]': '순서 바뀜',
@@ -45,6 +45,7 @@ export const IMPACT: Record<string, Table> = {
   },
   harm: {
     '{records} [is|are] {fate}': '{} {}',
+    '{records} failed': '{} 실패',
   },
   ending: {
     'every broker is up, every partition has a leader and a full isr': '모든 브로커 실행 중, 모든 파티션에 리더와 온전한 ISR 있음',
@@ -161,7 +162,7 @@ export const IMPACT: Record<string, Table> = {
     '{part} had no reachable leader {period}{aside?}': '{}에 {} 연결 가능한 리더가 없었습니다 {}',
     '{part} had no leader in the metadata {period}{aside?}': '{} 메타데이터에 {} 리더가 없었습니다 {}',
     '{part} [was|were] below min.insync.replicas {period}{aside?}': '{}의 ISR이 {} min.insync.replicas보다 작았습니다 {}',
-    '{records} of {who} failed{in} by {time}{aside?}': '{3}까지 {2} {1}의 {0}: 포기 {4}',
+    '{records} of {who} failed{in} by {time}{aside?}': '{3}까지 {2} {1}의 {0}: 실패 {4}',
     '{records} of {who} [was|were] {fate}{in} by {time}{aside?}': '{4}까지 {3} {1}의 {0}: {2} {5}',
     '{who} read {records} of {part} again by {time}{aside?}': '{0}가 {3}까지 {2}의 {1}를 다시 읽었습니다 {4}',
     '{who} skipped {records} of {part} by {time}{aside?}': '{0}가 {3}까지 {2}의 {1}를 건너뛰었습니다 {4}',

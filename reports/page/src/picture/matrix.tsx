@@ -169,7 +169,7 @@ export function Matrix(props: MatrixProps): JSX.Element {
       <div class="whole-foot">
         <p class="summary">
           {say(sight, '{} completed', exactCount(done))} · <b>{say(sight, '{} waiting', exactCount(waiting))}</b> ·{' '}
-          {failed > 0 && `${say(sight, '{} given up', exactCount(failed))} · `}
+          {failed > 0 && `${say(sight, '{} failed', exactCount(failed))} · `}
           <span data-tone={lost > 0 ? 'bad' : undefined}>{say(sight, '{} lost', exactCount(lost))}</span>
         </p>
         <RecordLegend hasFollowers={props.hasFollowers} />
