@@ -108,7 +108,7 @@ void note_origins(const LoadOptions& options, const Value& root, sim::Plan& plan
 // The command line's default is KRaft, so the author of a file without "mode" may not know which mode is tested.
 bool lacks_mode(const LoadOptions& options, const Value& root, const sim::Plan& plan, const Source& source) {
   const bool is_chosen = !options.mode.empty() || part_or_null(root, "cluster").find("mode") != nullptr;
-  const bool is_exempt = root.find("lesson") != nullptr || is_finding(root, plan) || plan.config.has_application();
+  const bool is_exempt = plan.origins.allows_outages || plan.config.has_application();
   return options.needs_mode && !is_chosen && !is_exempt && !plan.config.is_kraft() &&
          fits_kraft_too(root, options, source);
 }

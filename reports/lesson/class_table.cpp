@@ -51,20 +51,6 @@ bool has_first(const GradedSheet& sheet) {
                      [](const GradedAnswer& one) { return !one.first.empty(); });
 }
 
-void append_table(std::string& out, const std::vector<std::vector<std::string>>& rows) {
-  std::vector<std::size_t> widths;
-  for (const auto& row : rows) {
-    widths.resize(row.size());
-    for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], width_of(row[i]));
-  }
-  for (const auto& row : rows) {
-    std::string line;
-    for (std::size_t i = 0; i < row.size(); ++i) line += padded(row[i], widths[i]) + "  ";
-    line.erase(line.find_last_not_of(' ') + 1);
-    out += line + "\n";
-  }
-}
-
 std::string wrong_text(const Tally& tally) {
   std::string text;
   for (const auto& [answer, times] : by_frequency(tally.wrong)) {
@@ -89,14 +75,14 @@ std::string text_of_class(const std::vector<GradedSheet>& sheets, std::size_t br
     rows.push_back({one_line(who), sheet.lesson, has_first(sheet) ? fmt::format("{}/{}", count_right(sheet), of) : "-",
                     fmt::format("{}/{}", sheet.now, of), one_line(sheet.run), one_line(sheet.sentence)});
   }
-  append_table(out, rows);
+  out += text_of_table(rows);
   out += "\nright at first\n";
   rows.clear();
   for (const auto& [key, tally] : tallies_of(sheets)) {
     rows.push_back(
         {"  " + key.first, key.second, fmt::format("{} of {}", tally.right, tally.given), wrong_text(tally)});
   }
-  append_table(out, rows);
+  out += text_of_table(rows);
   out += "\n\"proved\" covers only the stored run. Learners can edit their first answers unnoticed.\n";
   return out + fmt::format("{}, {} broken, {} not proved\n", counted(static_cast<std::int64_t>(sheets.size()), "sheet"),
                            broken, std::ranges::count(sheets, false, &GradedSheet::is_proved));

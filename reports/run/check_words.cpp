@@ -14,16 +14,20 @@ std::string check_text(const sim::Check& check) { return check.reason + (check.c
 
 std::string sentence_of(const sim::Check& check, const std::string& moment) {
   using enum sim::Check::Subject;
-  std::string text =
-      check.reason + (moment.empty() ? "" : " (" + moment + ")") + (check.cure.empty() ? "" : "; ") + check.cure;
+  std::string text = check.reason + (moment.empty() || check.is_about_input ? "" : " (" + moment + ")") +
+                     (check.cure.empty() ? "" : "; ") + check.cure;
   const bool is_decided = check.state != sim::CheckState::undecided;
   if (check.subject == expectation)
-    return "expected " + check.name + (text.empty() ? "" : is_decided ? "; found: " : "; undecided: ") + text;
+    return "expected " + check.name + (text.empty() ? "" : is_decided ? "; found: " : ", but ") + text;
   if (check.subject == fault) return fmt::format("\"{}\" {}", check.name, text);
   if (check.subject != invariant) return text;
   if (!is_decided) return check.name + " " + text;
   return fmt::format("{} {} {}. {}", check.name, check.if_broken == sim::Verdict::not_met ? "not met" : "violated",
                      text, scenarios::invariant_words(check.row).statement);
+}
+
+std::string_view mark_of(sim::CheckState state) {
+  return state == sim::CheckState::held ? "held" : state == sim::CheckState::broken ? "BROKEN" : "undecided";
 }
 
 std::string moment_text(const sim::Moment& moment) {
@@ -36,8 +40,7 @@ std::string moment_text(const sim::Moment& moment) {
 
 std::string text_of_check(const sim::Check& check, const std::string& path, const std::string& moment,
                           std::size_t columns) {
-  constexpr std::array kStates{"undecided", "held", "BROKEN"};
-  std::string text = fmt::format("{:<11}", kStates.at(static_cast<std::size_t>(check.state)));
+  std::string text = fmt::format("{:<11}", mark_of(check.state));
   const std::string place = check.line > 0 && prevents_pass(check) ? fmt::format("{}:{}: ", path, check.line) : "";
   append_wrapped(text, place + sentence_of(check, moment), text.size(), columns);
   return text;

@@ -15,6 +15,7 @@ std::string check_text(const sim::Check& check);
 std::string sentence_of(const sim::Check& check, const std::string& moment = "");
 // "seed 7", "seed 7, at 19.787 s" or "race: appended but not copied"
 std::string moment_text(const sim::Moment& moment);
+std::string_view mark_of(sim::CheckState state);  // "held", "BROKEN" or "undecided"
 // Returns a line with the state, the place, the sentence and, unless that is empty, the moment.
 std::string text_of_check(const sim::Check& check, const std::string& path, const std::string& moment,
                           std::size_t columns);

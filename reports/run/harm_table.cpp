@@ -33,7 +33,7 @@ bool adds_nothing(const sim::Harms& harms, std::size_t harm) {
 
 std::string text_of_spread(const sim::Summary& summary, std::size_t columns) {
   const sim::Harms medians = medians_of(summary), worst = worst_harms_of(summary);
-  std::vector<std::array<std::string, 4>> rows{{"harm", "median", "worst", "worst seed"}};
+  std::vector<TextRow> rows{{"harm", "median", "worst", "worst seed"}};
   for (std::size_t i = 0; i < worst.size(); ++i) {
     if (adds_nothing(medians, i) && adds_nothing(worst, i)) continue;
     const sim::Moment& moment = worst_run_for(summary, i).moment;
@@ -42,16 +42,7 @@ std::string text_of_spread(const sim::Summary& summary, std::size_t columns) {
                     : is_about_write(moment.race)  ? "a race"
                                                    : "aimed"});
   }
-  if (rows.size() == 1) return "";
-  std::array<std::size_t, 4> widths{};
-  for (const auto& row : rows) {
-    for (std::size_t i = 0; i < row.size(); ++i) widths.at(i) = std::max(widths.at(i), row.at(i).size());
-  }
-  std::string text;
-  for (const auto& row : rows)
-    text += fmt::format("  {:<{}}  {:>{}}  {:>{}}  {:>{}}\n", row[0], widths[0], row[1], widths[1], row[2], widths[2],
-                        row[3], widths[3]);
-  return with_broken_lines(text, columns);
+  return rows.size() == 1 ? "" : with_broken_lines(indented(text_of_table(rows, "<>>>")), columns);
 }
 
 void write_spread(JsonWriter& json, const sim::Summary& summary) {

@@ -178,8 +178,7 @@ std::string invariants_in_brief(const sim::Outcome& outcome) {
   const auto excused =
       std::ranges::count_if(all, [](const sim::InvariantResult& one) { return one.broken || one.suspended; });
   if (excused == 0) return "the invariants held";
-  if (std::ranges::none_of(all, &sim::InvariantResult::broken))
-    return counted(excused, "invariant") + " not checked (no guarantee of Kafka here, see -v), the others held";
+  if (std::ranges::none_of(all, &sim::InvariantResult::broken)) return "the invariants that apply held";
   return fmt::format("the invariants held, except {} that Kafka does not guarantee in this situation (see -v)",
                      excused);
 }

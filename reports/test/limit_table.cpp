@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <bitset>
 
+#include "reports/run/check_words.h"
 #include "reports/run/harm_table.h"
 #include "reports/run/impact_words.h"
 #include "reports/run/mechanism_words.h"
@@ -30,10 +31,6 @@ std::string limit_of_row(const sim::Plan& plan, const sim::Check& check, const s
   return prevents_pass(check) && check.line > 0 ? fmt::format("{} ({}:{})", bound, one_line(path), check.line) : bound;
 }
 
-std::string mark_of_row(sim::CheckState state) {
-  return state == sim::CheckState::held ? "held" : state == sim::CheckState::broken ? "BROKEN" : "undecided";
-}
-
 }  // namespace
 
 bool has_limit_row(const sim::Plan& plan, const sim::Check& check) {
@@ -41,14 +38,14 @@ bool has_limit_row(const sim::Plan& plan, const sim::Check& check) {
          (check.subject == sim::Check::Subject::expectation && limited_harm(plan.expectations[check.row]));
 }
 
-std::vector<LimitRow> limit_rows(const sim::Plan& plan, const sim::Summary& summary, const std::string& path) {
+std::vector<TextRow> limit_rows(const sim::Plan& plan, const sim::Summary& summary, const std::string& path) {
   const sim::Harms medians = medians_of(summary), worst = worst_harms_of(summary);
-  std::vector<LimitRow> rows;
+  std::vector<TextRow> rows;
   std::bitset<sim::kHarmMeasures.size()> has_row;
-  const auto add = [&](std::string mark, std::size_t harm, std::string limit) {
+  const auto add = [&](std::string_view mark, std::size_t harm, std::string limit) {
     has_row.set(harm);
     const bool is_estimate = !summary.estimates.empty() && medians.at(harm).is_exact();
-    rows.push_back({std::move(mark), std::string(sim::kHarmMeasures.at(harm).name()),
+    rows.push_back({std::string(mark), std::string(sim::kHarmMeasures.at(harm).name()),
                     (is_estimate ? "about " : "") + harm_text(harm, medians.at(harm)), harm_text(harm, worst.at(harm)),
                     std::move(limit)});
   };
@@ -57,7 +54,7 @@ std::vector<LimitRow> limit_rows(const sim::Plan& plan, const sim::Summary& summ
   std::ranges::stable_sort(checks, {}, [&](const sim::Check& check) { return harm_of_row(plan, check); });
   for (const sim::CheckState state : {sim::CheckState::broken, sim::CheckState::undecided, sim::CheckState::held}) {
     for (const sim::Check& check : checks) {
-      if (check.state == state) add(mark_of_row(state), harm_of_row(plan, check), limit_of_row(plan, check, path));
+      if (check.state == state) add(mark_of(state), harm_of_row(plan, check), limit_of_row(plan, check, path));
     }
   }
   for (std::size_t harm = 0; harm < sim::kEpisodeKinds; ++harm) {
@@ -66,21 +63,14 @@ std::vector<LimitRow> limit_rows(const sim::Plan& plan, const sim::Summary& summ
   return rows;
 }
 
-std::string text_of_limit_rows(const std::vector<LimitRow>& rows, bool has_one_run) {
+std::string text_of_limit_rows(std::vector<TextRow> rows, bool has_one_run) {
   if (rows.empty()) return "";
-  std::vector<LimitRow> all{{"", "harm", "median", has_one_run ? "found" : "worst", "limit"}};
-  all.append_range(rows);
-  const auto width = [&](std::string LimitRow::* cell) {
-    return (std::ranges::max(all, {}, [&](const LimitRow& row) { return (row.*cell).size(); }).*cell).size();
-  };
-  const std::size_t harms = width(&LimitRow::harm), medians = width(&LimitRow::median),
-                    worsts = width(&LimitRow::worst);
-  std::string text;
-  for (const LimitRow& row : all) {
-    text += fmt::format("{:<11}{:<{}}{}  {:>{}}  {}\n", row.mark, row.harm, harms,
-                        has_one_run ? "" : fmt::format("  {:>{}}", row.median, medians), row.worst, worsts, row.limit);
-  }
-  return text;
+  // The marks are as wide as those of the lines that follow the table.
+  rows.insert(rows.begin(), {padded("", mark_of(sim::CheckState::undecided).size()), "harm", "median",
+                             has_one_run ? "found" : "worst", "limit"});
+  if (!has_one_run) return text_of_table(rows, "<<>><");
+  for (TextRow& row : rows) row.erase(row.begin() + 2);
+  return text_of_table(rows, "<<><");
 }
 
 std::vector<std::string> cause_of_worst_row(const sim::Plan& plan, const sim::Outcome& worst) {

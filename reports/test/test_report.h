@@ -49,7 +49,7 @@ struct TestedScenario {
   std::vector<std::string> notes{};                 // those caveats of the summary that follow from the settings alone
   std::vector<std::string> dropped_expectations{};  // by --mode
   std::string harm_text{};                          // of the worst run
-  std::vector<LimitRow> rows{};                     // empty if the verdict's line says enough
+  std::vector<TextRow> rows{};                      // empty if the verdict's line says enough
   std::vector<bool> is_in_rows{};                   // by Summary::checks
   std::vector<std::string> cause{};                 // of the worst row
   std::vector<std::string> hints{};                 // those notes that cannot change the verdict

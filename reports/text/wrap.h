@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace reports {
 
@@ -11,6 +12,11 @@ namespace reports {
 std::size_t width_of(std::string_view text);
 std::string padded(std::string_view text, std::size_t width);  // with spaces behind it
 std::string indented(const std::string& lines);                // by two columns; each line ends with a line break
+
+// Returns a line for each row, with two spaces between its columns. A column stands at the right if its letter in
+// `alignments` is '>'.
+using TextRow = std::vector<std::string>;
+std::string text_of_table(const std::vector<TextRow>& rows, std::string_view alignments = "");
 
 // Appends `text` and a line break to a line that is `indent` columns long; what does not fit goes to further lines,
 // indented. A word that is longer than a line stays whole. Control characters are written out: the words may be those

@@ -196,6 +196,7 @@ void add_mode_check(const Plan& plan, std::vector<Check>& checks) {
   if (!plan.origins.lacks_mode) return;
   checks.insert(checks.begin(), undecided_check("mode", R"(the file has no "mode", so it has run with ZooKeeper)",
                                                 R"(add "mode": "zookeeper" or "kraft" to "cluster", or give --mode)"));
+  checks.front().is_about_input = true;
 }
 
 std::vector<Check> checks_of(const Plan& plan, const Outcome& outcome) {

@@ -117,7 +117,8 @@ void finish_run(const Plan& plan, World& world, Recorder& recorder, Outcome& out
   } else {
     outcome.lost_silently = silent_losses(outcome.impact);
     add_loss_check(plan, unexpected, outcome);
-    add_unlimited_harms(plan, outcome.has_figures && has_reached_last_end(plan, outcome), outcome);
+    add_unlimited_harms(plan, outcome.has_figures && plan.origins.has_open_end && has_reached_last_end(plan, outcome),
+                        outcome);
   }
   outcome.verdict = verdict_of(outcome.checks);
 }

@@ -13,7 +13,7 @@ namespace {
 
 std::string occurrence_of(std::size_t harm, Measure measure) {
   const HarmMeasure& row = kHarmMeasures.at(harm);
-  if (row.is_time())
+  if (row.without_limit == WithoutLimit::fails_unless_it_ends)
     return fmt::format("{} had not resumed when the run ended",
                        row.sufferer == Sufferer::producer ? "writes" : "reads");
   return fmt::format(
@@ -73,7 +73,7 @@ void add_unlimited_harms(const Plan& plan, bool has_waited, Outcome& outcome) {
         break;
     }
     Check check = broken_default(harm, occurrence_of(harm, measure), measure);
-    if (kHarmMeasures.at(harm).is_time() && !has_waited) {
+    if (kHarmMeasures.at(harm).without_limit == WithoutLimit::fails_unless_it_ends && !has_waited) {
       check.state = CheckState::undecided;
       check.cure = "choose an end with --until";
     } else if (plan.origins.has_stand_ins) {

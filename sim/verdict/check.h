@@ -47,6 +47,7 @@ struct Check {
   bool is_allowed = false;       // the scenario or its release allows the check to break
   bool needs_later_end = false;  // it is undecided because its harm was still open at the end
   bool is_suspended = false;     // a gap has excused the invariant for a while
+  bool is_about_input = false;   // it is the same in every run
   std::int64_t amount = 0;       // ranks runs with the same state; larger is worse
   std::int32_t line = 0;         // in the scenario's file; 0 if the check stands in none
 };

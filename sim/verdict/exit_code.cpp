@@ -11,7 +11,7 @@ constexpr int kViolated = 10, kNotMet = 11, kUndecided = 12, kNondeterminism = 1
 
 constexpr auto kExitCodes = std::to_array<ExitCode>({
     {kGood, "good", "every scenario passed, or the command did its work"},
-    {kViolated, "violated", "a safety invariant was broken, or the model does not reproduce a recording"},
+    {kViolated, "violated", "a safety invariant was broken, an audit failed, or a replay differs"},
     {kNotMet, "not met", "an expectation or a liveness invariant was not met, or records did not arrive"},
     {kUndecided, "undecided", "a fault had no effect, or a required check is undecided"},
     {kNondeterminism, "nondeterminism", "two runs of the same scenario and seed differ"},

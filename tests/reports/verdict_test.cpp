@@ -132,9 +132,8 @@ TEST_CASE("an invariant that a gap has suspended is not checked, and is never co
   const std::string text = text_of(plan);
   CHECK_FALSE(has(text, "invariants held\n"));
   CHECK_FALSE(has(text, "invariants held ·"));
-  const auto excused = std::ranges::count_if(outcome.invariants, &sim::InvariantResult::suspended);
   CHECK(has(reports::text_of_run(plan, outcome, {.path = "", .repeat = "", .columns = 1'000}),
-            std::to_string(excused) + " invariants not checked (no guarantee of Kafka here, see -v), the others held"));
+            "invariants that apply held"));
   const std::string detail = reports::gaps_in_detail(plan, outcome);
   CHECK(has(detail, "gap-skipped-epoch (a Kafka bug) was open for t-0 "));
   CHECK(has(detail, "acked-record-not-lost"));
@@ -146,7 +145,7 @@ TEST_CASE("a loss to a Kafka bug is never called by design") {
   plan.expectations.clear();
   const std::string text = text_of(plan);
   CHECK(has(text, "\nLOST  1 acknowledged record lost to a Kafka bug ·"));
-  CHECK(has(text, "invariants not checked"));
+  CHECK(has(text, "invariants that apply held"));
   CHECK(has(text, " lacks 1 acknowledged record of p1: lost to a Kafka bug, the leader"));
   CHECK(has(text, "\nlost to a Kafka bug: 1 record of p1: the leader skipped an epoch and trusted stale follower"));
   CHECK_FALSE(has(text, "by design"));

@@ -35,10 +35,11 @@ std::vector<std::int64_t> rank_of_run(const Outcome& outcome) {
     rank[1 + 2 * check.row] = std::to_underlying(verdict_of(check));
     rank[2 + 2 * check.row] = check.amount;
   }
-  rank.insert(rank.end(),
-              {harms[harm_index("metadata_lost_us")].value, harms[harm_index("records_lost")].value,
-               harms[harm_index("records_skipped")].value, has_lasting_stop ? 1 : 0,
-               std::max(harms[harm_index("writes_stopped_us")].value, harms[harm_index("reads_stopped_us")].value)});
+  rank.insert(
+      rank.end(),
+      {harms[harm_index("metadata_lost_us")].value, harms[harm_index("records_lost")].value,
+       harms[harm_index("records_skipped")].value, harms[harm_index("records_failed")].value, has_lasting_stop ? 1 : 0,
+       std::max(harms[harm_index("writes_stopped_us")].value, harms[harm_index("reads_stopped_us")].value)});
   for (const Measure& measure : harms) rank.push_back(measure.value);
   return rank;
 }
