@@ -196,8 +196,9 @@ hidden files and *.schema.json, and lists other files that are not scenarios.
 
 A scenario fails if it breaks an invariant, misses an expectation or cannot be loaded. Unless a
 limit allows it, it also fails if a record is lost, fails or is skipped, or if writes or reads never
-resume. A fault without effect leaves it undecided. The last line is "N passed, N failed". The
-command exits with the code of the worst scenario. From worst to best, that is 65, 10, 11, 12, 0.
+resume. A stop that is open at an end that you have chosen, as with --until, fails nothing. A fault
+without effect leaves a scenario undecided. The last line is "N passed, N failed". The command exits
+with the code of the worst scenario. From worst to best, that is 65, 10, 11, 12, 0.
 
 The limits must hold, and no record may be lost, at 20 moments, just after a heartbeat, and in races
 with a write in flight. Faults with exact times move together, and the other expectations

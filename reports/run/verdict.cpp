@@ -31,7 +31,7 @@ std::string score_of_checks(const std::vector<Check>& checks) {
 
 std::string_view loss_standing(bool is_expected, bool settings_allow_it) {
   if (is_expected) return "as the scenario expects";
-  return settings_allow_it ? "as these settings allow" : "by design";
+  return settings_allow_it ? "because of these settings" : "by design";
 }
 
 std::string bug_loss_text(std::int64_t lost, std::int64_t to_bugs) {

@@ -14,7 +14,7 @@
 
 namespace reports {
 
-// How a loss stands that breaks no invariant: "as the scenario expects", "as these settings allow", "by design".
+// How a loss stands that breaks no invariant: "as the scenario expects", "because of these settings", "by design".
 std::string_view loss_standing(bool is_expected, bool settings_allow_it);
 // "1 acknowledged record lost to a Kafka bug", "41 acknowledged records, 1 of them lost to a Kafka bug"
 std::string bug_loss_text(std::int64_t lost, std::int64_t to_bugs);

@@ -10,9 +10,11 @@
 #include "reports/run/impact_words.h"
 #include "reports/run/mechanism_words.h"
 #include "reports/run/verdict.h"
+#include "reports/story/waits.h"
 #include "reports/text/escape.h"
 #include "sim/run/losses.h"
 #include "sim/run/record_guards.h"
+#include "sim/run/unlimited_harms.h"
 
 namespace reports {
 namespace {
@@ -90,6 +92,16 @@ std::vector<std::string> cause_of_worst_row(const sim::Plan& plan, const sim::Ou
   if (episode->kind == sim::EpisodeKind::records_lost && lost_with_reason(worst) > 0)
     lines.push_back("  " + losses_text(plan, worst));
   return lines;
+}
+
+std::vector<std::string> open_stop_lines(const sim::Plan& plan, const sim::Outcome& worst) {
+  if (plan.origins.has_open_end || plan.origins.allows_outages || plan.config.has_application()) return {};
+  const auto stop = std::ranges::find_if(worst.impact.episodes, [&](const sim::Episode& one) {
+    return sim::is_stop(one.kind) && !one.ended && !has_limit_on(plan, static_cast<std::size_t>(one.kind));
+  });
+  if (stop == worst.impact.episodes.end()) return {};
+  return {capitalized(harm_in_brief(plan.config, *stop)) +
+          ". Without a chosen end, the test fails if they never resume."};
 }
 
 }  // namespace reports

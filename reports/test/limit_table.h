@@ -19,5 +19,7 @@ std::string text_of_limit_rows(std::vector<TextRow> rows, bool has_one_run);
 
 // Says what has caused the harm of the worst run's worst row. Empty if no row prevents that run from passing.
 std::vector<std::string> cause_of_worst_row(const sim::Plan& plan, const sim::Outcome& worst);
+// Names a stop that has failed nothing only because the run had a chosen end. Empty if there is none.
+std::vector<std::string> open_stop_lines(const sim::Plan& plan, const sim::Outcome& worst);
 
 }  // namespace reports

@@ -114,7 +114,9 @@ std::string details(const TestedScenario& scenario, std::size_t columns) {
 VerdictLine shown_line(const TestedScenario& scenario) {
   if (scenario.rows.empty()) return verdict_line_of(scenario);
   if (scenario.kafka) return {verdict_line_of(scenario).text, {}};
-  std::vector<std::string> findings{score_text(scenario.summary)};
+  std::vector<std::string> findings;
+  if (is_good(scenario) || !scenario.summary.worst.expectations.empty())
+    findings.push_back(score_text(scenario.summary));
   count_dropped(scenario.dropped_expectations, findings);
   if (!is_single(scenario)) findings.push_back(passed_text(scenario.summary));
   return verdict_line(std::move(findings), "", "");
@@ -230,6 +232,8 @@ void add_summary(TestedScenario& scenario, const sim::Plan& plan, sim::Summary s
     needs_table |= has_limit_row(plan, check) && (!is_guard || prevents_pass(check));
   }
   if (needs_table) scenario.rows = limit_rows(plan, summary, scenario.file);
+  if (needs_table && summary.worst.verdict == sim::Verdict::passed)
+    scenario.cause = open_stop_lines(plan, summary.worst);
   if (!scenario.kafka)
     scenario.harm_text = joined(harms_in_brief(plan, summary.worst, lost_with_reason(summary.worst)), ", ");
   // A test of Kafka has its own notes about races.

@@ -59,7 +59,9 @@ def test_limit_on_another_harm_allows_nothing():
 
 
 def test_chosen_end_leaves_only_the_limits_of_an_open_stop_undecided():
-    assert PLACE.run("test", *ENDLESS, "--until", "40s").returncode == 0
+    ended = PLACE.run("test", *ENDLESS, "--until", "40s")
+    assert ended.returncode == 0
+    has(" ".join(ended.out.split()), "ended at 40 s. Without a chosen end, the test fails if they never resume.")
     assert PLACE.run("test", *ENDLESS, "--until", "40s", *expecting("writes_stopped <= 5m")).returncode == 12
 
 

@@ -60,7 +60,7 @@ def test_loss():
     """A run that expects nothing and loses records says LOST, and names a command that tells why"""
     result = run("run", "losing.json")
     same(result.returncode, 11)
-    has(result.out, "\nLOST  200 acknowledged records, as these settings allow · ")
+    has(result.out, "\nLOST  200 acknowledged records, because of these settings · ")
     why = why_of(result.out)
     same(why.returncode, 0)
     has(why.out, "200 acknowledged records of p1 were lost")
@@ -93,7 +93,7 @@ def test_loss_on_page():
     """The page of a run has the word that `run` has for it"""
     same(run("report", "losing.json", "-o", "losing.html").returncode, 0)
     page = PLACE.read("losing.html")
-    has(page, "<p>LOST: 200 acknowledged records, as these settings allow · no limit was set</p>")
+    has(page, "<p>LOST: 200 acknowledged records, because of these settings · no limit was set</p>")
     data = json.loads(re.search(r'<script type="application/json" id="run">(.*?)</script>', page, re.S).group(1))
     same((data["verdict"], data["found"][-1]), ("LOST", "no limit was set"))
 

@@ -68,7 +68,7 @@ const sim::InvariantResult& result_of(const sim::Outcome& outcome, std::string_v
 TEST_CASE("a run that expects nothing and loses acknowledged records says so instead of PASS") {
   const std::string text = text_of(cut_and_crash("1"));
   CHECK_FALSE(has(text, "PASS"));
-  CHECK(has(text, "\nLOST  200 acknowledged records, as these settings allow · "));
+  CHECK(has(text, "\nLOST  200 acknowledged records, because of these settings · "));
   CHECK(has(text, "\nBROKEN     200 acknowledged records were lost; to allow that, expect 'records_lost <= 200'\n"));
   CHECK(has(text, "\nlost by design: 200 records of p1: acks=1"));
   CHECK(has(text, "\nwhy: fencepost why loss.json record_lost\n"));
@@ -83,7 +83,7 @@ TEST_CASE("a run that loses acknowledged records never reads PASS alone") {
   CHECK(has(expected, "\nlost by design: 200 records of p1"));
   // An expectation about something else says nothing of losses.
   const std::string other = text_of(cut_and_crash("1", R"e(, "expect": [{"at": "5s", "leader(t-0)": "b1"}])e"));
-  CHECK(has(other, "\nLOST  200 acknowledged records, as these settings allow · 1 of 1 expectation ·"));
+  CHECK(has(other, "\nLOST  200 acknowledged records, because of these settings · 1 of 1 expectation ·"));
 }
 
 TEST_CASE("an expectation that nothing is ever lost fails a run that loses, whatever the settings allow") {
