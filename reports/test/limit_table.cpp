@@ -10,7 +10,6 @@
 #include "reports/run/impact_words.h"
 #include "reports/run/mechanism_words.h"
 #include "reports/run/verdict.h"
-#include "reports/story/waits.h"
 #include "reports/text/escape.h"
 #include "sim/run/losses.h"
 #include "sim/run/record_guards.h"
@@ -96,12 +95,14 @@ std::vector<std::string> cause_of_worst_row(const sim::Plan& plan, const sim::Ou
 
 std::vector<std::string> open_stop_lines(const sim::Plan& plan, const sim::Outcome& worst) {
   if (plan.origins.has_open_end || plan.origins.allows_outages || plan.config.has_application()) return {};
-  const auto stop = std::ranges::find_if(worst.impact.episodes, [&](const sim::Episode& one) {
-    return sim::is_stop(one.kind) && !one.ended && !has_limit_on(plan, static_cast<std::size_t>(one.kind));
-  });
-  if (stop == worst.impact.episodes.end()) return {};
-  return {capitalized(harm_in_brief(plan.config, *stop)) +
-          ". Without a chosen end, the test fails if they never resume."};
+  for (std::size_t harm = 0; harm < sim::kHarmMeasures.size(); ++harm) {
+    const sim::HarmMeasure& row = sim::kHarmMeasures.at(harm);
+    if (row.without_limit != sim::WithoutLimit::fails_unless_it_ends || has_limit_on(plan, harm)) continue;
+    if (worst.impact.harms.at(harm).doubt == sim::Doubt::ongoing)
+      return {fmt::format("{} had not resumed at the end. Without a chosen end, the test fails if they never resume.",
+                          row.sufferer == sim::Sufferer::producer ? "Writes" : "Reads")};
+  }
+  return {};
 }
 
 }  // namespace reports

@@ -61,7 +61,7 @@ def test_limit_on_another_harm_allows_nothing():
 def test_chosen_end_leaves_only_the_limits_of_an_open_stop_undecided():
     ended = PLACE.run("test", *ENDLESS, "--until", "40s")
     assert ended.returncode == 0
-    has(" ".join(ended.out.split()), "ended at 40 s. Without a chosen end, the test fails if they never resume.")
+    has(" ".join(ended.out.split()), "Writes had not resumed at the end. Without a chosen end, the test fails")
     assert PLACE.run("test", *ENDLESS, "--until", "40s", *expecting("writes_stopped <= 5m")).returncode == 12
 
 
