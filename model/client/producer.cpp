@@ -201,9 +201,21 @@ bool send_and_expire(Client& client, std::size_t& in_vain) {
 
 // Sender.runOnce, repeated until the thread sleeps. If the batches that are ready have to wait for others, Kafka's
 // looks again and again. Here each partition has its turn once more, and then nothing can change without an event.
+// Such rounds change only whose turn it is, so they are skipped once the turns repeat (Brent's cycle detection).
 void run_sender(Client& client) {
-  std::size_t in_vain = 0;
-  while (send_and_expire(client, in_vain) && in_vain <= client.memory.partitions.size()) {
+  const std::size_t rounds = client.memory.partitions.size() + 1;
+  std::size_t in_vain = 0, noted_at = 0;
+  decltype(client.memory.drain_turns) noted;
+  while (send_and_expire(client, in_vain) && in_vain < rounds) {
+    if (in_vain == 0) {
+      noted_at = 0;
+    } else if (noted_at > 0 && noted == client.memory.drain_turns) {
+      in_vain = rounds - (rounds - in_vain) % (in_vain - noted_at);
+      if (in_vain == rounds) break;
+    } else if (in_vain >= 2 * noted_at) {
+      noted = client.memory.drain_turns;
+      noted_at = in_vain;
+    }
   }
   await_expiry(client);
   ask_for_metadata(client);

@@ -86,6 +86,25 @@ TEST_CASE("a request takes only the batches that together fit into max.request.s
   CHECK(requests("2.1", 0) == "01 32");
 }
 
+TEST_CASE("rounds in which every batch has to wait pass the turn on, also if they are skipped") {
+  ClusterConfig config = two_brokers(7);
+  config.producers[0].enable_idempotence = true;
+  config.producers[0].retries = 1'000;
+  config.producers[0].partitions = {0, 1, 3, 4};
+  config.producers[0].count = 4;
+  config.producers[0].interval = seconds(1);
+  Driven driven(config);
+  driven.rules = find_profile("2.6")->rules;
+  driven.boot();
+  ProducerMemory& memory = driven.producer.memory;
+  for (ProducerPartition& each : memory.partitions) each.unresolved = true;
+  driven.advance(seconds(4));
+  memory.drain_turns[0] = 0;
+  driven.give(TimerFired{{TimerKind::client_timeout, 0}});
+  // Seven partitions give eight rounds, which end at the partitions 1, 3, 4, 1, 3, 4, 1 and 3.
+  CHECK(memory.drain_turns[0] == 4);
+}
+
 TEST_CASE("a batch that waits for its next attempt is not taken along by others") {
   Driven driven = to_two_partitions();
   take_partition(driven, kB1);
