@@ -98,7 +98,7 @@ std::vector<std::string> open_stop_lines(const sim::Plan& plan, const sim::Outco
   for (std::size_t harm = 0; harm < sim::kHarmMeasures.size(); ++harm) {
     const sim::HarmMeasure& row = sim::kHarmMeasures.at(harm);
     if (row.without_limit != sim::WithoutLimit::fails_unless_it_ends || has_limit_on(plan, harm)) continue;
-    if (worst.impact.harms.at(harm).doubt == sim::Doubt::ongoing)
+    if (is_open_stop(worst.impact.harms.at(harm)))
       return {fmt::format("{} had not resumed at the end. Without a chosen end, the test fails if they never resume.",
                           row.sufferer == sim::Sufferer::producer ? "Writes" : "Reads")};
   }

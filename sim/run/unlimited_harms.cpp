@@ -69,7 +69,7 @@ void add_unlimited_harms(const Plan& plan, bool has_waited, Outcome& outcome) {
         if (measure.value == 0 || is_reported(plan, harm, outcome.checks)) continue;
         break;
       case WithoutLimit::fails_unless_it_ends:
-        if (measure.doubt != Doubt::ongoing || !judges_stops) continue;
+        if (!is_open_stop(measure) || !judges_stops) continue;
         break;
     }
     Check check = broken_default(harm, occurrence_of(harm, measure), measure);

@@ -11,6 +11,8 @@ namespace sim {
 // without a chosen end has ended earlier, an open stop is undecided.
 void add_unlimited_harms(const Plan& plan, bool has_waited, Outcome& outcome);
 
+// A partition without a leader also leaves the measure of stops open, although no record may have waited.
+inline bool is_open_stop(Measure stops) { return stops.doubt == Doubt::ongoing && stops.value > 0; }
 // Whether the plan has a limit on this row of kHarmMeasures. That limit then decides.
 bool has_limit_on(const Plan& plan, std::size_t harm);
 // Returns the check of a harm that has occurred although no limit allows it.

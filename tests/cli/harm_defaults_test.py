@@ -69,6 +69,14 @@ def test_consumer_that_never_returns_fails():
     assert allowances_in(PLACE.run("test", *OUTAGE, "--fault", "crash app").out) == ["reads_stopped >= 0s"]
 
 
+def test_outage_after_the_last_record_stops_no_writes():
+    cluster = {"mode": "kraft", "brokers": 1, "topics": {"t": {"partitions": [[1]]}}}
+    for count, code in [(5, 0), (20, 11)]:
+        clients = [{"producer": "p1", "rate": "2/s", "count": count}, {"consumer": "app"}]
+        scenario = {"cluster": cluster, "clients": clients, "faults": ["crash b1 at 5s"], "seed": 1}
+        assert PLACE.run("test", PLACE.write("finished.json", json.dumps(scenario))).returncode == code
+
+
 def test_stop_that_ends_passes_and_is_named():
     passed = PLACE.run("test", *OUTAGE, "--fault", "crash b1 for 30s")
     assert passed.returncode == 0
