@@ -37,7 +37,7 @@ export const IMPACT: Record<string, Table> = {
   fate: {
     lost: '유실',
     skipped: '건너뜀',
-    failed: '실패',
+    '[given up|failed]': '실패',
     duplicated: '중복',
     'read again': '다시 읽음',
     '[written out of order|out of order|reordered]': '순서 바뀜',

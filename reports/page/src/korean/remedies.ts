@@ -153,7 +153,7 @@ export const REMEDIES: Record<string, Table> = {
     "the broker's partitions have one replica less meanwhile": '그동안 레플리카가 하나 줄어듦',
     'the quorum has one voter less meanwhile': '그동안 투표자가 하나 줄어듦',
     'the other brokers get its clients': '다른 브로커가 그 클라이언트를 맡음',
-    'the problem that led to the change can return': '값을 바꾼 이유였던 문제가 재발할 수 있음',
+    'the problem [that led to the change|for which they were changed] can return': '값을 바꾼 이유였던 문제가 재발할 수 있음',
     'only a planned restart allows it, and the process needs time to exit': '계획된 재시작에만 가능하고 종료에 시간이 걸림',
     'it helps at other moments, but not in this run': '다른 시점에는 도움이 되지만 이 실행에서는 아님',
     'most of the harm comes before the change, which ends it': '피해 대부분은 변경 전에 생기고 변경으로 끝남',

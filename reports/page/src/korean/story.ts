@@ -391,7 +391,7 @@ export const STORY: Record<string, Table> = {
     'The partition has a leader and all its copies': '파티션에 리더와 모든 레플리카가 있습니다',
     'All {part} have a leader and all their copies': '{} 모두 리더와 모든 레플리카가 있습니다',
     '{records} [has|have] been acknowledged': '{}가 ack를 받았습니다',
-    '{records} [has|have] been acknowledged, and {n} failed': '{}가 ack를 받았고 {}개는 실패했습니다',
+    '{records} [has|have] been acknowledged, and {n} [given up|failed]': '{}가 ack를 받았고 {}개는 실패했습니다',
     '{records} [has|have] been sent': '{}를 보냈습니다',
     'No write has succeeded for {time}': '{} 동안 성공한 쓰기가 없습니다',
     '{records} wait~{cause?}': '*{}가 대기 중입니다* {}',
