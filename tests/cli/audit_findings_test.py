@@ -301,5 +301,13 @@ def test_producer_that_gives_up_during_a_failover_fails(key, settings, default):
     assert PLACE.run("test", finding["scenario"], "--set", f"{key}={default}").returncode == 0
 
 
+def test_old_producer_needs_retries():
+    folder = write_nodes(PLACE, "old", "abc", controllers=())
+    write_topics(PLACE, f"{folder}/topics.txt", {"t": (TWO, ["1,2,3"])})
+    PLACE.write(f"{folder}/producer.properties", "bootstrap.servers=b1:9092\nacks=all\n")
+    result = audit(PLACE, "--from", folder, "--kafka-version", "2.0", "--pairs", "1")
+    assert (result["exit"], found(result, "RECORDS FAIL")["fix"]) == (10, "retries=2147483647 in the producer.")
+
+
 def test_producer_that_outlasts_a_failover_passes():
     assert audit_of_producer("patient", "delivery.timeout.ms=30000\nrequest.timeout.ms=2000\n")["exit"] == 0

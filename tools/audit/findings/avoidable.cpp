@@ -111,6 +111,16 @@ std::optional<sim::Fix> default_timeouts_for(const FixTrial& sound, const FoundR
   return best;
 }
 
+// Before Kafka 2.1, a producer does not retry by default.
+std::optional<sim::Fix> more_retries_for(FixTrial trial, const FoundRisk& found, Surveyor& surveyor) {
+  for (Value& client : member_in(trial.cluster.scenario, "clients").items)
+    member_in(member_in(client, "config"), "retries") = integer_value(INT32_MAX);
+  trial.fix.remedies = {sim::Remedy::more_retries};
+  const sim::Risk& risk = found.finding.risk;
+  if (!run_trial(trial, *found.in, risk, surveyor) || !removes(trial.fix, risk)) return std::nullopt;
+  return std::move(trial.fix);
+}
+
 }  // namespace
 
 bool is_sound(const sim::Fix& fix) {
@@ -126,7 +136,10 @@ bool is_sound(const sim::Fix& fix) {
 std::optional<sim::Fix> sound_change_for(const FoundRisk& found, const AuditInput& input, Surveyor& surveyor) {
   const sim::Risk& risk = found.finding.risk;
   FixTrial trial = trial_of(*found.in, found.partitions, risk, input);
-  if (risk.cause == sim::RiskCause::impatient_producer) return default_timeouts_for(trial, found, surveyor);
+  if (risk.cause == sim::RiskCause::impatient_producer)
+    return default_timeouts_for(trial, found, surveyor).or_else([&] {
+      return more_retries_for(trial, found, surveyor);
+    });
   trial.fix = use_sound_settings(risk, trial.partitions, input, trial.cluster);
   trial.fix.is_of_quorum = sim::is_of_quorum(risk.cause);
   if (!trial.fix.remedies.empty()) {

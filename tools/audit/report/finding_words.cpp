@@ -182,6 +182,7 @@ std::string change_text(Remedy remedy, const sim::Fix& fix) {
     return fix.is_of_quorum ? "all controllers running and caught up" : "all replicas back in the ISR";
   if (remedy == Remedy::default_timeouts)
     return "Kafka's default for " + listed({fix.timeouts.begin(), fix.timeouts.end()});
+  if (remedy == Remedy::more_retries) return fmt::format("retries={} in the producer", INT32_MAX);
   if (remedy == Remedy::more_brokers) return "at least three brokers";
   if (remedy == Remedy::more_racks) return "brokers in three racks";
   if (remedy == Remedy::more_replicas) return counted(fix.replicas, "replica");
@@ -397,6 +398,7 @@ std::string cost_of(const sim::Fix& fix) {
   if (has(Remedy::more_controllers) || has(Remedy::spread_controllers) || has(Remedy::more_racks) ||
       has(Remedy::more_brokers))
     parts.push_back(remedies::price_of(Remedy::more_controllers));
+  if (has(Remedy::more_retries)) parts.push_back(remedies::price_of(Remedy::more_retries));
   if (has(Remedy::acks_all)) parts.push_back(remedies::price_of(Remedy::acks_all));
   if (fix.copied_replicas > 0) {
     parts.push_back(counted(fix.copied_replicas, "replica") + " to copy" +
