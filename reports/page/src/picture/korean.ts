@@ -169,7 +169,6 @@ export const KOREAN: Record<string, string> = {
   '{} failed': '{}개 실패',
   '{} completed': '{}개 완료',
   '{} waiting': '{}개 대기',
-  '{} failed': '{}개 실패',
   '{} lost': '{}개 유실',
   'waiting {}': '대기 {}',
   'on the way': '전송 중',
