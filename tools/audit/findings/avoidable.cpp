@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "scenarios/write/writer.h"
 #include "tools/audit/findings/evidence.h"
 #include "tools/audit/findings/fix_trial.h"
 #include "tools/audit/findings/remedies.h"
