@@ -129,8 +129,9 @@ std::string headline(const TestedScenario& scenario, const VerdictLine& line, bo
   const bool is_in_suite = scenario.kafka && scenario.kafka->is_in_suite;
   width = std::max({width, word.size(), is_in_suite ? std::string_view("not seen").size() : 0});
   std::string text = paint(word, ink_of_word(word), colour) + std::string(width + 2 - word.size(), ' ');
-  const std::string scope = scenario.scope.empty() || is_in_suite ? "" : " · " + scenario.scope;
-  append_parts(text, one_line(is_in_suite ? scenario.name : scenario.label()) + "  " + line.text + scope, " · ",
+  std::vector parts{line.text, is_in_suite ? "" : scenario.scope};
+  std::erase(parts, "");
+  append_parts(text, one_line(is_in_suite ? scenario.name : scenario.label()) + "  " + joined(parts, " · "), " · ",
                width + 4, columns, width + 2);
   return text;
 }

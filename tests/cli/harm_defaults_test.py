@@ -65,6 +65,10 @@ def test_chosen_end_leaves_only_the_limits_of_an_open_stop_undecided():
     assert PLACE.run("test", *ENDLESS, "--until", "40s", *expecting("writes_stopped <= 5m")).returncode == 12
 
 
+def test_headline_of_one_run_without_a_limit():
+    assert PLACE.run("test", *ENDLESS).out.startswith("FAIL  crash b2,b3 at 10s  Kafka 3.9, KRaft, one moment\n")
+
+
 def test_consumer_that_never_returns_fails():
     assert allowances_in(PLACE.run("test", *OUTAGE, "--fault", "crash app").out) == ["reads_stopped >= 0s"]
 
